@@ -136,8 +136,10 @@ public final class Doctor {
         // A pod that is being attached has half an interface for a moment, which is longer on a busy host.
         Devices settled = devices.areSettled()
                 ? devices
-                : look.read("devices", DeviceReader.nothing(parts), () -> new DeviceReader(parts, pages.isAway())
-                        .read(files));
+                : look.read(
+                        "devices",
+                        DeviceReader.nothing(parts),
+                        () -> new DeviceReader(parts, pages.isAway()).read(files));
         List<PodEnd> ends = pods.stream().noneMatch(PodCheck::isBroken) ? pods : pods(look, parts.bridge());
         Map<String, Long> grown = CounterReader.grown(before, look.read("counters", Map.of(), counters::last));
         grown.putAll(look.read("what arrives", Map.of(), arrivals::get));
