@@ -76,7 +76,7 @@ class NodeTrafficKernelTest {
     @Test
     void firewallAgainstAllThatItDoesNotKnowIsNone() throws IOException {
         String rules =
-                "table inet f { chain c { type filter hook input priority 0; policy drop; tcp dport 22 accept; } }";
+                "table ip f { chain c { type filter hook input priority 0; policy drop; tcp dport 22 accept; } }";
 
         assertThat(blocks("nft", rules, "-f", "-")).isEmpty();
     }

@@ -118,7 +118,7 @@ class PacketFilterKernelTest {
                 PACKET.own(),
                 true);
         String rules =
-                "table inet f { chain c { type filter hook forward priority 0; policy drop; ct state established,related accept; } }";
+                "table ip f { chain c { type filter hook forward priority 0; policy drop; ct state established,related accept; } }";
 
         assertThat(refusal("nft", rules, Hook.FORWARD, answer)).isEmpty();
         assertThat(refusal("nft", rules, Hook.FORWARD, PACKET)).isPresent();
