@@ -25,6 +25,7 @@ class NodeTrafficKernelTest {
         try (NetworkNamespace own = NetworkNamespace.create()) {
             return own.call(() -> {
                 Ended ended = found.run(rules, arguments);
+                assertThat(ended.errors()).doesNotContain("syntax error");
                 Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.complaint());
                 return new NodeTraffic(PacketFilter.read(false), 6783)
                         .blocks(PATH).stream()
@@ -76,7 +77,7 @@ class NodeTrafficKernelTest {
     @Test
     void firewallAgainstAllThatItDoesNotKnowIsNone() throws IOException {
         String rules =
-                "table ip f { chain c { type filter hook input priority 0; policy drop; tcp dport 22 accept; } }";
+                "table ip f { chain c { type filter hook input priority 0; policy drop; tcp dport 22 accept; }; }";
 
         assertThat(blocks("nft", rules, "-f", "-")).isEmpty();
     }

@@ -42,6 +42,7 @@ class PacketFilterKernelTest {
                 Ended ended = program.equals("nft")
                         ? found.get().run(rules, "-f", "-")
                         : found.get().run(rules, "--noflush");
+                assertThat(ended.errors()).doesNotContain("syntax error");
                 Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.complaint());
                 return PacketFilter.read(false).way().refusal(hook, packet);
             });
@@ -118,7 +119,7 @@ class PacketFilterKernelTest {
                 PACKET.own(),
                 true);
         String rules =
-                "table ip f { chain c { type filter hook forward priority 0; policy drop; ct state established,related accept; } }";
+                "table ip f { chain c { type filter hook forward priority 0; policy drop; ct state established,related accept; }; }";
 
         assertThat(refusal("nft", rules, Hook.FORWARD, answer)).isEmpty();
         assertThat(refusal("nft", rules, Hook.FORWARD, PACKET)).isPresent();

@@ -51,6 +51,7 @@ class ForeignTablesKernelTest {
             String text =
                     "table " + table + " {\nchain zones { }\nchain " + name + " { " + FORWARD + chain + "; }\n}\n";
             Ended ended = own.call(() -> program.get().run(text, "-f", "-"));
+            assertThat(ended.errors()).doesNotContain("syntax error");
             Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.complaint());
 
             assertThat(ForeignTables.refusals(nft, "weave")).isEqualTo(refuses ? List.of(table.strip()) : List.of());
