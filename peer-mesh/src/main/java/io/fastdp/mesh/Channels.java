@@ -1,6 +1,7 @@
 package io.fastdp.mesh;
 
 import io.fastdp.mesh.connection.MeshScheduler;
+import io.fastdp.mesh.gossip.ComparedGossiper;
 import io.fastdp.mesh.gossip.Delivery;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
@@ -12,6 +13,7 @@ import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.ProtocolMessage;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -41,6 +43,7 @@ final class Channels {
     private final MeshScheduler scheduler;
     private final RandomGenerator random;
     private final Outside outside;
+    private final Comparisons comparisons;
     private final Map<String, Channel> owned = new ConcurrentSkipListMap<>();
     private final Map<String, Channel> surrogates = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -48,6 +51,9 @@ final class Channels {
             return size() > SURROGATES;
         }
     };
+    /** Broadcasts that wait to be relayed to neighbours that compare. */
+    private final Map<Relayed, GossipData> heldBack = new LinkedHashMap<>();
+
     private boolean stopped;
     private final AtomicLong droppedUnicasts = new AtomicLong();
 
@@ -59,11 +65,14 @@ final class Channels {
      */
     record Outside(KnownPeers peers, Function<PeerName, Optional<MeshLink>> neighbours) {}
 
+    private record Relayed(Channel channel, PeerName source) {}
+
     Channels(PeerName self, MeshScheduler scheduler, RandomGenerator random, Outside outside) {
         this.self = self;
         this.scheduler = scheduler;
         this.random = random;
         this.outside = outside;
+        this.comparisons = new Comparisons(scheduler, random, outside);
     }
 
     GossipChannel add(String name, Gossiper gossiper) {
@@ -71,15 +80,24 @@ final class Channels {
         if (owned.putIfAbsent(name, channel) != null) {
             throw new IllegalArgumentException("gossip channel " + name + " exists already");
         }
+        if (gossiper instanceof ComparedGossiper compared) {
+            comparisons.add(name, compared);
+        }
         return channel;
     }
 
     void start() {
         scheduler.schedule(GOSSIP_INTERVAL, this::periodic);
+        comparisons.start();
     }
 
     void stop() {
         stopped = true;
+        comparisons.stop();
+    }
+
+    Comparisons comparisons() {
+        return comparisons;
     }
 
     /** Unicasts without a route; from any thread. */
@@ -95,13 +113,21 @@ final class Channels {
         if (stopped) {
             return;
         }
-        owned.values().forEach(channel -> complete(channel).ifPresent(data -> gossip(channel, data, self)));
+        owned.values().forEach(channel -> toRandomNeighbours(self, links -> sendComplete(channel, links)));
         scheduler.schedule(GOSSIP_INTERVAL, this::periodic);
     }
 
-    /** Sends the complete state of every channel down a new connection. */
+    /** Sends a new connection the complete state of every channel that is not compared on it. */
     void sendComplete(MeshLink link) {
-        owned.values().forEach(channel -> complete(channel).ifPresent(data -> link.gossip(channel.name(), data)));
+        owned.values().forEach(channel -> sendComplete(channel, List.of(link)));
+    }
+
+    private static void sendComplete(Channel channel, List<MeshLink> links) {
+        List<MeshLink> needing =
+                links.stream().filter(link -> !channel.isComparedOn(link)).toList();
+        if (!needing.isEmpty()) {
+            complete(channel).ifPresent(data -> needing.forEach(link -> link.gossip(channel.name(), data)));
+        }
     }
 
     /** Catches exceptions of a channel's owner, so that the other channels are gossiped nevertheless. */
@@ -115,10 +141,18 @@ final class Channels {
     }
 
     void onGossip(MeshLink from, ProtocolMessage.Gossip message) throws ProtocolException {
+        if (message.channel().equals(Comparisons.CHANNEL)) {
+            if (from.compares()) {
+                comparisons.onMessage(from, message.payload().toArray());
+            }
+            return;
+        }
         Channel channel = channel(message.channel());
         PeerName sender = from.remote().name();
+        // What one neighbour that compares has told, the others hear from its owner or ask for.
+        Predicate<MeshLink> needs = link -> !(channel.isComparedOn(from) && link.compares());
         channel.gossiper.onGossip(
-                message.payload().toArray(), new Arrival(from, news -> gossip(channel, news, sender)));
+                message.payload().toArray(), new Arrival(from, channel, news -> gossip(channel, news, sender, needs)));
     }
 
     void onBroadcast(MeshLink from, ProtocolMessage.GossipBroadcast message) throws ProtocolException {
@@ -126,14 +160,14 @@ final class Channels {
         PeerName source = message.source();
         // A broadcast of our own name is forged or from an earlier run, and has reached all peers.
         Consumer<GossipData> relay = source.equals(self) ? news -> {} : news -> broadcast(channel, source, news);
-        channel.gossiper.onBroadcast(source, message.payload().toArray(), new Arrival(from, relay));
+        channel.gossiper.onBroadcast(source, message.payload().toArray(), new Arrival(from, channel, relay));
     }
 
     void onUnicast(MeshLink from, ProtocolMessage.GossipUnicast message) throws ProtocolException {
         if (message.destination().equals(self)) {
-            channel(message.channel())
-                    .gossiper
-                    .onUnicast(message.source(), message.payload().toArray(), new Arrival(from, news -> {}));
+            Channel channel = channel(message.channel());
+            channel.gossiper.onUnicast(
+                    message.source(), message.payload().toArray(), new Arrival(from, channel, news -> {}));
         } else {
             relay(message, next -> !next.equals(from.remote().name()));
         }
@@ -172,24 +206,52 @@ final class Channels {
                         name, unused -> new Channel(name, new SurrogateGossiper(scheduler::uptime)));
     }
 
-    private void gossip(Channel channel, GossipData data, PeerName excluded) {
+    private void gossip(Channel channel, GossipData data, PeerName excluded, Predicate<MeshLink> needs) {
+        toRandomNeighbours(
+                excluded, links -> links.stream().filter(needs).forEach(link -> link.gossip(channel.name(), data)));
+    }
+
+    private void toRandomNeighbours(PeerName excluded, Consumer<List<MeshLink>> send) {
         outside.peers()
-                .whenRoutesAreCurrent(() -> outside.peers()
-                        .routes()
-                        .randomNeighbours(excluded, random)
-                        .forEach(toLink(link -> link.gossip(channel.name(), data))));
+                .whenRoutesAreCurrent(
+                        () -> send.accept(links(outside.peers().routes().randomNeighbours(excluded, random))));
     }
 
     private void broadcast(Channel channel, PeerName source, GossipData data) {
-        outside.peers()
-                .whenRoutesAreCurrent(() -> outside.peers()
-                        .routes()
-                        .broadcastAll(source)
-                        .forEach(toLink(link -> link.broadcast(channel.name(), source, data))));
+        outside.peers().whenRoutesAreCurrent(() -> {
+            boolean waits = !source.equals(self) && (outside.peers().isSettling() || !heldBack.isEmpty());
+            Predicate<MeshLink> later = link -> waits && channel.isComparedOn(link);
+            List<MeshLink> next = links(outside.peers().routes().broadcastAll(source));
+            next.stream().filter(later.negate()).forEach(link -> link.broadcast(channel.name(), source, data));
+            if (next.stream().anyMatch(later)) {
+                holdBack(new Relayed(channel, source), data);
+            }
+        });
     }
 
-    private Consumer<PeerName> toLink(Consumer<MeshLink> send) {
-        return name -> outside.neighbours().apply(name).ifPresent(send);
+    /**
+     * While peers connect to each other, the one with the lowest name is the relay between all that are not connected yet.
+     * It waits, since those that connect meanwhile tell each other themselves.
+     */
+    private void holdBack(Relayed broadcast, GossipData data) {
+        if (heldBack.isEmpty()) {
+            scheduler.schedule(
+                    outside.peers().settlingTime(), () -> outside.peers().whenRoutesAreCurrent(this::relayHeldBack));
+        }
+        heldBack.merge(broadcast, data, GossipData::merge);
+    }
+
+    private void relayHeldBack() {
+        heldBack.forEach((held, data) -> links(outside.peers().routes().broadcastAll(held.source())).stream()
+                .filter(held.channel()::isComparedOn)
+                .forEach(link -> link.broadcast(held.channel().name(), held.source(), data)));
+        heldBack.clear();
+    }
+
+    private List<MeshLink> links(List<PeerName> neighbours) {
+        return neighbours.stream()
+                .flatMap(name -> outside.neighbours().apply(name).stream())
+                .toList();
     }
 
     private void onLoop(Runnable task) {
@@ -203,10 +265,12 @@ final class Channels {
     /** A payload received over a connection. */
     private final class Arrival implements Delivery {
         private final MeshLink from;
+        private final Channel channel;
         private final Consumer<GossipData> relay;
 
-        Arrival(MeshLink from, Consumer<GossipData> relay) {
+        Arrival(MeshLink from, Channel channel, Consumer<GossipData> relay) {
             this.from = from;
+            this.channel = channel;
             this.relay = relay;
         }
 
@@ -219,6 +283,13 @@ final class Channels {
         public void refuse(String text) {
             from.failed(text);
         }
+
+        @Override
+        public void askFor(PeerName owner) {
+            if (channel.isComparedOn(from)) {
+                onLoop(() -> comparisons.request(from, channel.name(), Map.of(owner, 0L)));
+            }
+        }
     }
 
     private final class Channel implements GossipChannel {
@@ -228,6 +299,10 @@ final class Channels {
         Channel(String name, Gossiper gossiper) {
             this.name = name;
             this.gossiper = gossiper;
+        }
+
+        boolean isComparedOn(MeshLink link) {
+            return gossiper instanceof ComparedGossiper && link.compares();
         }
 
         @Override
@@ -249,7 +324,7 @@ final class Channels {
 
         @Override
         public void gossip(GossipData data) {
-            onLoop(() -> Channels.this.gossip(this, data, self));
+            onLoop(() -> Channels.this.gossip(this, data, self, anyLink -> true));
         }
     }
 }

@@ -5,7 +5,9 @@ import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.gossip.Gossiper;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.topology.ConnectionSummary;
+import io.fastdp.mesh.topology.DescriptionChange;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerRemoval;
 import io.fastdp.mesh.topology.PeerSummary;
@@ -16,14 +18,17 @@ import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.TopologyCodec;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +50,11 @@ final class KnownPeers implements Gossiper {
      */
     private static final int PROMPT_ANNOUNCEMENTS = 10;
 
+    /** See {@link #settlingTime}. */
+    private static final Duration SETTLING_FOR_EACH = Duration.ofMillis(10);
+
+    private static final Duration LONGEST_SETTLING = Duration.ofSeconds(5);
+
     private static final Logger log = LoggerFactory.getLogger(KnownPeers.class);
 
     private final PeerName self;
@@ -56,7 +66,18 @@ final class KnownPeers implements Gossiper {
     private final RateLimit prompt;
     private final MeshScheduler scheduler;
     private final Set<PeerName> toAnnounce = new TreeSet<>();
+    private final Set<PeerName> toPassOn = new TreeSet<>();
+
+    /** The peers whose connections to this one have changed since version {@link #announced}. */
+    private final Set<PeerName> changed = new TreeSet<>();
+
+    /** The runs of peers that broadcast their changes; the next run may be of a program that does not. */
+    private final Map<PeerName, PeerUid> broadcasting = new HashMap<>();
+
     private final List<Runnable> waitingForRoutes = new ArrayList<>();
+    private long announced = DescriptionChange.WHOLE;
+    private Duration settlingTime = SETTLING_FOR_EACH;
+    private Duration settledAt = Duration.ZERO;
     private Topology topology;
     private volatile MeshView view;
 
@@ -65,15 +86,21 @@ final class KnownPeers implements Gossiper {
      *
      * @param referredTo the peers that a local connection in any state leads to
      * @param announce sends topology data to a random part of the neighbours
-     * @param tell sends topology data to one neighbour
+     * @param broadcast sends a change of the own description to all peers
+     * @param tell sends one neighbour the own description: the topology data or the change, whichever it takes
      * @param recalculated called after each calculation of routes, to look for targets
      */
     record Outside(
             Supplier<Set<PeerName>> referredTo,
             Consumer<GossipData> announce,
-            BiConsumer<PeerName, GossipData> tell,
+            Consumer<DescriptionChange> broadcast,
+            Teller tell,
             Runnable recalculated,
             Consumer<MeshEvent> events) {}
+
+    interface Teller {
+        void tell(PeerName neighbour, GossipData whole, DescriptionChange change);
+    }
 
     KnownPeers(PeerSummary self, MeshScheduler scheduler, RandomGenerator random, Outside outside) {
         this.self = self.name();
@@ -124,29 +151,63 @@ final class KnownPeers implements Gossiper {
         }
     }
 
+    /**
+     * How long to wait after a change for peers to connect directly, which spares fetching or relaying what they tell each
+     * other. Both cost in proportion to the largest description, and so does the wait: 2 s in a full mesh of 200.
+     */
+    Duration settlingTime() {
+        return settlingTime;
+    }
+
+    /** Whether routes have changed within the {@link #settlingTime}. */
+    boolean isSettling() {
+        return scheduler.uptime().compareTo(settledAt) < 0;
+    }
+
     void met(PeerSummary peer) {
         replace(topology.withMet(peer));
         ensureShortId();
     }
 
+    /** Notes that this run of a known peer broadcasts its changes. */
+    void broadcastsChanges(PeerSummary peer) {
+        if (isCurrentRun(peer.name(), peer.uid())) {
+            broadcasting.put(peer.name(), peer.uid());
+        }
+    }
+
+    /** Whether the known description is of a run that broadcasts its changes, or our own. */
+    boolean broadcastsChanges(PeerName peer) {
+        return peer.equals(self) || isCurrentRun(peer, broadcasting.get(peer));
+    }
+
+    private boolean isCurrentRun(PeerName peer, @Nullable PeerUid run) {
+        return topology.peer(peer)
+                .filter(known -> known.summary().uid().equals(run))
+                .isPresent();
+    }
+
     void connectionAdded(ConnectionSummary connection) {
+        changed.add(connection.remote());
         replace(topology.withConnection(connection));
         recalculation.request();
         announce(Set.of(self, connection.remote()));
     }
 
     void connectionEstablished(PeerName remote) {
+        changed.add(remote);
         replace(topology.withEstablished(remote));
         recalculation.request();
         announce(Set.of(self));
         if (prompt.acquire(scheduler.uptime()).isZero()) {
-            outside.tell().accept(remote, new TopologyData(toAnnounce, this::topology));
+            outside.tell().tell(remote, data(toAnnounce), ownChange());
             announcement.runNow();
         }
     }
 
     /** Removes unreachable peers at once, so that gossip does not add them again. */
     void connectionRemoved(PeerName remote) {
+        changed.add(remote);
         replace(topology.withoutConnection(remote));
         collect();
         recalculation.request();
@@ -161,6 +222,7 @@ final class KnownPeers implements Gossiper {
         replace(removal.topology());
         recalculation.request();
         for (PeerDescription peer : removal.removed()) {
+            broadcasting.remove(peer.name());
             log.info("Removed unreachable peer {}", peer.summary().id());
             outside.events().accept(new MeshEvent.PeerLost(peer.summary().id()));
         }
@@ -179,9 +241,9 @@ final class KnownPeers implements Gossiper {
         }
     }
 
-    private void replace(Topology changed) {
-        boolean remapped = changed.shortIds().remaps(topology.shortIds());
-        topology = changed;
+    private void replace(Topology next) {
+        boolean remapped = next.shortIds().remaps(topology.shortIds());
+        topology = next;
         if (remapped) {
             // Packets with that short id belong to another peer, so the old table must not stay in use for 100 ms.
             recalculation.runNow();
@@ -190,10 +252,18 @@ final class KnownPeers implements Gossiper {
 
     private void recalculate() {
         view = new MeshView(self, topology, Routes.of(topology), topology.shortIds(), view.generation() + 1);
+        int most = topology.peers().stream()
+                .mapToInt(peer -> peer.connections().size())
+                .max()
+                .orElseThrow();
+        settlingTime = Collections.min(List.of(SETTLING_FOR_EACH.multipliedBy(Math.max(1, most)), LONGEST_SETTLING));
+        settledAt = scheduler.uptime().plus(settlingTime);
         outside.events().accept(new MeshEvent.ViewChanged(view));
         List<Runnable> ready = List.copyOf(waitingForRoutes);
         waitingForRoutes.clear();
         ready.forEach(Runnable::run);
+        describing(toPassOn).ifPresent(outside.announce());
+        toPassOn.clear();
         outside.recalculated().run();
     }
 
@@ -203,9 +273,22 @@ final class KnownPeers implements Gossiper {
     }
 
     private void announceNow() {
-        GossipData data = new TopologyData(toAnnounce, this::topology);
+        outside.announce().accept(data(toAnnounce));
         toAnnounce.clear();
-        outside.announce().accept(data);
+        if (selfSummary().version() != announced) {
+            outside.broadcast().accept(ownChange());
+            announced = selfSummary().version();
+            changed.clear();
+        }
+    }
+
+    private DescriptionChange ownChange() {
+        return DescriptionChange.of(topology.self(), announced, changed);
+    }
+
+    /** Takes in descriptions from another channel; the news go on as gossip to neighbours that need them so. */
+    void take(List<PeerDescription> descriptions) {
+        toPassOn.addAll(merge(descriptions).improved());
     }
 
     @Override
@@ -215,27 +298,34 @@ final class KnownPeers implements Gossiper {
 
     @Override
     public Optional<GossipData> onBroadcast(PeerName source, byte[] payload) throws ProtocolException {
-        return describing(merge(payload).received());
+        return describing(merge(TopologyCodec.decode(payload)).received());
     }
 
     @Override
     public Optional<GossipData> onGossip(byte[] payload) throws ProtocolException {
-        return describing(merge(payload).improved());
+        return describing(merge(TopologyCodec.decode(payload)).improved());
     }
 
     @Override
     public Optional<GossipData> complete() {
-        return describing(topology.names());
+        return Optional.of(new TopologyData(topology.names(), this::topology, compared -> true));
     }
 
     private Optional<GossipData> describing(Set<PeerName> names) {
-        return names.isEmpty() ? Optional.empty() : Optional.of(new TopologyData(names, this::topology));
+        return names.isEmpty() ? Optional.empty() : Optional.of(data(names));
     }
 
-    private TopologyMerge merge(byte[] payload) throws ProtocolException {
-        TopologyMerge merged = topology.merge(TopologyCodec.decode(payload));
+    private GossipData data(Set<PeerName> names) {
+        return new TopologyData(names, this::topology, this::broadcastsChanges);
+    }
+
+    private TopologyMerge merge(List<PeerDescription> descriptions) {
+        TopologyMerge merged = topology.merge(descriptions);
         replace(merged.topology());
         if (merged.ownVersionRaised()) {
+            // Peers that know the earlier run can do nothing with a change.
+            announced = DescriptionChange.WHOLE;
+            recalculation.request();
             announce(Set.of(self));
         }
         if (merged.shortIdLost()) {

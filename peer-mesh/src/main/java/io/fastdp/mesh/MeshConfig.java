@@ -39,6 +39,12 @@ public record MeshConfig(
     /** Mesh protocol, section 1. */
     public static final int DEFAULT_CONNECTION_LIMIT = 200;
 
+    /**
+     * The feature of peers that tell only changes and compare states; announced as {@code 1} unless {@link
+     * #extraFeatures} has another value. Without it a peer gossips whole states, as Weave Net does.
+     */
+    public static final String COMPARES_STATES = "ComparesStates";
+
     public MeshConfig {
         if (port < 0 || port > 65535) {
             throw new IllegalArgumentException("port must be in range [0,65535], is " + port);

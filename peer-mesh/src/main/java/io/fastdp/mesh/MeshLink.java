@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * for what it offers as an {@link OverlayLink}.
  */
 final class MeshLink implements OverlayLink {
+    /** The value of the feature {@link MeshConfig#COMPARES_STATES}. */
+    static final String COMPARING = "1";
+
     private static final Logger log = LoggerFactory.getLogger(MeshLink.class);
 
     private final PeerConnection connection;
@@ -31,6 +34,7 @@ final class MeshLink implements OverlayLink {
     private final MeshScheduler scheduler;
     private final Outbox outbox;
     private final Runnable onEstablished;
+    private final boolean compares;
     private @Nullable OverlayConnection overlay;
     private State state = State.INTRODUCED;
     private boolean flushing;
@@ -60,6 +64,7 @@ final class MeshLink implements OverlayLink {
         this.connection = connection;
         this.introduction = introduction;
         this.scheduler = scheduler;
+        this.compares = compares(introduction.ours()) && compares(introduction.theirs());
         this.outbox = new Outbox(introduction.self());
         this.onEstablished = () -> onEstablished.accept(this);
     }
@@ -83,6 +88,15 @@ final class MeshLink implements OverlayLink {
     /** Both ends see each other in a trusted subnet. */
     boolean trusted() {
         return introduction.ours().trusted() && theirs().trusted();
+    }
+
+    /** Both ends tell only changes, and compare their states. */
+    boolean compares() {
+        return compares;
+    }
+
+    private static boolean compares(Features features) {
+        return COMPARING.equals(features.entries().get(MeshConfig.COMPARES_STATES));
     }
 
     State state() {
@@ -124,13 +138,22 @@ final class MeshLink implements OverlayLink {
     }
 
     void gossip(String channel, GossipData data) {
+        needed(data, introduction.self()).ifPresent(part -> answer(channel, part));
+    }
+
+    /** Sends all of a datum that the remote has asked for. */
+    void answer(String channel, GossipData data) {
         outbox.gossip(channel, data);
         flushSoon();
     }
 
     void broadcast(String channel, PeerName source, GossipData data) {
-        outbox.broadcast(channel, source, data);
+        needed(data, source).ifPresent(part -> outbox.broadcast(channel, source, part));
         flushSoon();
+    }
+
+    private Optional<GossipData> needed(GossipData data, PeerName source) {
+        return compares ? data.brief(source) : Optional.of(data);
     }
 
     /** Encoding waits for the end of this turn of the loop, so that what one message causes merges. */

@@ -15,6 +15,7 @@ import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerSummary;
+import io.fastdp.mesh.topology.Topology;
 import io.fastdp.mesh.wire.Features;
 import io.fastdp.mesh.wire.Introduced;
 import io.fastdp.mesh.wire.IntroductionSettings;
@@ -22,7 +23,9 @@ import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.ProtocolMessage;
 import io.fastdp.mesh.wire.SessionKey;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +46,9 @@ final class MeshLinks implements PeerConnection.Owner {
     /** The most accepted streams without an introduction; further ones are reset, to bound their memory. */
     static final int MOST_WITHOUT_INTRODUCTION = 512;
 
+    /** A peer that is out of reach is let in beyond the connection limit if no other peer has done so in this time. */
+    private static final Duration SECOND_TRY = Duration.ofSeconds(1);
+
     private static final Logger log = LoggerFactory.getLogger(MeshLinks.class);
 
     private final MeshConfig config;
@@ -54,6 +60,9 @@ final class MeshLinks implements PeerConnection.Owner {
     private final Map<PeerConnection, MeshLink> introduced = new LinkedHashMap<>();
     private final Map<PeerName, MeshLink> added = new TreeMap<>();
     private final NameConflicts namesakes = new NameConflicts();
+    /** When the connection limit first kept out each peer that was out of reach. */
+    private final Map<PeerName, Duration> keptOut = new HashMap<>();
+
     private final AtomicLong terminations = new AtomicLong();
     private final AtomicLong slowConsumers = new AtomicLong();
     private boolean stopped;
@@ -61,11 +70,17 @@ final class MeshLinks implements PeerConnection.Owner {
     /**
      * The parts of the mesh that this class uses.
      *
+     * @param greet sends the first words on a connection whose ends compare states
      * @param outcomes told the outcomes of dialled connections
      * @param changed runs when the status of a connection changes
      */
     record Outside(
-            KnownPeers peers, Channels channels, DialOutcomes outcomes, Consumer<MeshEvent> events, Runnable changed) {}
+            KnownPeers peers,
+            Channels channels,
+            Consumer<MeshLink> greet,
+            DialOutcomes outcomes,
+            Consumer<MeshEvent> events,
+            Runnable changed) {}
 
     /** @param mayBeUnknown accept any peer, because the operator gave the address or the remote dialled us */
     private record Handshake(Features ours, boolean mayBeUnknown) {}
@@ -237,15 +252,19 @@ final class MeshLinks implements PeerConnection.Owner {
             return;
         }
         int limit = config.connectionLimit();
-        if (limit > 0 && added.size() >= limit) {
+        if (limit > 0 && added.size() >= limit && (reachable || isFirstTry(name))) {
             link.connection().close(CloseReason.ERROR, "Connection limit reached (" + limit + ")");
             return;
         }
         PeerConnection connection = link.connection();
+        keptOut.remove(name);
         added.put(name, link);
         link.state(MeshLink.State.ADDED);
         String address = Addresses.text(connection.remoteAddress());
         outside.peers().connectionAdded(new ConnectionSummary(name, address, connection.outbound(), false));
+        if (link.compares()) {
+            outside.greet().accept(link);
+        }
         if (!reachable || restarted) {
             outside.channels().sendComplete(link);
         }
@@ -258,6 +277,14 @@ final class MeshLinks implements PeerConnection.Owner {
                         link.remote(), link.connectionUid(), connection.outbound(), restarted));
         outside.changed().run();
         link.confirmOverlay();
+    }
+
+    private boolean isFirstTry(PeerName peer) {
+        if (keptOut.size() >= Topology.MOST_PEERS) {
+            keptOut.clear();
+        }
+        Duration now = scheduler.uptime();
+        return now.minus(keptOut.computeIfAbsent(peer, first -> now)).compareTo(SECOND_TRY) < 0;
     }
 
     private boolean isRestarted(PeerSummary remote) {

@@ -9,9 +9,11 @@ import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
+import io.fastdp.mesh.topology.DescriptionChange;
 import io.fastdp.mesh.topology.PeerSummary;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,23 +36,30 @@ final class MeshLoop implements MeshTransport.Acceptor {
     private final Coalesced posting;
     private final Dialling dialling;
     private final GossipChannel topologyChannel;
+    private final TopologyChanges changes;
+
+    /** Empty if this peer is not to compare states: it then relays the channel unread. */
+    private final Optional<GossipChannel> changesChannel;
+
     private boolean stopped;
 
     MeshLoop(
-            MeshConfig config,
+            MeshConfig given,
             MeshTransport transport,
             MeshEnvironment environment,
             Overlay overlay,
             Consumer<MeshEvent> listener) {
-        this.config = config;
+        Map<String, String> features = new HashMap<>(given.extraFeatures());
+        features.putIfAbsent(MeshConfig.COMPARES_STATES, MeshLink.COMPARING);
+        this.config = given.withExtraFeatures(features);
         this.environment = environment;
         this.events = guarded(listener);
         this.scheduler = transport.scheduler();
         this.board = new MeshStatusBoard(config, scheduler);
         this.posting = new Coalesced(scheduler, Duration.ZERO, this::postStatus);
         PeerName self = config.identity().name();
-        KnownPeers.Outside forPeers =
-                new KnownPeers.Outside(this::referredTo, this::announce, this::tell, this::routesChanged, events);
+        KnownPeers.Outside forPeers = new KnownPeers.Outside(
+                this::referredTo, this::announce, this::broadcast, this::tell, this::routesChanged, events);
         this.peers = new KnownPeers(selfSummary(), scheduler, environment.random(), forPeers);
         this.channels = new Channels(self, scheduler, environment.random(), new Channels.Outside(peers, this::linkTo));
         this.dialling = new Dialling(
@@ -60,8 +69,12 @@ final class MeshLoop implements MeshTransport.Acceptor {
                 scheduler,
                 environment,
                 overlay,
-                new MeshLinks.Outside(peers, channels, dialling, events, posting::request));
+                new MeshLinks.Outside(peers, channels, this::greet, dialling, events, posting::request));
         this.topologyChannel = channels.add(KnownPeers.CHANNEL, peers);
+        this.changes = new TopologyChanges(peers, this::unicastChange);
+        this.changesChannel = MeshLink.COMPARING.equals(features.get(MeshConfig.COMPARES_STATES))
+                ? Optional.of(channels.add(TopologyChanges.CHANNEL, changes))
+                : Optional.empty();
     }
 
     private MeshLinks links() {
@@ -80,8 +93,27 @@ final class MeshLoop implements MeshTransport.Acceptor {
         topologyChannel.gossip(data);
     }
 
-    private void tell(PeerName neighbour, GossipData data) {
-        linkTo(neighbour).ifPresent(link -> link.gossip(KnownPeers.CHANNEL, data));
+    private void broadcast(DescriptionChange change) {
+        changesChannel.ifPresent(channel -> channel.broadcast(TopologyChanges.own(change)));
+    }
+
+    private void unicastChange(PeerName destination, byte[] payload) {
+        changesChannel.ifPresent(channel -> channel.unicast(destination, payload));
+    }
+
+    private void tell(PeerName neighbour, GossipData whole, DescriptionChange change) {
+        linkTo(neighbour).ifPresent(link -> {
+            link.gossip(KnownPeers.CHANNEL, whole);
+            if (link.compares()) {
+                link.gossip(TopologyChanges.CHANNEL, TopologyChanges.own(change));
+            }
+        });
+    }
+
+    private void greet(MeshLink link) {
+        peers.broadcastsChanges(link.theirs().peer());
+        link.gossip(TopologyChanges.CHANNEL, changes.greeting(link.theirs().peer()));
+        channels.comparisons().greet(link);
     }
 
     private PeerSummary selfSummary() {
@@ -155,6 +187,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
     }
 
     private void routesChanged() {
+        channels.comparisons().onRoutesChanged();
         dialling.evaluateSoon();
         posting.request();
     }

@@ -6,6 +6,7 @@ import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.connection.Subnet;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.topology.Topology;
@@ -13,12 +14,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.RandomAccess;
 
 /**
  * Collects the state for status pages. The loop publishes small immutable lists when they change; a reader on any
@@ -105,18 +108,34 @@ final class MeshStatusBoard {
 
     private static List<MeshStatus.PeerStatus> peers(Topology topology) {
         return topology.peers().stream()
-                .map(peer -> new MeshStatus.PeerStatus(peer.summary(), links(peer, topology)))
+                .map(peer -> new MeshStatus.PeerStatus(peer.summary(), new Links(peer.connections(), topology)))
                 .toList();
     }
 
-    private static List<MeshStatus.PeerLink> links(PeerDescription peer, Topology topology) {
-        return peer.connections().stream()
-                .map(connection -> new MeshStatus.PeerLink(
-                        idOf(connection.remote(), topology),
-                        connection.address(),
-                        connection.outbound(),
-                        connection.established()))
-                .toList();
+    /** A peer's connections, each made when it is read: 500 peers have 250 000, and most pages show none. Immutable. */
+    static final class Links extends AbstractList<MeshStatus.PeerLink> implements RandomAccess {
+        private final List<ConnectionSummary> connections;
+        private final Topology topology;
+
+        private Links(List<ConnectionSummary> connections, Topology topology) {
+            this.connections = connections;
+            this.topology = topology;
+        }
+
+        @Override
+        public MeshStatus.PeerLink get(int index) {
+            ConnectionSummary connection = connections.get(index);
+            return new MeshStatus.PeerLink(
+                    idOf(connection.remote(), topology),
+                    connection.address(),
+                    connection.outbound(),
+                    connection.established());
+        }
+
+        @Override
+        public int size() {
+            return connections.size();
+        }
     }
 
     private static PeerId idOf(PeerName name, Topology topology) {

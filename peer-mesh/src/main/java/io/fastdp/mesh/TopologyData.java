@@ -2,13 +2,15 @@ package io.fastdp.mesh;
 
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.Topology;
 import io.fastdp.mesh.wire.TopologyCodec;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +20,14 @@ import org.jspecify.annotations.Nullable;
 final class TopologyData implements GossipData {
     private final Set<PeerName> names;
     private final Supplier<Topology> topology;
+    private final Predicate<PeerName> toldOtherwise;
+    private @Nullable TopologyData brief;
     private @Nullable Topology encodedFrom;
     private List<byte[]> encoding = List.of();
 
-    TopologyData(Set<PeerName> names, Supplier<Topology> topology) {
+    /** @param toldOtherwise the peers of which neighbours that compare states hear on another channel */
+    TopologyData(Set<PeerName> names, Supplier<Topology> topology, Predicate<PeerName> toldOtherwise) {
+        this.toldOtherwise = toldOtherwise;
         this.names = Set.copyOf(names);
         this.topology = topology;
     }
@@ -32,8 +38,7 @@ final class TopologyData implements GossipData {
     public List<byte[]> encode() {
         Topology now = topology.get();
         if (encodedFrom != now) {
-            List<PeerDescription> peers = now.describe(names);
-            encoding = peers.isEmpty() ? List.of() : List.of(TopologyCodec.encode(peers));
+            encoding = TopologyCodec.encodeSplit(now.describe(names));
             encodedFrom = now;
         }
         return encoding;
@@ -47,6 +52,15 @@ final class TopologyData implements GossipData {
         }
         Set<PeerName> union = new TreeSet<>(names);
         union.addAll(other.names);
-        return new TopologyData(union, topology);
+        return new TopologyData(union, topology, toldOtherwise);
+    }
+
+    @Override
+    public Optional<GossipData> brief(PeerName source) {
+        if (brief == null) {
+            brief = new TopologyData(
+                    names.stream().filter(toldOtherwise.negate()).collect(Collectors.toSet()), topology, toldOtherwise);
+        }
+        return brief.names.isEmpty() ? Optional.empty() : Optional.of(brief);
     }
 }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -321,16 +322,51 @@ class MeshConnectionsTest {
     }
 
     @Test
-    void connectionLimitHolds() {
+    void connectionLimitHoldsAgainstPeersThatAreReachedThroughOthers() {
         Host a = harness.start(1, config -> config.withConnectionLimit(2).withDiscovery(false));
         List<Host> others = Stream.of(2, 3, 4, 5)
                 .map(number -> harness.start(number, config -> config.withDiscovery(false)))
                 .toList();
-
-        others.forEach(other -> other.connect(a));
+        others.forEach(other -> other.connect(others.get(0)));
         harness.advance(MOMENT);
 
+        others.forEach(other -> other.connect(a));
+        harness.advance(Duration.ofMinutes(10));
+
         assertThat(established(a)).hasSize(2);
+    }
+
+    @Test
+    void nodeThatComesToAFullMeshAtItsLimitReachesAll() {
+        List<Host> full = meshAtItsLimit(1, 21);
+        Host late = harness.start(22, config -> config.withConnectionLimit(20));
+
+        late.connect(full.toArray(Host[]::new));
+        harness.advance(Duration.ofMillis(900));
+        assertThat(established(late)).as("at the first try").isEmpty();
+
+        assertThat(harness.untilAgreed(harness.hosts(), Duration.ofSeconds(10))).isPresent();
+    }
+
+    @Test
+    void twoFullMeshesAtTheirLimitsJoin() {
+        List<Host> one = meshAtItsLimit(1, 3);
+        List<Host> other = meshAtItsLimit(4, 6);
+
+        one.get(0).connect(other.get(0));
+
+        assertThat(harness.untilAgreed(harness.hosts(), Duration.ofSeconds(30))).isPresent();
+    }
+
+    private List<Host> meshAtItsLimit(int first, int last) {
+        List<Host> hosts = IntStream.rangeClosed(first, last)
+                .mapToObj(number -> harness.start(number, config -> config.withConnectionLimit(last - first)))
+                .toList();
+        hosts.forEach(
+                host -> host.connect(hosts.stream().filter(peer -> peer != host).toArray(Host[]::new)));
+        harness.advance(Duration.ofMinutes(1));
+        assertThat(hosts).allSatisfy(host -> assertThat(established(host)).hasSize(last - first));
+        return hosts;
     }
 
     @Test

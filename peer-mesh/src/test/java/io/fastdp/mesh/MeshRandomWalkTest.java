@@ -7,6 +7,7 @@ import io.fastdp.mesh.testing.MeshHarness.Host;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -66,7 +67,11 @@ class MeshRandomWalkTest {
     }
 
     private static void join(MeshHarness harness, List<Host> hosts) {
-        Host host = harness.start(hosts.size() + 1);
+        // With every other seed a third of the peers gossips whole states.
+        boolean whole = harness.network().seed() % 2 == 0 && hosts.size() % 3 == 1;
+        Host host = harness.start(
+                hosts.size() + 1,
+                config -> whole ? config.withExtraFeatures(Map.of(MeshConfig.COMPARES_STATES, "0")) : config);
         if (!hosts.isEmpty()) {
             host.connect(hosts.get(0), hosts.get(harness.network().random().nextInt(hosts.size())));
         }

@@ -1,7 +1,10 @@
 package io.fastdp.mesh.connection;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Socket addresses as text: {@code ip:port}. */
@@ -19,6 +22,11 @@ public final class Addresses {
 
     /** The address in a peer's description, or null if it is no IPv4 address with a port (text of a remote). */
     static @Nullable InetSocketAddress parse(String text) {
+        return parse(text, new HashMap<>());
+    }
+
+    /** The same, where {@code hosts} keeps the hosts that were parsed. */
+    static @Nullable InetSocketAddress parse(String text, Map<String, InetAddress> hosts) {
         int colon = text.lastIndexOf(':');
         if (colon < 0 || text.length() > 21) {
             return null;
@@ -28,7 +36,13 @@ public final class Addresses {
             if (port < 1 || port > 65535) {
                 return null;
             }
-            return new InetSocketAddress(Subnet.literal(text.substring(0, colon)), port);
+            String host = text.substring(0, colon);
+            InetAddress address = hosts.get(host);
+            if (address == null) {
+                address = Subnet.literal(host);
+                hosts.put(host, address);
+            }
+            return new InetSocketAddress(address, port);
         } catch (NumberFormatException | UnknownHostException e) {
             return null;
         }

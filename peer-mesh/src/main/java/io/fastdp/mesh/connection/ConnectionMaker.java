@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -214,6 +215,8 @@ public final class ConnectionMaker {
     }
 
     private void addLearnt(Iterable<PeerDescription> known, Snapshot snapshot, Map<InetSocketAddress, Boolean> valid) {
+        // Hundreds of peers name the same host, and parsing takes longest.
+        Map<String, InetAddress> hosts = new HashMap<>();
         for (PeerDescription peer : known) {
             if (peer.summary().name().equals(settings.self())) {
                 continue;
@@ -223,7 +226,7 @@ public final class ConnectionMaker {
                 if (other.equals(settings.self()) || snapshot.peers().contains(other)) {
                     continue;
                 }
-                InetSocketAddress address = learntAddress(connection);
+                InetSocketAddress address = learntAddress(connection, hosts);
                 boolean another = settings.discovery() && valid.size() < LEARNT_TARGETS;
                 if (address != null
                         && !snapshot.addresses().contains(address)
@@ -234,8 +237,8 @@ public final class ConnectionMaker {
         }
     }
 
-    private @Nullable InetSocketAddress learntAddress(ConnectionSummary connection) {
-        InetSocketAddress address = Addresses.parse(connection.address());
+    private @Nullable InetSocketAddress learntAddress(ConnectionSummary connection, Map<String, InetAddress> hosts) {
+        InetSocketAddress address = Addresses.parse(connection.address(), hosts);
         if (address == null || connection.outbound()) {
             return address;
         }
@@ -289,7 +292,10 @@ public final class ConnectionMaker {
                 break;
             }
             int limit = settings.connectionLimit();
-            if (limit > 0 && allConnections + attempting >= limit) {
+            // At the limit one address after the other is tried that no peer is connected to: it may be of another full
+            // part of the mesh.
+            boolean mayJoinParts = attempting == 0 && !target.isMet();
+            if (limit > 0 && allConnections + attempting >= limit && !mayJoinParts) {
                 target.holdBack("Connection limit reached (" + limit + ")");
                 continue;
             }

@@ -24,6 +24,9 @@ public final class PeerConnection implements ByteStream.Listener {
     static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
     static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
     static final Duration HEARTBEAT = Duration.ofSeconds(30);
+    /** How often the timer runs during the introduction, so that it shows when the loop got no processor. */
+    private static final Duration WATCH = Duration.ofSeconds(1);
+
     /** More than this in the queue to the kernel, and the remote is not reading: two of the largest frames. */
     static final long QUEUE_LIMIT = 3L * MessageFramer.MAX_FRAME;
     /** Below this gossip is encoded and queued; above it waits, where it can merge. */
@@ -81,7 +84,7 @@ public final class PeerConnection implements ByteStream.Listener {
         readDeadline = scheduler.uptime().plus(HEADER_TIMEOUT);
         stream.start(this);
         stream.write(introduction.greeting().toArray());
-        armTimer(readDeadline);
+        armTimer(scheduler.uptime().plus(WATCH));
     }
 
     /** Whether this side dialled. */
@@ -224,21 +227,24 @@ public final class PeerConnection implements ByteStream.Listener {
     /** One timer serves read timeout and heartbeat: deadlines move with each message, the timer does not. */
     private void armTimer(Duration deadline) {
         Duration delay = deadline.minus(scheduler.uptime());
-        timer = scheduler.schedule(delay.isNegative() ? Duration.ZERO : delay, this::onTime);
+        timer = scheduler.schedule(delay.isNegative() ? Duration.ZERO : delay, () -> onTime(deadline));
     }
 
-    private void onTime() {
+    private void onTime(Duration due) {
         if (ended) {
             return;
         }
         Duration now = scheduler.uptime();
-        if (now.compareTo(readDeadline) >= 0) {
+        boolean expired = due.compareTo(readDeadline) >= 0 && now.minus(due).compareTo(WATCH) < 0;
+        // While the timer was overdue this loop neither read nor sent, which is not the remote's silence.
+        readDeadline = earlier(readDeadline.plus(now.minus(due)), now.plus(READ_TIMEOUT));
+        if (expired) {
             String path = Addresses.text(localAddress()) + "->" + Addresses.text(remoteAddress());
             close(CloseReason.TIMEOUT, "read tcp " + path + ": i/o timeout");
             return;
         }
         if (framer == null) {
-            armTimer(readDeadline);
+            armTimer(earlier(readDeadline, now.plus(WATCH)));
             return;
         }
         if (now.compareTo(nextHeartbeat) >= 0) {
@@ -246,7 +252,11 @@ public final class PeerConnection implements ByteStream.Listener {
             send(new ProtocolMessage.Heartbeat());
         }
         if (!ended) {
-            armTimer(readDeadline.compareTo(nextHeartbeat) < 0 ? readDeadline : nextHeartbeat);
+            armTimer(earlier(readDeadline, nextHeartbeat));
         }
+    }
+
+    private static Duration earlier(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
     }
 }

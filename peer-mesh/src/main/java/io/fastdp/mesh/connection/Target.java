@@ -57,6 +57,11 @@ final class Target {
         met = metByOthers;
     }
 
+    /** Whether another peer is connected to the address, which is then within reach without a connection of ours. */
+    boolean isMet() {
+        return met;
+    }
+
     /** Notes why the target is not dialled although it is due. */
     void holdBack(String reason) {
         error = reason;

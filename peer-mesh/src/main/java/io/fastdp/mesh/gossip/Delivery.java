@@ -1,5 +1,7 @@
 package io.fastdp.mesh.gossip;
 
+import io.fastdp.mesh.peer.PeerName;
+
 /**
  * Lets the owner of a channel relay or refuse a payload later, for example on a thread of its own. Thread-safe; calling
  * neither method drops the payload.
@@ -17,4 +19,10 @@ public interface Delivery {
      * @param text why, for the log and the status
      */
     void refuse(String text);
+
+    /**
+     * Asks the neighbour that the payload came from for the whole part of an owner, if it compares states: see {@link
+     * ComparedGossiper}.
+     */
+    default void askFor(PeerName owner) {}
 }

@@ -1,6 +1,8 @@
 package io.fastdp.mesh.gossip;
 
+import io.fastdp.mesh.peer.PeerName;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * State of a channel on its way to neighbours. It waits in one queue per connection, merges with what waits there
@@ -14,4 +16,13 @@ public interface GossipData {
 
     /** A datum that stands for both; neither of the two is altered. {@code later} comes from the same channel. */
     GossipData merge(GossipData later);
+
+    /**
+     * What a neighbour that compares states needs of this datum, as it hears the rest from its owners; by default all.
+     *
+     * @param source where a broadcast began; this peer for gossip
+     */
+    default Optional<GossipData> brief(PeerName source) {
+        return Optional.of(this);
+    }
 }

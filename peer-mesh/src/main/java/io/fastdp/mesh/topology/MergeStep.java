@@ -87,7 +87,7 @@ final class MergeStep {
 
     private TopologyMerge outcome() {
         boolean raised = ownVersion != self.summary().version();
-        Topology merged = new Topology(self.name(), peers);
+        Topology merged = before.with(peers, improved);
         Topology after = raised ? merged.withOwnVersion(ownVersion) : merged;
         boolean shortIdLost = after.lostShortId() && !before.lostShortId();
         return new TopologyMerge(after, received, improved, raised, shortIdLost, refused.size());

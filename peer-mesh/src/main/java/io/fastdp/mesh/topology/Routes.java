@@ -28,6 +28,20 @@ public final class Routes {
         return new Routes(RoutingView.established(index, topology), RoutingView.all(index, topology));
     }
 
+    /**
+     * The routes that another peer calculates from the same topology; far cheaper than {@link #of}.
+     *
+     * @throws IllegalArgumentException the peer is not in the topology
+     */
+    public Routes at(PeerName peer) {
+        return new Routes(established.at(peer), all.at(peer));
+    }
+
+    /** The other peers with which {@code peer} exchanges no data directly, ascending; none in a full mesh. */
+    public List<PeerName> notAdjacentTo(PeerName peer) {
+        return established.notAdjacentTo(peer);
+    }
+
     /** The neighbour to which data for {@code destination} goes; empty if it is unreachable or this peer itself. */
     public Optional<PeerName> unicast(PeerName destination) {
         return established.nextHop(destination);

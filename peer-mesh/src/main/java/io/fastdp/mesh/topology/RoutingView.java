@@ -2,6 +2,7 @@ package io.fastdp.mesh.topology;
 
 import io.fastdp.mesh.peer.PeerName;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
@@ -16,29 +17,36 @@ import org.jspecify.annotations.Nullable;
 final class RoutingView {
     private final PeerIndex index;
     private final BitSet[] edges;
-    private final NavigableMap<PeerName, PeerName> nextHops;
-    private final AtomicReferenceArray<@Nullable List<PeerName>> broadcasts;
+    private final int self;
 
-    private RoutingView(PeerIndex index, BitSet[] edges) {
+    /** For each peer the neighbour that leads to it, or {@link PeerIndex#ABSENT}; this peer leads to itself. */
+    private final int[] firstHops;
+
+    private final AtomicReferenceArray<@Nullable List<PeerName>> broadcasts;
+    private volatile @Nullable NavigableMap<PeerName, PeerName> nextHops;
+
+    private RoutingView(PeerIndex index, BitSet[] edges, int self) {
         this.index = index;
         this.edges = edges;
-        this.nextHops = Collections.unmodifiableNavigableMap(searchUnicast());
+        this.self = self;
+        this.firstHops = searchUnicast();
         this.broadcasts = new AtomicReferenceArray<>(index.size());
     }
 
     static RoutingView all(PeerIndex index, Topology topology) {
-        return new RoutingView(index, edges(index, topology, connection -> true));
+        return new RoutingView(index, edges(index, topology, connection -> true), index.self());
     }
 
     static RoutingView established(PeerIndex index, Topology topology) {
         BitSet[] described = edges(index, topology, ConnectionSummary::established);
         BitSet[] mutual = new BitSet[described.length];
         for (int from = 0; from < described.length; from++) {
-            int near = from;
             mutual[from] = new BitSet(described.length);
-            described[from].stream().filter(to -> described[to].get(near)).forEach(mutual[from]::set);
+            for (int to = described[from].nextSetBit(0); to >= 0; to = described[from].nextSetBit(to + 1)) {
+                mutual[from].set(to, described[to].get(from));
+            }
         }
-        return new RoutingView(index, mutual);
+        return new RoutingView(index, mutual, index.self());
     }
 
     private static BitSet[] edges(PeerIndex index, Topology topology, Predicate<ConnectionSummary> counts) {
@@ -57,16 +65,53 @@ final class RoutingView {
         return edges;
     }
 
+    /** The routes of another peer over the same edges. */
+    RoutingView at(PeerName peer) {
+        int number = index.of(peer);
+        if (number == PeerIndex.ABSENT) {
+            throw new IllegalArgumentException("no routes of " + peer + ", which is not in the topology");
+        }
+        return new RoutingView(index, edges, number);
+    }
+
     Optional<PeerName> nextHop(PeerName destination) {
-        return Optional.ofNullable(nextHops.get(destination)).filter(hop -> !hop.isUnknown());
+        int hop = firstHop(destination);
+        return hop == PeerIndex.ABSENT || hop == self ? Optional.empty() : Optional.of(index.name(hop));
     }
 
     boolean reaches(PeerName destination) {
-        return nextHops.containsKey(destination);
+        return firstHop(destination) != PeerIndex.ABSENT;
+    }
+
+    private int firstHop(PeerName destination) {
+        int number = index.of(destination);
+        return number == PeerIndex.ABSENT ? PeerIndex.ABSENT : firstHops[number];
     }
 
     NavigableMap<PeerName, PeerName> nextHops() {
-        return nextHops;
+        NavigableMap<PeerName, PeerName> known = nextHops;
+        if (known == null) {
+            NavigableMap<PeerName, PeerName> table = new TreeMap<>();
+            for (int to = 0; to < firstHops.length; to++) {
+                if (firstHops[to] != PeerIndex.ABSENT) {
+                    table.put(index.name(to), to == self ? PeerName.UNKNOWN : index.name(firstHops[to]));
+                }
+            }
+            known = Collections.unmodifiableNavigableMap(table);
+            nextHops = known;
+        }
+        return known;
+    }
+
+    List<PeerName> notAdjacentTo(PeerName peer) {
+        BitSet others = new BitSet(index.size());
+        others.set(0, index.size());
+        int number = index.of(peer);
+        if (number != PeerIndex.ABSENT) {
+            others.clear(number);
+            others.andNot(edges[number]);
+        }
+        return names(others);
     }
 
     List<PeerName> broadcast(PeerName source) {
@@ -83,27 +128,25 @@ final class RoutingView {
     }
 
     /** Breadth first from this peer; a peer inherits the first hop of the one that discovered it. */
-    private NavigableMap<PeerName, PeerName> searchUnicast() {
-        int self = index.self();
+    private int[] searchUnicast() {
         int[] firstHop = new int[index.size()];
-        NavigableMap<PeerName, PeerName> found = new TreeMap<>();
-        found.put(index.name(self), PeerName.UNKNOWN);
+        Arrays.fill(firstHop, PeerIndex.ABSENT);
+        firstHop[self] = self;
         BitSet seen = single(self);
         BitSet level = single(self);
         while (!level.isEmpty()) {
             BitSet next = new BitSet(index.size());
-            for (int at = level.nextSetBit(0); at >= 0; at = level.nextSetBit(at + 1)) {
+            for (int at = level.nextSetBit(0); at >= 0 && !isAll(seen); at = level.nextSetBit(at + 1)) {
                 BitSet fresh = unseen(at, seen);
                 for (int to = fresh.nextSetBit(0); to >= 0; to = fresh.nextSetBit(to + 1)) {
                     firstHop[to] = at == self ? to : firstHop[at];
-                    found.put(index.name(to), index.name(firstHop[to]));
                 }
                 seen.or(fresh);
                 next.or(fresh);
             }
             level = next;
         }
-        return found;
+        return firstHop;
     }
 
     /**
@@ -111,12 +154,11 @@ final class RoutingView {
      * broadcast from this peer only: all peers make the same search with the same result.
      */
     private List<PeerName> searchBroadcast(int source) {
-        int self = index.self();
         BitSet seen = single(source);
         BitSet level = single(source);
         while (!level.isEmpty()) {
             BitSet next = new BitSet(index.size());
-            for (int at = level.nextSetBit(0); at >= 0; at = level.nextSetBit(at + 1)) {
+            for (int at = level.nextSetBit(0); at >= 0 && !isAll(seen); at = level.nextSetBit(at + 1)) {
                 BitSet fresh = unseen(at, seen);
                 if (at == self) {
                     return names(fresh);
@@ -127,6 +169,10 @@ final class RoutingView {
             level = next;
         }
         return List.of();
+    }
+
+    private boolean isAll(BitSet peers) {
+        return peers.nextClearBit(0) >= index.size();
     }
 
     private BitSet unseen(int at, BitSet seen) {

@@ -47,8 +47,9 @@ public final class ShortIdTable {
      * drop cached forwarding state.
      */
     public boolean remaps(ShortIdTable previous) {
-        return previous.owners.entrySet().stream()
-                .anyMatch(entry -> !entry.getValue().equals(owners.get(entry.getKey())));
+        return !equals(previous)
+                && previous.owners.entrySet().stream()
+                        .anyMatch(entry -> !entry.getValue().equals(owners.get(entry.getKey())));
     }
 
     /** A short id without an owner: ten random tries, then a random one of all that are free; empty if none is. */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Every peer that this peer knows of, itself included, as last described. Immutable: each change gives a new topology.
@@ -35,9 +36,13 @@ public final class Topology {
     private final ShortIdTable shortIds;
 
     Topology(PeerName self, NavigableMap<PeerName, PeerDescription> peers) {
+        this(self, peers, ShortIdTable.of(peers.values()));
+    }
+
+    private Topology(PeerName self, NavigableMap<PeerName, PeerDescription> peers, ShortIdTable shortIds) {
         this.self = self;
         this.peers = Collections.unmodifiableNavigableMap(peers);
-        this.shortIds = ShortIdTable.of(peers.values());
+        this.shortIds = shortIds;
     }
 
     /** A topology in which this peer is alone. */
@@ -175,7 +180,18 @@ public final class Topology {
     private Topology with(PeerDescription description) {
         NavigableMap<PeerName, PeerDescription> changed = copyOfPeers();
         changed.put(description.name(), description);
-        return new Topology(self, changed);
+        return with(changed, List.of(description.name()));
+    }
+
+    /** A topology of other descriptions, of which only those of {@code replaced} are new and can have short ids. */
+    Topology with(NavigableMap<PeerName, PeerDescription> changed, Collection<PeerName> replaced) {
+        boolean sameIds =
+                replaced.stream().allMatch(name -> shortId(peers.get(name)).equals(shortId(changed.get(name))));
+        return sameIds ? new Topology(self, changed, shortIds) : new Topology(self, changed);
+    }
+
+    private static Optional<ShortId> shortId(@Nullable PeerDescription peer) {
+        return peer == null ? Optional.empty() : peer.summary().shortId();
     }
 
     private PeerDescription known(PeerName name) {
@@ -206,10 +222,13 @@ public final class Topology {
             Deque<PeerDescription> open = new ArrayDeque<>();
             met.add(topology.self().name());
             open.add(topology.self());
-            while (!open.isEmpty()) {
+            int found = 1;
+            // In a full mesh the own description leads to all peers.
+            while (!open.isEmpty() && found < topology.peers.size()) {
                 for (ConnectionSummary connection : open.remove().connections()) {
-                    if (met.add(connection.remote())) {
-                        topology.peer(connection.remote()).ifPresent(open::add);
+                    if (met.add(connection.remote()) && topology.peers.containsKey(connection.remote())) {
+                        open.add(topology.known(connection.remote()));
+                        found++;
                     }
                 }
             }

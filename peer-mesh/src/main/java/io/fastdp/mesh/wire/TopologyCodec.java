@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The payload of the topology channel: for each peer its summary and its connections (mesh protocol section 11.1). */
 public final class TopologyCodec {
@@ -43,12 +44,44 @@ public final class TopologyCodec {
     private static final GobType CONNECTIONS = GobType.slice("", CONNECTION);
 
     /** A full mesh of almost 550 peers; bounds what one payload makes us allocate. */
-    private static final int MOST_CONNECTIONS = 300_000;
+    static final int MOST_CONNECTIONS = 300_000;
 
-    private static final int LONGEST_NICK_NAME = 1024;
-    private static final int LONGEST_ADDRESS = 256;
+    static final int LONGEST_NICK_NAME = 1024;
+    static final int LONGEST_ADDRESS = 256;
+
+    /** The size at which a state is split: well below the largest frame, and fewer than {@link #MOST_CONNECTIONS}. */
+    private static final int LARGEST_PAYLOAD = 4 * 1024 * 1024;
+
+    /** What a connection takes beside its address, at most. */
+    private static final int CONNECTION_OCTETS = 16;
 
     private TopologyCodec() {}
+
+    /** The payloads that describe these peers, in their order: one up to some 350 peers, none for no peers. */
+    public static List<byte[]> encodeSplit(Collection<PeerDescription> peers) {
+        return split(peers, PeerDescription::connections).stream()
+                .map(TopologyCodec::encode)
+                .toList();
+    }
+
+    /** Divides peers among payloads that every receiver takes. */
+    static <T> List<List<T>> split(Collection<T> peers, Function<T, List<ConnectionSummary>> connections) {
+        List<List<T>> parts = new ArrayList<>();
+        long size = 0;
+        for (T peer : peers) {
+            long octets = LONGEST_NICK_NAME;
+            for (ConnectionSummary connection : connections.apply(peer)) {
+                octets += CONNECTION_OCTETS + connection.address().length();
+            }
+            if (parts.isEmpty() || size + octets > LARGEST_PAYLOAD) {
+                parts.add(new ArrayList<>());
+                size = 0;
+            }
+            parts.get(parts.size() - 1).add(peer);
+            size += octets;
+        }
+        return parts;
+    }
 
     /** The payload that describes these peers, in their order. */
     public static byte[] encode(Collection<PeerDescription> peers) {
@@ -146,13 +179,13 @@ public final class TopologyCodec {
         return text;
     }
 
-    private static void requireAtMost(int most, int found, String what) throws ProtocolException {
+    static void requireAtMost(int most, int found, String what) throws ProtocolException {
         if (found > most) {
             throw new ProtocolException("topology: more than " + most + " " + what);
         }
     }
 
-    private static PeerName requireName(PeerName name) throws ProtocolException {
+    static PeerName requireName(PeerName name) throws ProtocolException {
         if (name.isUnknown()) {
             throw new ProtocolException("topology: description without a peer name");
         }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -76,6 +77,7 @@ final class OriginalPeer implements Overlay, AutoCloseable {
                 Optional.of(password).filter(it -> !it.isEmpty()).map(Password::of);
         MeshConfig config = MeshConfig.of(identity)
                 .withSecurity(new MeshConfig.Security(secret, List.of()))
+                .withExtraFeatures(Map.of(MeshConfig.COMPARES_STATES, "0"))
                 .withDiscovery(false);
         // Its thread begins here, and so all its sockets belong to the node.
         mesh = namespace.call(() -> {

@@ -1,0 +1,245 @@
+package io.fastdp.mesh;
+
+import io.fastdp.mesh.connection.MeshScheduler;
+import io.fastdp.mesh.gossip.ComparedGossiper;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.topology.ConnectionSummary;
+import io.fastdp.mesh.topology.Topology;
+import io.fastdp.mesh.wire.ComparisonMessage;
+import io.fastdp.mesh.wire.Octets;
+import io.fastdp.mesh.wire.ProtocolException;
+import io.fastdp.mesh.wire.ProtocolMessage;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the parts of states that broadcasts did not bring, without sending whole states: a neighbour gets a checksum of
+ * each channel, answers one that differs with a number for each owner, and is asked for the parts that are wanted here.
+ * Confined to the mesh loop.
+ *
+ * <p>Every peer tells its own neighbours of itself. What lies behind them is fetched from the next hops soon after routes
+ * have changed; all else is left to a random neighbour every ten seconds.
+ */
+final class Comparisons {
+    static final String CHANNEL = "fastdp-compare";
+
+    private static final Duration FIRST = Duration.ofSeconds(2);
+    private static final Duration INTERVAL = Duration.ofSeconds(10);
+
+    /** For so long a part is not asked for again, though many neighbours offer it. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(Comparisons.class);
+
+    private final MeshScheduler scheduler;
+    private final RandomGenerator random;
+    private final Channels.Outside outside;
+    private final Map<String, ComparedGossiper> channels = new ConcurrentSkipListMap<>();
+    private final Map<Part, MeshLink> requested = new HashMap<>();
+    private final Coalesced forgetting;
+    private MeshScheduler.@Nullable Timer catchingUp;
+    private boolean stopped;
+
+    private record Part(String channel, PeerName owner, long digest) {}
+
+    Comparisons(MeshScheduler scheduler, RandomGenerator random, Channels.Outside outside) {
+        this.scheduler = scheduler;
+        this.random = random;
+        this.outside = outside;
+        this.forgetting = new Coalesced(scheduler, PATIENCE, requested::clear);
+    }
+
+    /** From any thread. */
+    void add(String channel, ComparedGossiper gossiper) {
+        channels.put(channel, gossiper);
+    }
+
+    void start() {
+        scheduler.schedule(FIRST, this::periodic);
+    }
+
+    void stop() {
+        stopped = true;
+        forgetting.cancel();
+    }
+
+    private void periodic() {
+        if (stopped) {
+            return;
+        }
+        scheduler.schedule(INTERVAL, this::periodic);
+        List<MeshLink> links = comparing(
+                outside.peers().topology().self().connections().stream().map(ConnectionSummary::remote));
+        if (!links.isEmpty()) {
+            MeshLink link = links.get(random.nextInt(links.size()));
+            sendChecksums(List.of(link));
+            eachChannel((channel, gossiper) -> gossiper.reminder().ifPresent(data -> link.answer(channel, data)));
+        }
+    }
+
+    private List<MeshLink> comparing(Stream<PeerName> neighbours) {
+        return neighbours
+                .flatMap(name -> outside.neighbours().apply(name).stream())
+                .filter(MeshLink::compares)
+                .toList();
+    }
+
+    /** Catches exceptions of a channel's owner, so that the other channels are compared nevertheless. */
+    private void eachChannel(BiConsumer<String, ComparedGossiper> work) {
+        channels.forEach((channel, gossiper) -> {
+            try {
+                work.accept(channel, gossiper);
+            } catch (RuntimeException bug) {
+                log.error("gossip channel {} is not compared because of a fault of ours", channel, bug);
+            }
+        });
+    }
+
+    void onRoutesChanged() {
+        if (nextHops().isEmpty()) {
+            Optional.ofNullable(catchingUp).ifPresent(MeshScheduler.Timer::cancel);
+            catchingUp = null;
+        } else if (catchingUp == null) {
+            catchUpAfter(outside.peers().settlingTime());
+        }
+    }
+
+    /** The neighbours that compare and lead to other peers. */
+    private List<MeshLink> nextHops() {
+        return comparing(outside.peers().routes().unicastAllTable().entrySet().stream()
+                .filter(route -> !route.getKey().equals(route.getValue()))
+                .map(Map.Entry::getValue)
+                .distinct());
+    }
+
+    /** Repeated for a while if peers are still known by name only: the next hop may have had to ask for them, too. */
+    private void catchUpAfter(Duration wait) {
+        catchingUp = scheduler.schedule(wait, () -> {
+            catchingUp = null;
+            sendChecksums(nextHops());
+            boolean undescribed = outside.peers().topology().peers().stream()
+                    .anyMatch(peer -> peer.summary().uid().isNone());
+            if (!stopped && undescribed && wait.compareTo(FIRST) < 0) {
+                catchUpAfter(wait.multipliedBy(2));
+            }
+        });
+    }
+
+    /** Offers a new neighbour the parts that concern the two of us. */
+    void greet(MeshLink link) {
+        Set<PeerName> owners =
+                Set.of(outside.peers().selfSummary().name(), link.remote().name(), ComparedGossiper.SHARED);
+        eachChannel((channel, gossiper) -> {
+            // The topology's own greeting says as much.
+            if (!channel.equals(TopologyChanges.CHANNEL)) {
+                send(link, ComparisonMessage.Kind.OFFER, channel, digests(gossiper, owners::contains));
+            }
+        });
+    }
+
+    private void sendChecksums(List<MeshLink> links) {
+        eachChannel((channel, gossiper) -> {
+            Map<PeerName, Long> checksum = checksum(digests(gossiper));
+            links.forEach(link -> send(link, ComparisonMessage.Kind.CHECKSUM, channel, checksum));
+        });
+    }
+
+    /** Without the parts of peers that have left the mesh, which each peer forgets at another time. */
+    private Map<PeerName, Long> digests(ComparedGossiper gossiper) {
+        Topology topology = outside.peers().topology();
+        return digests(
+                gossiper,
+                owner -> owner.equals(ComparedGossiper.SHARED)
+                        || topology.peer(owner).isPresent());
+    }
+
+    private static Map<PeerName, Long> digests(ComparedGossiper gossiper, Predicate<PeerName> owners) {
+        Map<PeerName, Long> digests = new LinkedHashMap<>(gossiper.digests());
+        digests.keySet().removeIf(owners.negate());
+        return digests;
+    }
+
+    private static Map<PeerName, Long> checksum(Map<PeerName, Long> digests) {
+        long sum = 0;
+        for (Map.Entry<PeerName, Long> each : digests.entrySet()) {
+            if (each.getValue() != 0) {
+                sum += ComparedGossiper.digest(
+                        ComparedGossiper.digest(0, each.getKey().value()), each.getValue());
+            }
+        }
+        return Map.of(ComparedGossiper.SHARED, sum);
+    }
+
+    /** A channel that is not compared here is ignored: the neighbour may have more channels. */
+    void onMessage(MeshLink from, byte[] payload) throws ProtocolException {
+        ComparisonMessage message = ComparisonMessage.decode(payload).orElse(null);
+        ComparedGossiper gossiper = message == null ? null : channels.get(message.channel());
+        if (message == null || gossiper == null) {
+            return;
+        }
+        String channel = message.channel();
+        switch (message.kind()) {
+            case CHECKSUM -> {
+                Map<PeerName, Long> ours = digests(gossiper);
+                if (!checksum(ours).equals(message.numbers())) {
+                    send(from, ComparisonMessage.Kind.OFFER, channel, ours);
+                }
+            }
+            case OFFER -> {
+                Map<PeerName, Long> ours = gossiper.digests();
+                Map<PeerName, Long> differing = new LinkedHashMap<>(message.numbers());
+                differing
+                        .entrySet()
+                        .removeIf(theirs -> theirs.getValue().equals(ours.getOrDefault(theirs.getKey(), 0L)));
+                differing
+                        .keySet()
+                        .retainAll(gossiper.wanted(Collections.unmodifiableMap(new LinkedHashMap<>(differing))));
+                request(from, channel, differing);
+            }
+            case REQUEST -> gossiper.parts(message.numbers().keySet()).ifPresent(data -> from.answer(channel, data));
+        }
+    }
+
+    /** Asks a neighbour for parts, but for those that were just asked for on a connection that still exists. */
+    void request(MeshLink link, String channel, Map<PeerName, Long> digests) {
+        Map<PeerName, Long> open = new LinkedHashMap<>(digests);
+        requested.values().removeIf(asked -> asked.state() == MeshLink.State.ENDED);
+        open.entrySet()
+                .removeIf(
+                        each -> requested.putIfAbsent(new Part(channel, each.getKey(), each.getValue()), link) != null);
+        if (requested.size() > Topology.MOST_PEERS * channels.size()) {
+            requested.clear();
+        }
+        forgetting.request();
+        send(link, ComparisonMessage.Kind.REQUEST, channel, open);
+        if (open.containsKey(ComparedGossiper.SHARED)) {
+            // Every peer changes that part, so the neighbour lacks something, too; one way alone spreads it half as
+            // fast.
+            Optional.ofNullable(channels.get(channel))
+                    .flatMap(gossiper -> gossiper.parts(Set.of(ComparedGossiper.SHARED)))
+                    .ifPresent(data -> link.answer(channel, data));
+        }
+    }
+
+    private void send(MeshLink link, ComparisonMessage.Kind kind, String channel, Map<PeerName, Long> numbers) {
+        if (!numbers.isEmpty()) {
+            byte[] payload = new ComparisonMessage(kind, channel, numbers).encode();
+            link.send(new ProtocolMessage.Gossip(
+                    CHANNEL, outside.peers().selfSummary().name(), Octets.of(payload)));
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.fastdp.mesh.gossip;
+
+import io.fastdp.mesh.peer.PeerName;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The owner of a channel whose state consists of parts, one for each peer, and whose changes are broadcast. Neighbours
+ * that compare states are sent neither its complete state nor what one of them has told: the mesh finds out by
+ * checksums which parts they lack. All other neighbours are served as by any {@link Gossiper}.
+ */
+public interface ComparedGossiper extends Gossiper {
+    /** The owner of a part that belongs to no single peer. */
+    PeerName SHARED = PeerName.UNKNOWN;
+
+    /** A number for each owner that changes with its part, and is the same at all peers that have it; 0 for an empty part. */
+    Map<PeerName, Long> digests();
+
+    /** These owners' parts, which the neighbour receives by {@link #onGossip}; empty if there are none. */
+    Optional<GossipData> parts(Set<PeerName> owners);
+
+    /** Which parts to ask a neighbour for, given those of its digests that differ from ours; by default all. */
+    default Set<PeerName> wanted(Map<PeerName, Long> differing) {
+        return differing.keySet();
+    }
+
+    /** What a neighbour is sent with the periodic checksum, since no digest shows it; by default nothing. */
+    default Optional<GossipData> reminder() {
+        return Optional.empty();
+    }
+
+    /** Adds a number to a digest, in a way that depends on the order of numbers and that all releases share. */
+    static long digest(long digest, long number) {
+        long mixed = (digest + number + 1) * 0x9e3779b97f4a7c15L;
+        mixed = (mixed ^ mixed >>> 32) * 0xbf58476d1ce4e5b9L;
+        return mixed ^ mixed >>> 29;
+    }
+}

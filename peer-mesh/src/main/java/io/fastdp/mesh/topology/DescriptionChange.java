@@ -1,0 +1,92 @@
+package io.fastdp.mesh.topology;
+
+import io.fastdp.mesh.peer.PeerName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What has changed in a peer's description since an earlier version. It holds the present state of each connection that
+ * changed meanwhile, so it also applies to every version in between. Immutable.
+ *
+ * @param summary the peer, with its new version
+ * @param since the earlier version; {@link #WHOLE} if none is needed
+ * @param removed the peers whose connections have ended
+ * @param put the connections that are new or changed, which are the last ones of the description
+ */
+public record DescriptionChange(PeerSummary summary, long since, List<PeerName> removed, List<ConnectionSummary> put) {
+    /** The version of every peer's first description, which has no connections. */
+    public static final long WHOLE = 0;
+
+    public DescriptionChange {
+        removed = List.copyOf(removed);
+        put = List.copyOf(put);
+    }
+
+    /** The whole description. */
+    public static DescriptionChange of(PeerDescription description) {
+        return new DescriptionChange(description.summary(), WHOLE, List.of(), description.connections());
+    }
+
+    /** The change from version {@code since} to {@code description}, which concerns the connections to {@code changed}. */
+    public static DescriptionChange of(PeerDescription description, long since, Set<PeerName> changed) {
+        if (since == WHOLE) {
+            return of(description);
+        }
+        List<ConnectionSummary> put = description.connections().stream()
+                .filter(connection -> changed.contains(connection.remote()))
+                .toList();
+        Set<PeerName> removed = new TreeSet<>(changed);
+        put.forEach(connection -> removed.remove(connection.remote()));
+        return new DescriptionChange(description.summary(), since, List.copyOf(removed), put);
+    }
+
+    /** The peer's name. */
+    public PeerName name() {
+        return summary.name();
+    }
+
+    /** Whether this change continues the description with that summary. */
+    public boolean follows(PeerSummary known) {
+        return known.uid().equals(summary.uid())
+                && Long.compareUnsigned(since, known.version()) <= 0
+                && Long.compareUnsigned(known.version(), summary.version()) < 0;
+    }
+
+    /** The new description; empty if it cannot be made from the known one, or would be larger than a mesh. */
+    public Optional<PeerDescription> applyTo(PeerDescription known) {
+        if (since == WHOLE) {
+            return Optional.of(new PeerDescription(summary, put));
+        }
+        return follows(known.summary())
+                ? Optional.of(new PeerDescription(summary, after(known.connections())))
+                        .filter(description -> description.connections().size() < Topology.MOST_PEERS)
+                : Optional.empty();
+    }
+
+    /** One change for this and a later one of the same peer; the later one alone if there is a gap between them. */
+    public DescriptionChange then(DescriptionChange later) {
+        if (later.since == WHOLE || !later.follows(summary)) {
+            return later;
+        }
+        List<ConnectionSummary> connections = later.after(put);
+        Set<PeerName> gone = new TreeSet<>(removed);
+        gone.addAll(later.removed);
+        connections.forEach(connection -> gone.remove(connection.remote()));
+        return connections.size() + gone.size() < Topology.MOST_PEERS
+                ? new DescriptionChange(later.summary, since, List.copyOf(gone), connections)
+                : later;
+    }
+
+    private List<ConnectionSummary> after(List<ConnectionSummary> earlier) {
+        Set<PeerName> changed = new HashSet<>(removed);
+        put.forEach(connection -> changed.add(connection.remote()));
+        List<ConnectionSummary> connections = new ArrayList<>(earlier);
+        connections.removeIf(connection -> changed.contains(connection.remote()));
+        connections.addAll(put);
+        return connections;
+    }
+}
