@@ -8,6 +8,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The state that a peer sends to others: one with a ring sends the ring; one without sends its election, even without
@@ -48,5 +50,21 @@ public record AllocationState(
     /** The same state with these declarations. */
     public AllocationState telling(Departed told) {
         return new AllocationState(now, nickNames, claims, ring, told);
+    }
+
+    /** A state without a ring, cut to the nicknames and claims of these peers. */
+    public AllocationState only(Set<PeerName> peers) {
+        return new AllocationState(
+                now,
+                only(nickNames, peers::contains),
+                claims.map(all -> only(all, voter -> peers.contains(voter.name()))),
+                ring,
+                departed);
+    }
+
+    private static <K, V> Map<K, V> only(Map<K, V> all, Predicate<K> kept) {
+        Map<K, V> some = new LinkedHashMap<>(all);
+        some.keySet().removeIf(kept.negate());
+        return some;
     }
 }

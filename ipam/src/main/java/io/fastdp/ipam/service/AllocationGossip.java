@@ -4,14 +4,18 @@ import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.gossip.AllocationCodec;
 import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.gossip.AllocationState;
+import io.fastdp.ipam.ring.Ring;
 import io.fastdp.ipam.service.AllocatorWork.Job;
+import io.fastdp.mesh.gossip.ComparedGossiper;
 import io.fastdp.mesh.gossip.Delivery;
 import io.fastdp.mesh.gossip.GossipData;
-import io.fastdp.mesh.gossip.Gossiper;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.ProtocolException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -24,9 +28,12 @@ import org.slf4j.LoggerFactory;
  * state that the allocator refuses closes it after the allocator's turn. Each message carries the state that was
  * published last, encoded when it is sent.
  *
+ * <p>Neighbours that compare states fetch a ring as one part. Of an election each voter has a part, and broadcasts only
+ * that: with all claims, a message of each of 200 voters would have 300 kB.
+ *
  * <p>Thread-safe: the mesh calls the gossiper's methods on its loop, the allocator's thread publishes.
  */
-final class AllocationGossip implements Gossiper {
+final class AllocationGossip implements ComparedGossiper {
     /** Name of the channel. */
     static final String CHANNEL = "IPallocation";
 
@@ -41,6 +48,7 @@ final class AllocationGossip implements Gossiper {
     private final PeerClocks clocks;
     private final AtomicReference<@Nullable Published> published = new AtomicReference<>();
     private final AtomicInteger waiting = new AtomicInteger();
+    private final GossipData whole = new NewestState(Set.of(SHARED));
 
     /**
      * A channel without a state to send.
@@ -60,7 +68,7 @@ final class AllocationGossip implements Gossiper {
 
     /** What to send: the state that is published at the moment of sending. */
     GossipData newest() {
-        return new NewestState();
+        return whole;
     }
 
     /** Makes room for another message after one was handled. */
@@ -133,15 +141,42 @@ final class AllocationGossip implements Gossiper {
         return published.get() == null ? Optional.empty() : Optional.of(newest());
     }
 
-    private List<byte[]> payloads() {
+    @Override
+    public Map<PeerName, Long> digests() {
         Published state = published.get();
-        return state == null ? List.of() : List.of(state.payload());
+        return state == null ? Map.of() : state.digests();
     }
 
-    /** A state and its encoded form, which is made at first use. */
+    @Override
+    public Optional<GossipData> parts(Set<PeerName> owners) {
+        return Optional.of(new NewestState(owners));
+    }
+
+    @Override
+    public Optional<GossipData> reminder() {
+        return Optional.of(new NewestState(Set.of()));
+    }
+
+    /**
+     * The payload with these owners' parts. Without any it tells the time of day; but a peer without space sends its ring,
+     * which does not show that it holds a copy, and the others wait for its addresses if they leave that ring.
+     */
+    private byte[] payload(Published now, Set<PeerName> owners) {
+        Optional<Ring> ring = now.state.ring();
+        if (owners.isEmpty() && ring.filter(ours -> ours.ownedSpans().isEmpty()).isEmpty()) {
+            return AllocationCodec.encodeState(AllocationState.observing(clocks.seconds(), Map.of()));
+        }
+        return ring.isPresent() || owners.contains(SHARED)
+                ? now.payload()
+                : AllocationCodec.encodeState(now.state.only(owners));
+    }
+
+    /** A state with its encoded form and its digests, which are made at first use. */
     private static final class Published {
         private final AllocationState state;
+
         private byte @Nullable [] payload;
+        private @Nullable Map<PeerName, Long> digests;
 
         Published(AllocationState state) {
             this.state = state;
@@ -155,17 +190,38 @@ final class AllocationGossip implements Gossiper {
             }
             return known;
         }
+
+        synchronized Map<PeerName, Long> digests() {
+            if (digests == null) {
+                digests = StateDigests.of(state);
+            }
+            return digests;
+        }
     }
 
     private final class NewestState implements GossipData {
+        private final Set<PeerName> owners;
+
+        NewestState(Set<PeerName> owners) {
+            this.owners = owners;
+        }
+
         @Override
         public List<byte[]> encode() {
-            return payloads();
+            Published state = published.get();
+            return state == null ? List.of() : List.of(payload(state, owners));
         }
 
         @Override
         public GossipData merge(GossipData later) {
-            return this;
+            Set<PeerName> both = new HashSet<>(owners);
+            both.addAll(((NewestState) later).owners);
+            return new NewestState(both);
+        }
+
+        @Override
+        public Optional<GossipData> brief(PeerName source) {
+            return Optional.of(new NewestState(Set.of(source)));
         }
     }
 }

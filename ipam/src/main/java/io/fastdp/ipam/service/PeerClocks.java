@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerClocks {
     private static final Duration TOLERATED = Duration.ofMinutes(1);
-    /** Longer than the interval of half a minute at which states arrive. */
+    /** Longer than the interval at which states arrive, of half a minute at most. */
     private static final Duration VALID = Duration.ofMinutes(2);
 
     private final InstantSource clock;
@@ -37,6 +37,11 @@ final class PeerClocks {
         if (ahead > TOLERATED.toSeconds()) {
             last = new Ahead(source.map(PeerName::toString).orElse("another node"), Duration.ofSeconds(ahead), now);
         }
+    }
+
+    /** This node's time, in seconds since 1970. */
+    long seconds() {
+        return clock.instant().getEpochSecond();
     }
 
     /** The line for the operator, if a clock is ahead. */
