@@ -3,6 +3,7 @@ package io.fastdp.sleeve.forwarder;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.sleeve.crypto.PacketOpener;
 import io.fastdp.sleeve.crypto.PacketSealer;
+import io.fastdp.sleeve.path.PathSources;
 import io.fastdp.sleeve.path.PathView;
 import io.fastdp.sleeve.path.SleevePath;
 import io.fastdp.sleeve.path.UdpAddress;
@@ -19,6 +20,7 @@ final class SleeveLink {
     private final Outlet dontFragment;
     private final Outlet mayFragment;
     private Duration nextTick = SleevePath.NEVER;
+    private @Nullable PathSources sources;
 
     SleeveLink(PeerName self, SleeveSetup setup) {
         this.setup = setup;
@@ -56,9 +58,12 @@ final class SleeveLink {
         return path.view();
     }
 
-    /** To be called after each method of the path that changes it. */
-    void pathChanged() {
+    /** To be called after each method of the path that changes it; returns whether it accepts other sources. */
+    boolean pathChanged() {
         nextTick = path.nextTick();
+        PathSources before = sources;
+        sources = path.sources();
+        return !sources.equals(before);
     }
 
     /** When the path has work to do; stored, since asking the path creates objects. */

@@ -16,6 +16,9 @@ final class SleevePaths {
     private final SleeveListener listener;
     private boolean changed;
 
+    /** No path has work before this time, so that a batch of frames costs no look at each of them. */
+    private Duration nextTick = SleevePath.NEVER;
+
     SleevePaths(SleeveState state, PacketOutbox outbox, SleeveListener listener) {
         this.state = state;
         this.outbox = outbox;
@@ -32,6 +35,7 @@ final class SleevePaths {
     void confirm(long connection) {
         tell(connection, (link, now) -> {
             state.links().confirm(link);
+            changed = true;
             return link.path().confirm(now);
         });
     }
@@ -67,25 +71,25 @@ final class SleevePaths {
 
     /** Does the work that is due. */
     void tick() {
+        if (nextTick.compareTo(state.now()) > 0) {
+            return;
+        }
+        Duration first = SleevePath.NEVER;
         for (SleeveLink link : state.links().all()) {
             if (link.nextTick().compareTo(state.now()) <= 0) {
                 run(link, link.path().tick(state.now()));
             }
+            first = link.nextTick().compareTo(first) < 0 ? link.nextTick() : first;
         }
+        nextTick = first;
     }
 
-    /** When {@link #tick} has work to do. */
+    /** When {@link #tick} may have work to do. */
     Duration nextTick() {
-        Duration next = SleevePath.NEVER;
-        for (SleeveLink link : state.links().all()) {
-            if (link.nextTick().compareTo(next) < 0) {
-                next = link.nextTick();
-            }
-        }
-        return next;
+        return nextTick;
     }
 
-    /** Whether a connection or its path has changed since the last call. */
+    /** Whether a connection or the sources of its path have changed since the last call. */
     boolean takeChanged() {
         boolean result = changed;
         changed = false;
@@ -93,8 +97,8 @@ final class SleevePaths {
     }
 
     private void run(SleeveLink link, List<PathEffect> effects) {
-        changed = true;
-        link.pathChanged();
+        changed |= link.pathChanged();
+        nextTick = link.nextTick().compareTo(nextTick) < 0 ? link.nextTick() : nextTick;
         if (!effects.isEmpty()) {
             Performer performer = new Performer(link);
             effects.forEach(effect -> effect.runBy(performer));

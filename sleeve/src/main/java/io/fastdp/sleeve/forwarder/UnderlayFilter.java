@@ -30,6 +30,9 @@ final class UnderlayFilter {
     /** Most peers that fit into the filter program; with more of them, all packets are accepted. */
     private static final int MOST_NAMES = SocketFilter.MOST / 24;
 
+    private static final SocketFilter ACCEPT_ALL =
+            new SocketFilter.Writer().accept().done();
+
     /**
      * The accepted packets of one sender.
      *
@@ -54,6 +57,10 @@ final class UnderlayFilter {
     /** Updates the filter; to be called after connections or paths have changed, and at {@link #nextUpdate}. */
     void update(SleeveLinks links, Duration now) {
         nextUpdate = SleevePath.NEVER;
+        if (links.all().size() > MOST_NAMES) {
+            attach(ACCEPT_ALL);
+            return;
+        }
         List<Wanted> wanted = new ArrayList<>();
         for (SleeveLink link : links.all()) {
             if (links.from(link.peer()) == link) {
@@ -77,10 +84,10 @@ final class UnderlayFilter {
     }
 
     static SocketFilter program(List<Wanted> wanted) {
-        SocketFilter.Writer program = new SocketFilter.Writer();
         if (wanted.size() > MOST_NAMES) {
-            return program.accept().done();
+            return ACCEPT_ALL;
         }
+        SocketFilter.Writer program = new SocketFilter.Writer();
         int nextName = program.drop().here();
         for (Wanted peer : wanted) {
             if (peer.addresses().isEmpty()) {

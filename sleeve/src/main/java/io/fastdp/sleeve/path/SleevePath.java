@@ -4,6 +4,7 @@ import io.fastdp.sleeve.wire.PacketFormat;
 import io.fastdp.sleeve.wire.SpecialFrame;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -115,6 +116,11 @@ public final class SleevePath {
     public List<PathEffect> tick(Duration now) {
         if (!isAlive()) {
             return List.of();
+        }
+        if (isDue(nextHeartbeat, now)) {
+            // While our own heartbeat was overdue this thread did not run, which is not the remote's silence.
+            Duration extended = deadline.plus(now.minus(nextHeartbeat));
+            deadline = Collections.min(List.of(extended, now.plus(HEARTBEAT_TIMEOUT)));
         }
         if (isDue(deadline, now)) {
             stage = Stage.ENDED;

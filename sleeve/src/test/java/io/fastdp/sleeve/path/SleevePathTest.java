@@ -207,11 +207,27 @@ class SleevePathTest {
         assertThat(answers).isEqualTo(1000);
     }
 
+    private void tickBefore(int millis) {
+        while (dialler.nextTick().compareTo(at(millis)) < 0) {
+            assertThat(dialler.tick(dialler.nextTick())).noneMatch(Fail.class::isInstance);
+        }
+    }
+
+    @Test
+    void timeWithoutAProcessorIsNotTheSilenceOfTheRemote() {
+        dialler.confirm(at(0));
+
+        assertThat(dialler.tick(at(300_500))).containsExactly(new SendSpecial(HEARTBEAT));
+        tickBefore(360_000);
+        assertThat(dialler.tick(at(360_000))).singleElement().isInstanceOf(Fail.class);
+    }
+
     @Test
     void pathFailsAfterAMinuteWithoutAHeartbeat() {
         dialler.confirm(at(0));
+        tickBefore(30_000);
         dialler.receive(HEARTBEAT, REMOTE, at(30_000));
-        dialler.tick(at(60_000));
+        tickBefore(90_000);
 
         assertThat(dialler.tick(at(90_000))).singleElement().isInstanceOf(Fail.class);
         assertThat(dialler.tick(at(90_500))).isEmpty();
