@@ -260,7 +260,7 @@ final class AgentAssembly {
                 addresses,
                 () -> leave(gossip, channel, keeper, programmer));
         running.takeOver(flows);
-        start(running, loop, gossip, channel, targets);
+        start(running, loop, gossip, targets);
         parts.add(new Upkeep(config, kernel, running, sizes.links(), ending)
                 .begin(store.flatMap(journal -> journal.loaded().content().snapshot())));
         return running;
@@ -378,8 +378,7 @@ final class AgentAssembly {
         programmer.later(FAREWELL, "farewell", () -> ending.accept(Controller.Ending.WANTED));
     }
 
-    private void start(
-            RunningAgent running, AgentLoop loop, EndpointGossip gossip, GossipChannel channel, List<String> targets)
+    private void start(RunningAgent running, AgentLoop loop, EndpointGossip gossip, List<String> targets)
             throws IOException {
         Optional<Addressing> addresses = Optional.ofNullable(addressing.get());
         if (addresses.isPresent()) {
@@ -398,7 +397,7 @@ final class AgentAssembly {
         running.sleeve().ifPresent(SleeveForwarder::start);
         programmer.every(PodMtuKeeper.INTERVAL, "MTU of containers", () -> {
             running.mtu().look(running.state().get(), gossip.claims());
-            running.mtu().own().ifPresent(mtu -> gossip.announceMtu(channel, mtu));
+            running.mtu().own().ifPresent(gossip::announceMtu);
         });
         programmer.every(PRUNE_INTERVAL, "old announcements", () -> {
             ForwardingState now = running.state().get();

@@ -8,24 +8,23 @@ import io.fastdp.controller.agent.AgentLoop;
 import io.fastdp.controller.bridge.BridgeException;
 import io.fastdp.controller.bridge.BridgeSetup;
 import io.fastdp.controller.bridge.BridgeState;
-import io.fastdp.controller.bridge.RemoteEndpoint;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.Effect;
 import io.fastdp.controller.forwarding.EncryptionPlan;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.FlowPlan;
-import io.fastdp.controller.forwarding.FlowPlanner;
+import io.fastdp.controller.forwarding.FlowPlans;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.HeartbeatFrame;
 import io.fastdp.controller.forwarding.LocalEndpoint;
 import io.fastdp.controller.forwarding.NeighbourConnection;
 import io.fastdp.controller.forwarding.PathSize;
-import io.fastdp.controller.forwarding.Picture;
 import io.fastdp.controller.forwarding.PlainSenders;
 import io.fastdp.controller.forwarding.PodMtu;
 import io.fastdp.controller.forwarding.SleevePlanner;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.PathMtu;
+import io.fastdp.controller.kernel.ReachedEndpoints;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.Errno;
@@ -36,9 +35,7 @@ import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +67,7 @@ final class EffectRunner implements AgentLoop.Outlet {
     private final Consumer<ImmutableMap<MacAddress, ImmutableSet<InetAddress>>> announcer;
     private final Consumer<ForwardingState> observers;
     private final EventSink events;
+    private final FlowPlans plans = new FlowPlans();
     private Optional<ShortId> shortId = Optional.empty();
     private boolean alone = true;
 
@@ -103,10 +101,10 @@ final class EffectRunner implements AgentLoop.Outlet {
 
     @Override
     public void forward(ForwardingState state) {
-        FlowPlan flows = bridge.fastdp().isPresent() ? FlowPlanner.plan(state) : FlowPlan.EMPTY;
+        FlowPlan flows = bridge.fastdp().isPresent() ? plans.next(state) : FlowPlan.EMPTY;
         EncryptionPlan encryption = EncryptionPlan.of(state)
                 .with(plainSenders.policies(state.ports().vxlan().keySet()));
-        programmer.want(flows, encryption, remoteEndpoints(state));
+        programmer.want(flows, encryption, ReachedEndpoints.of(state));
         if (alone && !state.live().peers().isEmpty()) {
             alone = false;
             programmer.endAdoptionOfReleased();
@@ -121,15 +119,6 @@ final class EffectRunner implements AgentLoop.Outlet {
         }
         sleeve.ifPresent(thread -> thread.forward(SleevePlanner.plan(state)));
         observers.accept(state);
-    }
-
-    private static Set<RemoteEndpoint> remoteEndpoints(ForwardingState state) {
-        Picture picture = state.picture();
-        return state.endpoints().remote().values().stream()
-                .filter(endpoint -> picture.peer(endpoint.peer()).isPresent()
-                        && !state.endpoints().local().containsKey(endpoint.mac()))
-                .map(endpoint -> new RemoteEndpoint(endpoint.mac(), endpoint.addresses()))
-                .collect(Collectors.toUnmodifiableSet());
     }
 
     @Override

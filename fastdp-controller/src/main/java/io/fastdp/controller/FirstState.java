@@ -7,6 +7,7 @@ import io.fastdp.controller.forwarding.Picture;
 import io.fastdp.controller.forwarding.Ports;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
+import io.fastdp.controller.state.StateJournal;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import java.io.IOException;
@@ -27,7 +28,7 @@ record FirstState(MeshOptions options, PeerName self, RandomGenerator random) {
             return Optional.empty();
         }
         try {
-            SavedState state = SavedState.fromJson(content.get());
+            SavedState state = StateJournal.read(file.path(), content.get());
             if (state.name().equals(self.toString())) {
                 return Optional.of(state);
             }

@@ -1,5 +1,6 @@
 package io.fastdp.controller;
 
+import com.google.common.collect.Lists;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus.Origin;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -10,8 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** The MAC addresses of a state, for the report. Pure. */
+/** The MAC addresses of a state, for the report. Their texts are made when they are read: other pages need none. Pure. */
 final class MacList {
     private MacList() {}
 
@@ -22,31 +25,31 @@ final class MacList {
      * @param wallClock the same moment for people
      */
     static List<MacStatus> of(ForwardingState state, Map<PeerName, String> nickNames, Duration now, Instant wallClock) {
-        List<MacStatus> macs = new ArrayList<>();
-        String self = state.self().toString();
-        String ownNick = nickNames.getOrDefault(state.self(), "");
+        List<Supplier<MacStatus>> macs = new ArrayList<>();
+        Function<PeerName, String> nickName = peer -> nickNames.getOrDefault(peer, "");
+        PeerName self = state.self();
         state.endpoints()
                 .local()
                 .keySet()
-                .forEach(mac -> macs.add(new MacStatus(mac.toString(), self, ownNick, Origin.LOCAL, Optional.empty())));
+                .forEach(mac -> macs.add(() -> new MacStatus(
+                        mac.toString(), self.toString(), nickName.apply(self), Origin.LOCAL, Optional.empty())));
         state.endpoints()
                 .remote()
-                .values()
-                .forEach(endpoint -> macs.add(new MacStatus(
-                        endpoint.mac().toString(),
+                .forEach((mac, endpoint) -> macs.add(() -> new MacStatus(
+                        mac.toString(),
                         endpoint.peer().toString(),
-                        nickNames.getOrDefault(endpoint.peer(), ""),
+                        nickName.apply(endpoint.peer()),
                         Origin.ANNOUNCED,
                         Optional.empty())));
         state.learning()
                 .macs()
                 .byMac()
-                .forEach((mac, entry) -> macs.add(new MacStatus(
+                .forEach((mac, entry) -> macs.add(() -> new MacStatus(
                         mac.toString(),
                         entry.place().toString(),
-                        nickNames.getOrDefault(entry.place(), ""),
+                        nickName.apply(entry.place()),
                         Origin.LEARNED,
                         Optional.of(wallClock.minus(now.minus(entry.lastSeen()))))));
-        return macs;
+        return Lists.transform(macs, Supplier::get);
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.controller;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.DatapathStatus.FlowStatus;
@@ -111,7 +112,7 @@ record RunningDatapath(DatapathState state, OdpClient odp, UpcallReader upcalls,
 
     List<FlowStatus> flows() {
         try {
-            return odp.flows().dump(state.index()).stream().map(FlowPages::of).toList();
+            return Lists.transform(odp.flows().dump(state.index()), FlowPages::of);
         } catch (NetlinkException e) {
             LOG.warn("Cannot list flows for a report: {}", e.getMessage());
             return List.of();

@@ -1,26 +1,32 @@
 package io.fastdp.controller;
 
 import io.fastdp.controller.agent.LatestValue;
+import io.fastdp.controller.endpoints.Claim;
+import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.log.OpenProblems;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
+import io.fastdp.controller.state.StateJournal;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes what the next agent on this node should know, a moment after it changed. Thread-safe; writes on its own thread,
  * {@code fastdp-state}, because a disk may be slow.
+ *
+ * <p>Of a large state only the changes are written, to its {@link StateJournal}; an agent that ends leaves it whole.
  *
  * <p>A disk that cannot be written to is said once, and tried again with growing pauses, whatever changes meanwhile, until
  * it can.
@@ -35,6 +41,9 @@ final class StateKeeper implements AutoCloseable {
     /** up to this: what is lost by an agent that dies before the next attempt is what changed in this time. */
     static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
+    /** Up to so many claims a state is always written whole, which takes no longer than the flush. */
+    static final int FEW_CLAIMS = 1000;
+
     private final StateFile file;
     private final EndpointGossip endpoints;
     private final Supplier<Duration> clock;
@@ -46,10 +55,18 @@ final class StateKeeper implements AutoCloseable {
     private final LatestValue<ForwardingState> newest = new LatestValue<>();
 
     // From here on: confined to the thread.
-    private byte[] written = new byte[0];
+    private @Nullable Written written;
     private int failures;
     private Duration notBefore = Duration.ZERO;
     private boolean forgotten;
+
+    /**
+     * What is on the disk.
+     *
+     * @param mesh the state without claims
+     * @param whole whether the journal is empty
+     */
+    private record Written(SavedState mesh, EndpointClaims claims, StateJournal journal, boolean whole) {}
 
     /**
      * A keeper that has nothing to keep yet.
@@ -130,21 +147,51 @@ final class StateKeeper implements AutoCloseable {
         if (state.isEmpty() || forgotten) {
             return;
         }
-        byte[] content = SavedState.of(state.get(), endpoints.claims()).toJson();
-        if (Arrays.equals(content, written)) {
-            return;
-        }
+        SavedState mesh = SavedState.of(state.get(), EndpointClaims.NONE);
+        EndpointClaims claims = endpoints.claims();
+        Written before = written;
+        // After a failure the state is written whole.
+        written = null;
         try {
-            file.write(content);
-            succeeded(content);
+            written = before == null ? whole(mesh, claims) : changes(before, mesh, claims);
+            succeeded();
         } catch (IOException e) {
             failed(state.get(), e);
         }
     }
 
-    private void succeeded(byte[] content) {
+    private Written whole(SavedState mesh, EndpointClaims claims) throws IOException {
+        return new Written(mesh, claims, StateJournal.begin(file, mesh.with(claims.all())), true);
+    }
+
+    private Written changes(Written before, SavedState mesh, EndpointClaims claims) throws IOException {
+        List<Claim> news = claims.newSince(before.claims());
+        boolean sameMesh = mesh.equals(before.mesh());
+        if (sameMesh && news.isEmpty()) {
+            return before;
+        }
+        if (claims.size() <= FEW_CLAIMS || before.journal().isFull()) {
+            return whole(mesh, claims);
+        }
+        before.journal().append(mesh.with(news), sameMesh);
+        return new Written(mesh, claims, before.journal(), false);
+    }
+
+    /** For a next agent of a release that reads no journal. */
+    private void writeLast() {
+        writeNow();
+        Written last = written;
+        try {
+            if (last != null && !last.whole() && !forgotten) {
+                written = whole(last.mesh(), last.claims());
+            }
+        } catch (IOException e) {
+            log.debug("{} stays with its journal: {}", file.path(), IoReason.of(e));
+        }
+    }
+
+    private void succeeded() {
         problems.isOver(file.path().toString());
-        written = content;
         if (failures > 0) {
             log.info("{} is written again, after {} attempts that failed", file.path(), failures);
         }
@@ -180,7 +227,7 @@ final class StateKeeper implements AutoCloseable {
     /** Writes what still waits and ends. */
     @Override
     public void close() {
-        thread.execute(this::writeNow);
+        thread.execute(this::writeLast);
         thread.shutdown();
         try {
             if (!thread.awaitTermination(1, TimeUnit.SECONDS)) {

@@ -1,5 +1,6 @@
 package io.fastdp.controller;
 
+import com.google.common.collect.Lists;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionStatus;
 import io.fastdp.controller.agent.DatapathStatus;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Puts together, when asked, what the status pages show. Used by the thread that asks. */
 final class StatusView {
@@ -139,14 +141,14 @@ final class StatusView {
                 summary.uid().value(),
                 summary.shortId().map(ShortId::value).orElse(0),
                 summary.version(),
-                peer.connections().stream()
-                        .map(link -> new PeerStatus.Link(
+                Lists.transform(
+                        peer.connections(),
+                        link -> new PeerStatus.Link(
                                 link.remote().name().toString(),
                                 link.remote().nickName(),
                                 link.address(),
                                 link.outbound(),
-                                link.established()))
-                        .toList());
+                                link.established())));
     }
 
     private ConnectionStatus connection(MeshStatus.ConnectionStatus connection) {
@@ -156,10 +158,10 @@ final class StatusView {
             return new ConnectionStatus(
                     connection.address(), connection.outbound(), shown, connection.info(), Map.of());
         }
-        Optional<NeighbourConnection> neighbour = state.links().connections().values().stream()
-                .filter(n -> connection.connectionUid().isPresent()
-                        && n.connectionUid() == connection.connectionUid().getAsLong())
-                .findFirst();
+        Optional<NeighbourConnection> neighbour = state.links()
+                .first(
+                        connection.remote().get().name(),
+                        n -> connection.connectionUid().equals(OptionalLong.of(n.connectionUid())));
         Carrier carrier = neighbour.map(state.links()::carrier).orElse(Carrier.NONE);
         boolean encrypted = neighbour.filter(NeighbourConnection::isEncrypted).isPresent();
         String info = ConnectionStatus.liveInfo(

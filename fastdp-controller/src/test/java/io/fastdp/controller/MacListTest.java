@@ -64,7 +64,8 @@ class MacListTest {
         Duration used = Duration.ofMinutes(2);
         ForwardingState state = Decider.decide(
                         learnt(Duration.ofSeconds(100)),
-                        new AgentEvent.FlowsUsed(ImmutableSet.of(MacAddress.parse("02:00:00:00:02:01"))),
+                        new AgentEvent.FlowsUsed(
+                                ImmutableSet.of(MacAddress.parse("02:00:00:00:02:01")), ImmutableSet.of()),
                         used)
                 .next();
 

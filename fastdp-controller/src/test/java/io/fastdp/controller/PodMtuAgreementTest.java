@@ -108,7 +108,7 @@ class PodMtuAgreementTest {
             now = now.plus(PodMtuKeeper.INTERVAL);
             for (Node node : nodes) {
                 node.keeper.look(node.paths.state(), node.gossip.claims());
-                node.keeper.own().ifPresent(mtu -> node.gossip.announceMtu(node, mtu));
+                node.keeper.own().ifPresent(node.gossip::announceMtu);
             }
         }
     }

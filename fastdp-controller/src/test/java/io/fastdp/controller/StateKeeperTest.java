@@ -3,6 +3,7 @@ package io.fastdp.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.Access;
@@ -13,8 +14,12 @@ import io.fastdp.controller.log.OpenProblems;
 import io.fastdp.controller.log.RecordedLog;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
+import io.fastdp.controller.state.StateJournal;
+import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
+import io.fastdp.mesh.testing.MeshHarness;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.VportNumber;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,17 +27,23 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StateKeeperTest {
     private static final PeerName SELF = PeerName.of(1);
+
+    private static final GossipChannel NOWHERE =
+            new MeshHarness(1).start(1).mesh().channel(EndpointGossip.CHANNEL, gossip());
 
     @TempDir
     private Path folder = Path.of("");
@@ -65,6 +76,76 @@ class StateKeeperTest {
         SavedState saved = SavedState.fromJson(file().read().orElseThrow());
         assertThat(saved.shortId()).isEqualTo(8);
         assertThat(saved.name()).isEqualTo(SELF.toString());
+    }
+
+    @Test
+    void changesOfALargeStateAreSavedWithoutWritingItWhole() throws IOException {
+        ByHand hand = new ByHand();
+        StateKeeper keeper = hand.keeper();
+        hand.change(keeper, 2000, 7);
+        byte[] whole = Files.readAllBytes(file().path());
+
+        hand.change(keeper, 2001, 7);
+        hand.change(keeper, 1999, 8);
+        hand.change(keeper, 2002, 8);
+
+        assertThat(file().path()).hasBinaryContent(whole);
+        assertThat(Files.size(journal())).isLessThan(2000);
+        assertThat(saved().shortId()).isEqualTo(8);
+        assertThat(saved().endpointClaims()).isEqualTo(hand.endpoints.claims());
+    }
+
+    @Test
+    void aLineThatIsCutShortCostsItsChangeOnly() throws IOException {
+        ByHand hand = new ByHand();
+        StateKeeper keeper = hand.keeper();
+        hand.change(keeper, 2000, 7);
+        hand.change(keeper, 2001, 7);
+        EndpointClaims before = hand.endpoints.claims();
+        hand.change(keeper, 2002, 7);
+        byte[] lines = Files.readAllBytes(journal());
+
+        Files.write(journal(), Arrays.copyOf(lines, lines.length - 5));
+
+        assertThat(saved().endpointClaims()).isEqualTo(before);
+    }
+
+    @Test
+    void aJournalDoesNotApplyToAStateThatAnotherReleaseHasWritten() throws IOException {
+        ByHand hand = new ByHand();
+        StateKeeper keeper = hand.keeper();
+        hand.change(keeper, 2000, 7);
+        hand.change(keeper, 2001, 8);
+
+        file().write(SavedState.of(state(9), EndpointClaims.NONE).toJson());
+
+        assertThat(saved()).isEqualTo(SavedState.of(state(9), EndpointClaims.NONE));
+    }
+
+    @Test
+    void aLargeStateIsWrittenWholeWhenItsJournalIsLongAndAtTheEnd() throws IOException {
+        ByHand hand = new ByHand();
+        StateKeeper keeper = hand.keeper();
+        hand.change(keeper, 2000, 7);
+        hand.change(keeper, 4000, 7);
+        hand.change(keeper, 4001, 7);
+        assertThat(journal()).doesNotExist();
+        hand.change(keeper, 4002, 7);
+        assertThat(journal()).exists();
+
+        keeper.close();
+
+        assertThat(journal()).doesNotExist();
+        assertThat(SavedState.fromJson(file().read().orElseThrow()).endpointClaims())
+                .isEqualTo(hand.endpoints.claims());
+    }
+
+    private Path journal() {
+        return Path.of(file().path() + StateJournal.SUFFIX);
+    }
+
+    private SavedState saved() throws IOException {
+        return StateJournal.read(file().path(), file().read().orElseThrow());
     }
 
     @Test
@@ -171,6 +252,7 @@ class StateKeeperTest {
     /** A thread that does nothing by itself, under a clock that is moved. */
     private final class ByHand extends ScheduledThreadPoolExecutor {
         private final RecordedLog log = new RecordedLog();
+        private final EndpointGossip endpoints = gossip();
         private final OpenProblems problems = new OpenProblems();
         private final List<Long> delays = new ArrayList<>();
         private final PriorityQueue<Due> queue = new PriorityQueue<>(Comparator.comparing(Due::at));
@@ -183,7 +265,7 @@ class StateKeeperTest {
         }
 
         StateKeeper keeper() {
-            return new StateKeeper(file(), gossip(), () -> now, log, this, problems);
+            return new StateKeeper(file(), endpoints, () -> now, log, this, problems);
         }
 
         @Override
@@ -196,6 +278,17 @@ class StateKeeperTest {
         @Override
         public void execute(Runnable work) {
             work.run();
+        }
+
+        /** Lets this node have so many containers and this short id, until that is saved. */
+        void change(StateKeeper keeper, int containers, int shortId) {
+            endpoints.announce(
+                    NOWHERE,
+                    IntStream.rangeClosed(1, containers)
+                            .boxed()
+                            .collect(Collectors.toMap(number -> MacAddress.of(number), number -> ImmutableSet.of())));
+            keeper.keep(state(shortId));
+            pass(StateKeeper.DELAY);
         }
 
         void pass(Duration time) {

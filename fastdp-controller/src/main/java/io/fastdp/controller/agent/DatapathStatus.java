@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * @param vports the datapath's ports
  * @param flows reads the flows; may block for the time of a dump; called from the HTTP thread for reports only
  * @param flowMisses packets the kernel handed up since the start
- * @param macs where each known MAC address lives
+ * @param macs where each known MAC address lives; not copied, since they may be made when they are read
  */
 public record DatapathStatus(
         boolean present,
@@ -29,10 +29,9 @@ public record DatapathStatus(
     /** No datapath. */
     public static final DatapathStatus NONE = new DatapathStatus(false, "", "", List.of(), List::of, 0, List.of());
 
-    /** Copies the lists. */
+    /** Copies the vports. */
     public DatapathStatus {
         vports = List.copyOf(vports);
-        macs = List.copyOf(macs);
     }
 
     /**

@@ -10,14 +10,9 @@ import java.util.List;
  * @param uid of the peer's current life, an unsigned 64-bit number
  * @param shortId 0 to 4095
  * @param version of the description, an unsigned number that grows with each change
- * @param links its connections
+ * @param links its connections; not copied, since they may be made when they are read
  */
 public record PeerStatus(String name, String nickName, long uid, int shortId, long version, List<Link> links) {
-    /** Copies the list. */
-    public PeerStatus {
-        links = List.copyOf(links);
-    }
-
     /**
      * One connection of a peer.
      *

@@ -55,18 +55,30 @@ public final class BridgeNeighbours {
      * again
      */
     public int converge(Collection<RemoteEndpoint> desired) throws NetlinkException {
-        return moveTo(NeighbourTable.of(desired));
+        NeighbourTable wanted = NeighbourTable.of(desired);
+        int changed = send(wanted.from(known()));
+        actual = wanted;
+        return changed;
     }
 
     /**
-     * Adds and removes some endpoints; others stay.
+     * Adds and removes some endpoints since the last {@link #converge}, at the cost of these alone.
      *
      * @param put new endpoints, or known ones with other addresses
      * @param removed as they were added
-     * @return how many entries were added or deleted
+     * @return false if nothing was done, since it takes all endpoints to know what is right
      */
-    public int change(Collection<RemoteEndpoint> put, Collection<RemoteEndpoint> removed) throws NetlinkException {
-        return moveTo(known().changed(NeighbourTable.of(put), NeighbourTable.of(removed)));
+    public boolean change(Collection<RemoteEndpoint> put, Collection<RemoteEndpoint> removed) throws NetlinkException {
+        NeighbourTable table = actual;
+        NeighbourTable before = NeighbourTable.of(removed);
+        NeighbourTable after = NeighbourTable.of(put);
+        if (table == null || !table.mayReplace(before, after)) {
+            return false;
+        }
+        send(after.from(before));
+        table.replace(before, after);
+        actual = table;
+        return true;
     }
 
     /** Lets the next change read the kernel's tables again, as other programs may have changed them. */
@@ -74,23 +86,7 @@ public final class BridgeNeighbours {
         actual = null;
     }
 
-    /**
-     * Records that a MAC is no longer installed, because the bridge has seen it on another port; a later call installs
-     * it again.
-     */
-    public void movedAway(MacAddress mac) throws NetlinkException {
-        Set<MacAddress> remote = new HashSet<>(known().remote());
-        remote.remove(mac);
-        actual = new NeighbourTable(known().neighbours(), remote);
-    }
-
-    /** How many endpoints are installed. */
-    public int size() throws NetlinkException {
-        return known().remote().size();
-    }
-
-    private int moveTo(NeighbourTable desired) throws NetlinkException {
-        NeighbourTable.Steps steps = desired.from(known());
+    private int send(NeighbourTable.Steps steps) throws NetlinkException {
         if (steps.size() == 0) {
             return 0;
         }
@@ -100,7 +96,6 @@ public final class BridgeNeighbours {
         int refused = putNeighbours(steps.putNeighbours());
         route.neighbours().deleteAll(neighbours(steps.deleteNeighbours()));
         route.fdb().deleteAll(entries(steps.deleteMacs()));
-        actual = desired;
         return steps.size() - refused;
     }
 
@@ -134,12 +129,7 @@ public final class BridgeNeighbours {
     }
 
     private NeighbourTable known() throws NetlinkException {
-        NeighbourTable table = actual;
-        if (table == null) {
-            table = read();
-            actual = table;
-        }
-        return table;
+        return actual == null ? read() : actual;
     }
 
     private NeighbourTable read() throws NetlinkException {
@@ -156,6 +146,6 @@ public final class BridgeNeighbours {
                 remote.add(entry.mac());
             }
         }
-        return new NeighbourTable(neighbours, remote);
+        return new NeighbourTable(neighbours, remote, Set.of());
     }
 }

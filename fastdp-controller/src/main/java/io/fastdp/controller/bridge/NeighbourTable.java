@@ -12,41 +12,44 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The MAC addresses behind the router port, and the IP addresses that lead to them. Immutable.
+ * The MAC addresses behind the router port, and the IP addresses that lead to them. Confined to one thread.
  *
  * @param neighbours MAC by IP address
  * @param remote MAC addresses, including those without an IP address
+ * @param contested the IP addresses that several endpoints claim
  */
-record NeighbourTable(Map<InetAddress, MacAddress> neighbours, Set<MacAddress> remote) {
-    static final NeighbourTable EMPTY = new NeighbourTable(Map.of(), Set.of());
-
-    NeighbourTable {
-        neighbours = Map.copyOf(neighbours);
-        remote = Set.copyOf(remote);
-    }
-
+record NeighbourTable(Map<InetAddress, MacAddress> neighbours, Set<MacAddress> remote, Set<InetAddress> contested) {
     /** If two endpoints claim one IP address, the lower MAC gets it, so that all nodes choose alike. */
     static NeighbourTable of(Collection<RemoteEndpoint> endpoints) {
         Map<InetAddress, MacAddress> neighbours = new HashMap<>(2 * endpoints.size());
         Set<MacAddress> remote = new HashSet<>(2 * endpoints.size());
+        Set<InetAddress> contested = new HashSet<>();
         for (RemoteEndpoint endpoint : endpoints) {
             remote.add(endpoint.mac());
             for (InetAddress address : endpoint.addresses()) {
+                if (neighbours.containsKey(address)) {
+                    contested.add(address);
+                }
                 neighbours.merge(address, endpoint.mac(), (a, b) -> a.compareTo(b) <= 0 ? a : b);
             }
         }
-        return new NeighbourTable(neighbours, remote);
+        return new NeighbourTable(neighbours, remote, contested);
     }
 
-    /** A copy without the entries of {@code removed}, and with those of {@code put}. */
-    NeighbourTable changed(NeighbourTable put, NeighbourTable removed) {
-        Map<InetAddress, MacAddress> nextNeighbours = new HashMap<>(neighbours);
-        removed.neighbours.forEach(nextNeighbours::remove);
-        nextNeighbours.putAll(put.neighbours);
-        Set<MacAddress> nextRemote = new HashSet<>(remote);
-        nextRemote.removeAll(removed.remote);
-        nextRemote.addAll(put.remote);
-        return new NeighbourTable(nextNeighbours, nextRemote);
+    /** Whether these entries can be replaced without a look at all endpoints: no other one claims their addresses. */
+    boolean mayReplace(NeighbourTable removed, NeighbourTable put) {
+        return put.contested.isEmpty()
+                && removed.neighbours.keySet().stream().noneMatch(contested::contains)
+                && put.neighbours.keySet().stream()
+                        .allMatch(
+                                address -> !neighbours.containsKey(address) || removed.neighbours.containsKey(address));
+    }
+
+    void replace(NeighbourTable removed, NeighbourTable put) {
+        removed.neighbours.forEach(neighbours::remove);
+        neighbours.putAll(put.neighbours);
+        removed.remote.forEach(remote::remove);
+        remote.addAll(put.remote);
     }
 
     /** The changes that lead from the kernel's {@code actual} entries to these. */

@@ -23,7 +23,7 @@ enum LaunchFlag {
     BUFSZ("bufsz", Kind.NUMBER, "8", Topic.CAPTURE, "capture buffer in MB, plain bridge only"),
     CNI_SOCKET("cni-socket", Kind.TEXT, "", Topic.ACTIVE, "Unix socket for fastdp-cni, blank = off"),
     CHECK("check", Kind.SWITCH, "false", Topic.ACTIVE, "check flags and peers, change nothing, and exit"),
-    CONN_LIMIT("conn-limit", Kind.NUMBER, "200", Topic.ACTIVE, "maximum number of connections, 0 = unlimited"),
+    CONN_LIMIT("conn-limit", Kind.NUMBER, "0", Topic.ACTIVE, "maximum number of connections, 0 = unlimited"),
     DATAPATH("datapath", Kind.TEXT, "", Topic.ACTIVE, "name of the Open vSwitch datapath"),
     DB_PREFIX("db-prefix", Kind.TEXT, "/weavedb/weave", Topic.ACTIVE, "prefix of the state files"),
     DNS_DOMAIN("dns-domain", Kind.TEXT, "weave.local.", Topic.DNS, "domain served by the name server"),

@@ -41,7 +41,7 @@ final class LauncherVariables {
         // The original's default counts the others only, so that each of two nodes may divide the range by itself. Ours
         // counts all, and is added when they are known.
         given("IPALLOC_INIT").ifPresent(how -> flags.add("--ipalloc-init=" + how));
-        flags.add("--conn-limit=" + text("CONN_LIMIT", "200"));
+        flags.add("--conn-limit=" + text("CONN_LIMIT", "0"));
         if (isOn("NO_MASQ_LOCAL")) {
             flags.add("--no-masq-local");
         }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.cli;
 
+import io.fastdp.controller.state.StateJournal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ record SavedAddresses(String prefix) {
      */
     void removeAll() throws IOException {
         remove();
-        for (String other : List.of(ORIGINAL, "state.json", "state.json.old")) {
+        for (String other : List.of(ORIGINAL, "state.json", "state.json.old", "state.json" + StateJournal.SUFFIX)) {
             Files.deleteIfExists(Path.of(prefix + other));
         }
     }

@@ -166,7 +166,7 @@ final class AgentReader {
     }
 
     private Map<String, Object> report() throws IOException {
-        String text = agent.get("/report");
+        String text = agent.get("/report?tables=false");
         hasSpoken = true;
         return Json.read(text.getBytes(UTF_8));
     }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.doctor;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.agent.HostParts;
 import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.DeviceNames;
@@ -7,7 +8,9 @@ import io.fastdp.controller.doctor.Readings.Devices;
 import io.fastdp.controller.hostpath.LinkManagers;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
+import io.fastdp.controller.state.StateJournal;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
@@ -134,13 +137,12 @@ final class DeviceReader {
         if (content.isEmpty()) {
             return List.of();
         }
-        SavedState saved = SavedState.fromJson(content.get());
-        Set<String> reachable =
-                saved.peers().stream().map(SavedState.Peer::name).collect(Collectors.toSet());
-        return saved.claims().stream()
-                .filter(claim ->
-                        claim.present() && !claim.peer().equals(saved.name()) && reachable.contains(claim.peer()))
+        SavedState saved = StateJournal.read(file, content.get());
+        Set<PeerName> reachable = saved.picture().peers().keySet();
+        return saved.endpointClaims().all().stream()
+                .filter(claim -> claim.present() && reachable.contains(claim.peer()))
                 .flatMap(claim -> claim.addresses().stream())
+                .map(InetAddresses::toAddrString)
                 .toList();
     }
 

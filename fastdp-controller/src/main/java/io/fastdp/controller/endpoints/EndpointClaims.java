@@ -2,6 +2,7 @@ package io.fastdp.controller.endpoints;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
@@ -119,7 +120,8 @@ public final class EndpointClaims {
         }
     }
 
-    private Map<MacAddress, Claim> of(PeerName peer) {
+    /** The claims of one peer, not to be changed; the same object as long as they stay the same. */
+    Map<MacAddress, Claim> of(PeerName peer) {
         return byPeer.getOrDefault(peer, Map.of());
     }
 
@@ -134,7 +136,7 @@ public final class EndpointClaims {
      */
     public List<Claim> assertion(
             PeerName self, Map<MacAddress, ImmutableSet<InetAddress>> wanted, OptionalInt mtu, long epochMillis) {
-        Map<MacAddress, Long> newest = newestVersions(self);
+        Map<MacAddress, Long> newest = newestVersions(self, wanted.keySet());
         List<Claim> made = new ArrayList<>();
         Map<MacAddress, ImmutableSet<InetAddress>> present = new LinkedHashMap<>(wanted);
         present.put(MacAddress.ZERO, Claim.listing(mtu));
@@ -159,7 +161,7 @@ public final class EndpointClaims {
 
     /** The claims by which this peer leaves for good. */
     public List<Claim> farewell(PeerName self, long epochMillis) {
-        Map<MacAddress, Long> newest = newestVersions(self);
+        Map<MacAddress, Long> newest = newestVersions(self, Set.of());
         List<Claim> made = new ArrayList<>();
         for (Claim claim : of(self).values()) {
             if (claim.present()) {
@@ -171,12 +173,12 @@ public final class EndpointClaims {
     }
 
     /**
-     * The newest known version for each address, which a new claim must exceed. Claims about other peers as a whole do
-     * not compete.
+     * The newest known version for these addresses and those that we have claimed, which a new claim must exceed. Claims
+     * about other peers as a whole do not compete.
      */
-    private Map<MacAddress, Long> newestVersions(PeerName self) {
+    private Map<MacAddress, Long> newestVersions(PeerName self, Set<MacAddress> macs) {
         Map<MacAddress, Long> newest = new HashMap<>();
-        each(claim -> {
+        eachOn(Sets.union(macs, of(self).keySet()).immutableCopy(), claim -> {
             if (claim.peer().equals(self) || !claim.isAboutPeer()) {
                 newest.merge(claim.mac(), claim.version(), (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
             }
@@ -188,6 +190,13 @@ public final class EndpointClaims {
         long byClock = Claim.versionAt(epochMillis);
         Long known = newest.get(mac);
         return known == null || Long.compareUnsigned(byClock, known) > 0 ? byClock : known + 1;
+    }
+
+    /** Whether a claim is an old withdrawal that replaces nothing: if taken, peers would remind each other of it for ever. */
+    boolean hasForgotten(Claim claim, long epochMillis) {
+        return !claim.present()
+                && epochMillis - claim.epochMillis() > WITHDRAWAL_MEMORY.toMillis()
+                && !of(claim.peer()).containsKey(claim.mac());
     }
 
     /** Forgets old withdrawals, and old claims of peers that have left the mesh. */
@@ -204,10 +213,10 @@ public final class EndpointClaims {
         return draft.count == size ? this : draft.finish();
     }
 
-    /** The location of every claimed address, by the newest claim on it. */
-    public ImmutableMap<MacAddress, Endpoint> endpoints() {
+    /** The location of those of these addresses that are claimed, by the newest claim on each. */
+    public ImmutableMap<MacAddress, Endpoint> endpoints(Set<MacAddress> macs) {
         Map<MacAddress, Claim> winners = new HashMap<>();
-        each(claim -> {
+        eachOn(macs, claim -> {
             if (claim.present() && !claim.isAboutPeer()) {
                 winners.merge(claim.mac(), claim, (a, b) -> a.wins(b) ? a : b);
             }
@@ -215,6 +224,32 @@ public final class EndpointClaims {
         ImmutableMap.Builder<MacAddress, Endpoint> endpoints = ImmutableMap.builder();
         winners.forEach((mac, claim) -> endpoints.put(mac, new Endpoint(mac, claim.peer(), claim.addresses())));
         return endpoints.buildOrThrow();
+    }
+
+    /** The addresses on which a peer has made a claim or withdrawn one. */
+    public Set<MacAddress> addressesOf(PeerName peer) {
+        return Collections.unmodifiableSet(of(peer).keySet());
+    }
+
+    /** Whether a peer claims that an address is on its bridge. */
+    public boolean isClaimedBy(PeerName peer, MacAddress mac) {
+        Claim claim = of(peer).get(mac);
+        return claim != null && claim.present();
+    }
+
+    /** The claims that {@code before} lacks. Costs what has changed if both are of one history. */
+    @SuppressWarnings("ReferenceEquality") // the maps of unchanged peers are shared
+    public List<Claim> newSince(EndpointClaims before) {
+        List<Claim> news = new ArrayList<>();
+        byPeer.forEach((peer, ofPeer) -> {
+            Map<MacAddress, Claim> earlier = before.of(peer);
+            if (ofPeer != earlier) {
+                ofPeer.values().stream()
+                        .filter(claim -> !claim.equals(earlier.get(claim.mac())))
+                        .forEach(news::add);
+            }
+        });
+        return news;
     }
 
     /** The peers that send claims. */
@@ -249,14 +284,26 @@ public final class EndpointClaims {
         return peers.build();
     }
 
-    private void each(Consumer<Claim> use) {
-        byPeer.values().forEach(ofPeer -> ofPeer.values().forEach(use));
+    private void eachOn(Set<MacAddress> macs, Consumer<Claim> use) {
+        for (Map<MacAddress, Claim> ofPeer : byPeer.values()) {
+            for (MacAddress mac : macs.size() < ofPeer.size() ? macs : ofPeer.keySet()) {
+                Claim claim = ofPeer.get(mac);
+                if (claim != null && macs.contains(mac)) {
+                    use.accept(claim);
+                }
+            }
+        }
+    }
+
+    /** How many claims there are, withdrawals included. */
+    public int size() {
+        return size;
     }
 
     /** All claims, in no order. */
     public Collection<Claim> all() {
         List<Claim> all = new ArrayList<>(size);
-        each(all::add);
+        byPeer.values().forEach(ofPeer -> all.addAll(ofPeer.values()));
         return Collections.unmodifiableList(all);
     }
 

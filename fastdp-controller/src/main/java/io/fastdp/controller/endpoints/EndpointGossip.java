@@ -3,9 +3,10 @@ package io.fastdp.controller.endpoints;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
+import io.fastdp.mesh.gossip.ComparedGossiper;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
-import io.fastdp.mesh.gossip.Gossiper;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
@@ -13,11 +14,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -32,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * thread that measures paths {@link #announceMtu}; all replace one immutable value. Peers that do not know the channel
  * relay its messages unchanged.
  */
-public final class EndpointGossip implements Gossiper {
+public final class EndpointGossip implements ComparedGossiper {
     /** Name of the channel. */
     public static final String CHANNEL = "fastdp-endpoints";
 
@@ -45,10 +48,17 @@ public final class EndpointGossip implements Gossiper {
     private final InstantSource clock;
     private final Consumer<EndpointClaims> listener;
     private final AtomicReference<EndpointClaims> claims;
-    private final AtomicReference<Optional<Map<MacAddress, ImmutableSet<InetAddress>>>> ours =
-            new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<Ours>> ours = new AtomicReference<>(Optional.empty());
     private final AtomicReference<OptionalInt> mtu;
     private final AtomicLong malformed = new AtomicLong();
+
+    /** By peer, the claims that were last summed up. Confined to the mesh loop. */
+    private Map<PeerName, Digest> digests = Map.of();
+
+    /** This node's endpoints, and the channel that broadcasts them. */
+    private record Ours(GossipChannel channel, Map<MacAddress, ImmutableSet<InetAddress>> endpoints) {}
+
+    private record Digest(Map<MacAddress, Claim> of, long value) {}
 
     /**
      * A channel that starts with the claims that an earlier agent saved.
@@ -82,28 +92,20 @@ public final class EndpointGossip implements Gossiper {
      * @param channel broadcasts the claims
      */
     public void announce(GossipChannel channel, Map<MacAddress, ImmutableSet<InetAddress>> endpoints) {
-        ours.set(Optional.of(Map.copyOf(endpoints)));
-        tell(channel);
+        ours.set(Optional.of(new Ours(channel, Map.copyOf(endpoints))));
+        reassert();
     }
 
     /**
      * Broadcasts the MTU that this node's paths allow, if it has changed.
      *
-     * @param channel broadcasts the claims
      * @param octets largest packet of containers
      */
-    public void announceMtu(GossipChannel channel, int octets) {
+    public void announceMtu(int octets) {
         OptionalInt said = OptionalInt.of(octets);
         mtu.set(said);
         if (!claims().mtu(self).equals(said)) {
-            tell(channel);
-        }
-    }
-
-    private void tell(GossipChannel channel) {
-        List<Claim> made = reassert();
-        if (!made.isEmpty()) {
-            channel.broadcast(new Told(made));
+            reassert();
         }
     }
 
@@ -146,7 +148,37 @@ public final class EndpointGossip implements Gossiper {
         return all.isEmpty() ? Optional.empty() : Optional.of(new Told(List.copyOf(all)));
     }
 
-    /** Adds the claims of a payload; returns the new ones, and this node's answers to claims made in its name. */
+    @Override
+    @SuppressWarnings("ReferenceEquality") // unchanged claims are the same object
+    public Map<PeerName, Long> digests() {
+        EndpointClaims now = claims();
+        Map<PeerName, Digest> next = new HashMap<>();
+        for (PeerName peer : now.heard()) {
+            Digest known = digests.get(peer);
+            Map<MacAddress, Claim> ofPeer = now.of(peer);
+            next.put(peer, known != null && known.of() == ofPeer ? known : new Digest(ofPeer, digest(ofPeer.values())));
+        }
+        digests = next;
+        return Maps.transformValues(next, Digest::value);
+    }
+
+    /** Without the withdrawals of endpoints, which each peer forgets at another time. */
+    private static long digest(Collection<Claim> claims) {
+        return claims.stream()
+                .filter(claim -> claim.present() || claim.isAboutPeer())
+                .mapToLong(claim -> ComparedGossiper.digest(
+                        ComparedGossiper.digest(0, claim.mac().toLong()), claim.version()))
+                .sum();
+    }
+
+    @Override
+    public Optional<GossipData> parts(Set<PeerName> owners) {
+        EndpointClaims now = claims();
+        return Optional.of(new Told(
+                owners.stream().flatMap(peer -> now.of(peer).values().stream()).toList()));
+    }
+
+    /** Adds the claims of a payload, and returns the new ones with this node's answers to those made in its name. */
     private List<Claim> receive(byte[] payload) {
         List<Claim> told;
         try {
@@ -158,22 +190,30 @@ public final class EndpointGossip implements Gossiper {
             }
             return List.of();
         }
-        long latest = clock.millis() + CLOCK_TOLERANCE.toMillis();
-        List<Claim> news = new ArrayList<>(take(
-                told.stream().filter(claim -> claim.epochMillis() <= latest).toList()));
+        long now = clock.millis();
+        EndpointClaims known = claims();
+        List<Claim> news = new ArrayList<>(take(told.stream()
+                .filter(claim ->
+                        claim.epochMillis() <= now + CLOCK_TOLERANCE.toMillis() && !known.hasForgotten(claim, now))
+                .toList()));
         if (news.stream().anyMatch(claim -> claim.peer().equals(self))) {
             news.addAll(reassert());
         }
         return news;
     }
 
+    /** Makes and broadcasts the claims that this node's endpoints need, and returns them. */
     private List<Claim> reassert() {
-        Optional<Map<MacAddress, ImmutableSet<InetAddress>>> wanted = requireNonNull(ours.get());
+        Optional<Ours> wanted = requireNonNull(ours.get());
         if (wanted.isEmpty()) {
             return List.of();
         }
-        List<Claim> made = claims().assertion(self, wanted.get(), requireNonNull(mtu.get()), clock.millis());
-        take(made);
+        List<Claim> made =
+                claims().assertion(self, wanted.get().endpoints(), requireNonNull(mtu.get()), clock.millis());
+        if (!made.isEmpty()) {
+            take(made);
+            wanted.get().channel().broadcast(new Told(made));
+        }
         return made;
     }
 

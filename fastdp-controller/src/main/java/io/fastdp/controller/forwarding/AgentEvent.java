@@ -122,7 +122,7 @@ public sealed interface AgentEvent {
         /** Another program removed a vport. */
         R onVportLost(VportLost event);
 
-        /** Flows of learnt addresses were used. */
+        /** Flows were used. */
         R onFlowsUsed(FlowsUsed event);
 
         /** Time passed. */
@@ -413,8 +413,13 @@ public sealed interface AgentEvent {
         }
     }
 
-    /** Flows with these source or destination addresses forwarded frames since the last report. */
-    record FlowsUsed(ImmutableSet<MacAddress> addresses) implements AgentEvent {
+    /**
+     * Flows have lately forwarded frames.
+     *
+     * @param addresses the source addresses that they match
+     * @param destinations the neighbours to which they send, unless they send a copy to several
+     */
+    record FlowsUsed(ImmutableSet<MacAddress> addresses, ImmutableSet<InetAddress> destinations) implements AgentEvent {
         @Override
         public <R> R handleBy(Handler<R> handler) {
             return handler.onFlowsUsed(this);

@@ -2,9 +2,8 @@ package io.fastdp.controller.forwarding;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import io.fastdp.controller.endpoints.Endpoint;
+import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.Effect.Tell.Level;
 import io.fastdp.controller.forwarding.NeighbourConnection.Carrier;
 import io.fastdp.controller.forwarding.Picture.PeerEntry;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the new state and the effects of an event. Pure.
@@ -36,14 +34,14 @@ public final class Decider {
      */
     public static Step decide(ForwardingState state, AgentEvent event, Duration now) {
         Step step = event.handleBy(new Cases(state, now));
-        return step.next().links().equals(state.links()) ? step : withChoices(state.links(), step);
+        return withChoices(state.links(), step);
     }
 
     /** Reports the overlays that were chosen to the mesh and the log. */
     private static Step withChoices(NeighbourPaths before, Step step) {
         List<Effect> effects = new ArrayList<>(step.effects());
         NeighbourPaths links = step.next().links();
-        for (NeighbourConnection after : links.connections().values()) {
+        for (NeighbourConnection after : links.changedSince(before)) {
             Optional<NeighbourConnection> old = before.connection(after.connection());
             Carrier is = links.carrier(after);
             Optional<Obstacle> obstacle = links.whyNotFastdp(after);
@@ -78,9 +76,7 @@ public final class Decider {
 
     /** When the next {@link AgentEvent.Tick} is needed if no other event comes first. */
     public static Optional<Duration> nextWake(ForwardingState state, Duration now) {
-        Optional<Duration> heartbeat = state.links().connections().values().stream()
-                .flatMap(neighbour -> neighbour.nextWake().stream())
-                .min(Duration::compareTo);
+        Optional<Duration> heartbeat = state.links().nextWake();
         Optional<Duration> held = state.held().nextChange(now);
         return heartbeat.isPresent() && held.isPresent()
                 ? Optional.of(heartbeat.get().compareTo(held.get()) < 0 ? heartbeat.get() : held.get())
@@ -120,7 +116,7 @@ public final class Decider {
         public Step onConnectionConfirmed(AgentEvent.ConnectionConfirmed event) {
             return onConnection(event.connection(), neighbour -> {
                 NeighbourConnection confirmed = neighbour.confirm(now);
-                return heartbeats(settle(with(confirmed))).after(keys(neighbour, confirmed));
+                return HeartbeatRules.due(settle(with(confirmed)), now).after(keys(neighbour, confirmed));
             });
         }
 
@@ -168,7 +164,7 @@ public final class Decider {
                     next = next.withLinks(next.links().with(after));
                 }
             }
-            return heartbeats(next).after(effects);
+            return HeartbeatRules.due(next, now).after(effects);
         }
 
         @Override
@@ -325,42 +321,32 @@ public final class Decider {
 
         @Override
         public Step onEndpointsChanged(AgentEvent.EndpointsChanged event) {
-            ImmutableMap<MacAddress, Endpoint> all = event.claims().endpoints();
-            Set<MacAddress> moved = state.endpoints().local().keySet().stream()
-                    .filter(mac -> isElsewhere(all.get(mac)) && !isBridge(mac))
+            EndpointTable claimed = state.endpoints().withRemote(event.claims(), state.self());
+            Set<MacAddress> moved = claimed.local().keySet().stream()
+                    .filter(mac -> claimed.remote().containsKey(mac) && !isBridge(mac))
                     .collect(ImmutableSet.toImmutableSet());
             List<Effect> effects = new ArrayList<>();
             for (MacAddress mac : moved) {
-                String to = requireNonNull(all.get(mac)).peer().toString();
+                String to = requireNonNull(claimed.remote().get(mac)).peer().toString();
                 effects.add(new Effect.Tell(Level.INFO, "MAC " + mac + " moved from here to " + to));
             }
-            EndpointTable endpoints =
-                    state.endpoints().withRemote(event.claims(), state.self()).yielding(moved);
+            EndpointTable endpoints = claimed.yielding(moved);
             if (!moved.isEmpty()) {
                 effects.add(new Effect.Announce(endpoints.local()));
             }
             Set<PeerName> departed = endpoints.departed();
-            NeighbourPaths links = state.links();
-            for (NeighbourConnection neighbour : links.connections().values()) {
-                PeerName peer = neighbour.peer().name();
-                if (endpoints.announcing().contains(peer)
-                        && !state.endpoints().announcing().contains(peer)) {
-                    // The peer runs fastdp and answers questions about heartbeats, so the next one is due at once.
-                    links = links.with(neighbour.beating(now));
-                }
-            }
+            Set<PeerName> announcing =
+                    Sets.difference(endpoints.announcing(), state.endpoints().announcing());
             ForwardingState next = state.withEndpoints(endpoints)
-                    .withLinks(links)
+                    .withLinks(HeartbeatRules.answering(state.links(), announcing, now))
                     .withHeld(state.held()
                             .without(peer -> departed.contains(peer.entry().name())))
                     .withLearning(state.learning()
-                            .withMacs(state.learning().macs().without(all.keySet()))
+                            .withMacs(state.learning()
+                                    .macs()
+                                    .only(mac -> !claimed.isClaimed(mac, state.self()), peer -> true))
                             .withStations(state.learning().stations().without(moved)));
             return new Step(settle(next), effects);
-        }
-
-        private boolean isElsewhere(@Nullable Endpoint endpoint) {
-            return endpoint != null && !endpoint.peer().equals(state.self());
         }
 
         /** The bridge's own address stays here even if another peer claims it. */
@@ -433,48 +419,19 @@ public final class Decider {
         @Override
         public Step onFlowsUsed(AgentEvent.FlowsUsed event) {
             Learning learning = state.learning();
-            ForwardingState next =
-                    state.withLearning(learning.withMacs(learning.macs().seen(event.addresses(), now))
+            ForwardingState next = state.withLearning(learning.withMacs(
+                                    learning.macs().seen(event.addresses(), now))
                             .withRare(learning.rare().expire(now))
                             .withUnknownSenders(learning.unknownSenders().expire(now))
-                            .withUnknown(learning.unknown().expire(now)));
+                            .withUnknown(learning.unknown().expire(now)))
+                    .withLinks(HeartbeatRules.used(state.links(), event.destinations(), now));
             return VxlanPortRules.withoutSpare(
                     LocalEndpointRules.left(next, learning.stations().seen(event.addresses(), now)), now);
         }
 
         @Override
         public Step onTick(AgentEvent.Tick event) {
-            return heartbeats(settle(state));
-        }
-
-        private Step heartbeats(ForwardingState from) {
-            ForwardingState next = from;
-            List<Effect> effects = new ArrayList<>();
-            for (NeighbourConnection neighbour : from.links().connections().values()) {
-                NeighbourConnection current = neighbour;
-                if (current.overdue(now)) {
-                    current = current.silent(now);
-                    effects.add(new Effect.Tell(
-                            Level.INFO,
-                            "overlay_switch ->[" + current.peer() + "] fastdp timed out waiting for heartbeat"));
-                }
-                if (current.heartbeatDue(now)) {
-                    List<Action> actions = new Forwarding(next)
-                            .tunnel(next.self(), current.link().peer(), current.link());
-                    current = current.heartbeatSent(now);
-                    if (!actions.isEmpty()) {
-                        boolean asks = current.heartbeats().answered()
-                                || next.endpoints()
-                                        .announcing()
-                                        .contains(current.peer().name());
-                        effects.add(new Effect.SendHeartbeat(current, actions, asks));
-                    }
-                }
-                if (!current.equals(neighbour)) {
-                    next = next.withLinks(next.links().with(current));
-                }
-            }
-            return new Step(next, effects);
+            return HeartbeatRules.due(settle(state), now);
         }
 
         private Step onConnection(long connection, java.util.function.Function<NeighbourConnection, Step> then) {
@@ -492,9 +449,7 @@ public final class Decider {
                     .map(peer -> peer.entry().nextHop())
                     .collect(ImmutableSet.toImmutableSet());
             NeighbourPaths links = from.links().keepingOnly(needed, now);
-            return held.equals(from.held()) && links.equals(from.links())
-                    ? from
-                    : from.withHeld(held).withLinks(links);
+            return from.withHeld(held).withLinks(links);
         }
     }
 }

@@ -2,6 +2,8 @@ package io.fastdp.controller.forwarding;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import io.fastdp.controller.endpoints.Claim;
 import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.LocalEndpoint.Origin;
@@ -12,11 +14,15 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The location of every known endpoint. Immutable.
  *
+ * @param claims the claims from which the next three follow
  * @param remote endpoints that other peers announced
  * @param announcing peers that announce their endpoints, so that their frames need not be learnt from
  * @param departed peers that left for good, whose state is not held
@@ -25,7 +31,8 @@ import java.util.Set;
  * again
  */
 public record EndpointTable(
-        ImmutableMap<MacAddress, Endpoint> remote,
+        EndpointClaims claims,
+        SharedMap<MacAddress, Endpoint> remote,
         ImmutableSet<PeerName> announcing,
         ImmutableSet<PeerName> departed,
         ImmutableMap<MacAddress, LocalEndpoint> local,
@@ -33,27 +40,69 @@ public record EndpointTable(
 
     /** No endpoints. */
     public static final EndpointTable EMPTY = new EndpointTable(
-            ImmutableMap.of(), ImmutableSet.of(), ImmutableSet.of(), ImmutableMap.of(), ImmutableSet.of());
+            EndpointClaims.NONE,
+            SharedMap.empty(),
+            ImmutableSet.of(),
+            ImmutableSet.of(),
+            ImmutableMap.of(),
+            ImmutableSet.of());
 
-    EndpointTable withRemote(EndpointClaims claims, PeerName self) {
-        ImmutableMap.Builder<MacAddress, Endpoint> others = ImmutableMap.builder();
-        claims.endpoints().forEach((mac, endpoint) -> {
-            if (!endpoint.peer().equals(self)) {
-                others.put(mac, endpoint);
-            }
-        });
+    /** Locates again only the addresses on which claims have changed. */
+    EndpointTable withRemote(EndpointClaims next, PeerName self) {
+        Set<MacAddress> changed = Stream.concat(next.newSince(claims).stream(), claims.newSince(next).stream())
+                .map(Claim::mac)
+                .collect(Collectors.toSet());
+        Map<MacAddress, Endpoint> located = next.endpoints(changed);
         return new EndpointTable(
-                others.buildOrThrow(),
-                ImmutableSet.copyOf(claims.announcing()),
-                ImmutableSet.copyOf(claims.departed()),
+                next,
+                remote.with(
+                        changed,
+                        mac -> Optional.ofNullable(located.get(mac))
+                                .filter(at -> !at.peer().equals(self))),
+                ImmutableSet.copyOf(next.announcing()),
+                ImmutableSet.copyOf(next.departed()),
                 local,
                 yielded);
     }
 
+    /** The remote endpoints of one peer. */
+    Set<MacAddress> remoteAt(PeerName peer) {
+        return Sets.filter(claims.addressesOf(peer), mac -> {
+            Endpoint endpoint = remote.get(mac);
+            return endpoint != null && endpoint.peer().equals(peer);
+        });
+    }
+
+    /** Whether any peer, this one included, claims an address. */
+    boolean isClaimed(MacAddress mac, PeerName self) {
+        return remote.containsKey(mac) || claims.isClaimedBy(self, mac);
+    }
+
+    /** Whether both locate all endpoints alike. */
+    boolean isLike(EndpointTable other) {
+        return remote.changedSince(other.remote).isEmpty()
+                && announcing.equals(other.announcing)
+                && departed.equals(other.departed)
+                && local.equals(other.local)
+                && yielded.equals(other.yielded);
+    }
+
+    /**
+     * The addresses whose flow or neighbour may differ from those of {@code before}.
+     *
+     * @param peers the peers that are reached in another way, if any
+     */
+    public Set<MacAddress> changedSince(EndpointTable before, Set<PeerName> peers) {
+        Set<MacAddress> changed = remote.changedSince(before.remote);
+        changed.addAll(Sets.symmetricDifference(local.keySet(), before.local.keySet()));
+        peers.forEach(peer -> changed.addAll(claims.addressesOf(peer)));
+        return changed;
+    }
+
     /** Our own endpoints as an earlier agent claimed them, until the bridge lists its addresses. */
-    EndpointTable resumed(EndpointClaims claims, PeerName self) {
+    EndpointTable resumed(PeerName self) {
         Map<MacAddress, LocalEndpoint> ours = new LinkedHashMap<>();
-        claims.endpoints().forEach((mac, endpoint) -> {
+        claims.endpoints(claims.addressesOf(self)).forEach((mac, endpoint) -> {
             if (endpoint.peer().equals(self)) {
                 ours.put(mac, new LocalEndpoint(endpoint.addresses(), Origin.SEEN));
             }
@@ -131,6 +180,6 @@ public record EndpointTable(
 
     private EndpointTable with(Map<MacAddress, LocalEndpoint> newLocal, Set<MacAddress> newYielded) {
         return new EndpointTable(
-                remote, announcing, departed, ImmutableMap.copyOf(newLocal), ImmutableSet.copyOf(newYielded));
+                claims, remote, announcing, departed, ImmutableMap.copyOf(newLocal), ImmutableSet.copyOf(newYielded));
     }
 }

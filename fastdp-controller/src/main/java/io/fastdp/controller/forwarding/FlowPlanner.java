@@ -1,6 +1,9 @@
 package io.fastdp.controller.forwarding;
 
-import io.fastdp.controller.endpoints.Endpoint;
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ListMultimap;
+import io.fastdp.controller.forwarding.FlowPlan.Planned;
 import io.fastdp.controller.forwarding.FlowPlan.Purpose;
 import io.fastdp.controller.forwarding.Learning.Detour;
 import io.fastdp.controller.forwarding.Picture.PeerEntry;
@@ -74,35 +77,60 @@ public final class FlowPlanner {
         this.picture = forwarding.picture();
     }
 
-    /** The flows for a state. */
+    /** The flows for a state; {@link FlowPlans} makes those of a series of states at less cost. */
     public static FlowPlan plan(ForwardingState state) {
+        return new FlowPlans().next(state);
+    }
+
+    /** The flows that depend on no announced endpoint of another peer, and on no single missed frame. */
+    static ImmutableMap<FlowMatch, Planned> ofPaths(ForwardingState state) {
         FlowPlanner planner = new FlowPlanner(state);
         planner.planHeartbeats();
         planner.planLocal();
         planner.planSleeve();
-        planner.planEndpoints();
         planner.planBroadcast();
         planner.planPeers();
         planner.planRelays();
+        return planner.plan.build();
+    }
+
+    /** The flows to learnt addresses, and those for single kinds of missed frames. Other flows win over them. */
+    static ImmutableMap<FlowMatch, Planned> ofMisses(ForwardingState state) {
+        FlowPlanner planner = new FlowPlanner(state);
+        state.learning().macs().byMac().forEach((mac, entry) -> planner.planEndpoint(mac, entry.place()));
         planner.planRare();
         planner.planUnknownSenders();
         planner.planUnknownDestinations();
         return planner.plan.build();
     }
 
-    private void planEndpoints() {
-        for (Endpoint endpoint : state.endpoints().remote().values()) {
-            planEndpoint(endpoint.mac(), endpoint.peer());
+    /** The flow of row 1 for the endpoints of each peer that can be reached. */
+    static Map<PeerName, Planned> towardsPeers(ForwardingState state) {
+        Forwarding forwarding = new Forwarding(state);
+        Map<PeerName, Planned> all = new HashMap<>();
+        for (PeerName peer : state.picture().peers().keySet()) {
+            List<Action> actions = forwarding.towards(state.self(), peer);
+            if (!actions.isEmpty()) {
+                all.put(peer, new Planned(actions, Purpose.TO_ENDPOINT));
+            }
         }
-        state.learning().macs().byMac().forEach((mac, entry) -> planEndpoint(mac, entry.place()));
+        return all;
+    }
+
+    /** The match of rows 1 and 9; empty for an address that no endpoint can have. */
+    static Optional<FlowMatch> toEndpoint(Access access, MacAddress mac) {
+        return mac.isGroup() || mac.isZero()
+                ? Optional.empty()
+                : Optional.of(MacRange.ethernet(access.fromContainers(), MacRange.ANY, MacRange.exactly(mac))
+                        .build());
     }
 
     private void planEndpoint(MacAddress mac, PeerName peer) {
         // Shared by all endpoints of a peer, as there may be thousands.
         List<Action> actions =
                 towards.computeIfAbsent(peer, destination -> forwarding.towards(state.self(), destination));
-        if (!actions.isEmpty() && !mac.isGroup() && !mac.isZero()) {
-            plan.add(fromContainers(MacRange.exactly(mac)).build(), actions, Purpose.TO_ENDPOINT);
+        if (!actions.isEmpty()) {
+            toEndpoint(forwarding.access(), mac).ifPresent(match -> plan.add(match, actions, Purpose.TO_ENDPOINT));
         }
     }
 
@@ -152,13 +180,15 @@ public final class FlowPlanner {
 
     private void planPeers() {
         Set<PeerName> announcing = state.endpoints().announcing();
+        ListMultimap<PeerName, MacAddress> learned = ArrayListMultimap.create();
+        state.learning().macs().byMac().forEach((mac, entry) -> learned.put(entry.place(), mac));
         for (PeerEntry peer : picture.peers().values()) {
             planPathMtu(peer);
             for (PeerName from : arrivals(peer)) {
                 if (announcing.contains(peer.name())) {
                     planAnnouncing(peer, from);
                 } else {
-                    planLearned(peer, from);
+                    learned.get(peer.name()).forEach(mac -> planLearned(peer, from, mac));
                 }
             }
         }
@@ -188,17 +218,12 @@ public final class FlowPlanner {
         planBroadcastFrom(peer, from, MacRange.ANY);
     }
 
-    private void planLearned(PeerEntry peer, PeerName from) {
-        state.learning().macs().byMac().forEach((mac, entry) -> {
-            if (!entry.place().equals(peer.name())) {
-                return;
-            }
-            for (MacRange destination : delivered(peer)) {
-                fromPeer(peer, from, MacRange.exactly(mac), destination)
-                        .ifPresent(match -> plan.add(match.build(), deliver(), Purpose.FROM_PEER));
-            }
-            planBroadcastFrom(peer, from, MacRange.exactly(mac));
-        });
+    private void planLearned(PeerEntry peer, PeerName from, MacAddress mac) {
+        for (MacRange destination : delivered(peer)) {
+            fromPeer(peer, from, MacRange.exactly(mac), destination)
+                    .ifPresent(match -> plan.add(match.build(), deliver(), Purpose.FROM_PEER));
+        }
+        planBroadcastFrom(peer, from, MacRange.exactly(mac));
     }
 
     /**

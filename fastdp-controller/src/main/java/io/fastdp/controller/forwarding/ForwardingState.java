@@ -51,7 +51,7 @@ public record ForwardingState(
                 ports,
                 new KnownMesh(Picture.alone(picture.self()), held),
                 links,
-                EndpointTable.EMPTY.withRemote(claims, self).resumed(claims, self),
+                EndpointTable.EMPTY.withRemote(claims, self).resumed(self),
                 Learning.NOTHING);
     }
 
@@ -79,11 +79,8 @@ public record ForwardingState(
 
     /** Whether both states need the same flows, neighbours and announcements. */
     public boolean forwardsLike(ForwardingState other) {
-        return ports.equals(other.ports)
-                && mesh.equals(other.mesh)
-                && links.forwardsLike(other.links)
-                && endpoints.equals(other.endpoints)
-                && learning.detours().equals(other.learning.detours())
+        return hasPathsOf(other)
+                && endpoints.isLike(other.endpoints)
                 && learning.rare()
                         .since()
                         .keySet()
@@ -95,7 +92,17 @@ public record ForwardingState(
                 && learning.unknown()
                         .dropped()
                         .all()
-                        .equals(other.learning.unknown().dropped().all())
+                        .equals(other.learning.unknown().dropped().all());
+    }
+
+    /** Whether both states need the same flows between this node and its peers, whatever endpoints these announce. */
+    boolean hasPathsOf(ForwardingState other) {
+        return ports.equals(other.ports)
+                && mesh.equals(other.mesh)
+                && links.forwardsLike(other.links)
+                && endpoints.announcing().equals(other.endpoints.announcing())
+                && endpoints.local().equals(other.endpoints.local())
+                && learning.detours().equals(other.learning.detours())
                 && learning.macs().knowsTheSameAs(other.learning.macs())
                 && learning.stations().knowsTheSameAs(other.learning.stations());
     }

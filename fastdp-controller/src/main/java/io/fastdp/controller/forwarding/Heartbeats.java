@@ -1,5 +1,6 @@
 package io.fastdp.controller.forwarding;
 
+import com.google.common.collect.Comparators;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -33,7 +34,7 @@ public record Heartbeats(
     /** Interval until the other end acknowledges. */
     static final Duration FAST = Duration.ofMillis(500);
 
-    /** Interval afterwards. */
+    /** Interval afterwards, also on a proved path that carries no frames. */
     static final Duration SLOW = Duration.ofSeconds(10);
 
     /** Interval afterwards if questions are answered: a broken path is given up after three of them. */
@@ -151,6 +152,17 @@ public record Heartbeats(
 
     Heartbeats silent(Duration now) {
         return new Heartbeats(confirmed, heardAt, established, next, deadline, false, answers.afresh(now), unanswered);
+    }
+
+    /** While our own heartbeat was overdue this agent did not run, which is not the other end's silence. */
+    Heartbeats excused(Duration now) {
+        Duration extended = Comparators.min(deadline.plus(now.minus(next)), now.plus(TIMEOUT));
+        return new Heartbeats(confirmed, heardAt, established, next, extended, healthy, answers, unanswered);
+    }
+
+    /** Whether the path is in use and the last heartbeats have all arrived. */
+    boolean areProved() {
+        return established && healthy && answers.streak() == FOUND;
     }
 
     /** Whether the last heartbeat did not arrive. */

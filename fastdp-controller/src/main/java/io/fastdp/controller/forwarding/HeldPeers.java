@@ -6,10 +6,8 @@ import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.Picture.PeerEntry;
 import io.fastdp.controller.forwarding.Picture.Relay;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.peer.ShortId;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,8 +73,6 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
         if (byName.isEmpty()) {
             return this;
         }
-        Map<ShortId, PeerName> owners = new HashMap<>();
-        live.peers().values().forEach(entry -> owners.putIfAbsent(entry.shortId(), entry.name()));
         return without(held -> {
             PeerEntry entry = held.entry();
             Optional<PeerEntry> known = live.peer(entry.name());
@@ -85,7 +81,9 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
                     ? links.isTakenOver(entry.nextHop())
                     : known.isPresent() && now.compareTo(held.preferUntil()) >= 0;
             boolean replaced = live.self().equals(entry.shortId())
-                    || !owners.getOrDefault(entry.shortId(), entry.name()).equals(entry.name());
+                    || live.owner(entry.shortId())
+                            .filter(owner -> !owner.name().equals(entry.name()))
+                            .isPresent();
             // Weave Net draws a short id at each start, and frames with the old one are lost.
             boolean renumbered = links.to(entry.name())
                     .flatMap(NeighbourConnection::shortId)

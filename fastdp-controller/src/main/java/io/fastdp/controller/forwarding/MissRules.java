@@ -175,12 +175,12 @@ final class MissRules {
     }
 
     private Step heartbeat(PeerName source, TunnelKey tunnel) {
-        Optional<NeighbourConnection> found = state.links().connections().values().stream()
-                .filter(n -> n.link().peer().equals(source)
-                        && n.confirmed()
-                        && n.excluded().isEmpty())
-                .filter(n -> HeartbeatFrame.isValid(frame.bytes(), n.connectionUid()))
-                .findFirst();
+        Optional<NeighbourConnection> found = state.links()
+                .first(
+                        source,
+                        n -> n.confirmed()
+                                && n.excluded().isEmpty()
+                                && HeartbeatFrame.isValid(frame.bytes(), n.connectionUid()));
         if (found.isEmpty() || !(tunnel.src() instanceof Inet4Address from)) {
             return Step.to(state);
         }

@@ -4,7 +4,6 @@ import com.google.common.collect.ImmutableList;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.ShortId;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,6 +22,7 @@ import java.util.Optional;
  * @param encryption how its frames are encrypted, if they are
  * @param excluded why this connection can never use the fast datapath, if it cannot
  * @param sleeve the other overlay
+ * @param idle whether the kernel has lately sent no frames on that path
  */
 public record NeighbourConnection(
         long connection,
@@ -35,7 +35,8 @@ public record NeighbourConnection(
         PathSize size,
         Optional<Encryption> encryption,
         Optional<Obstacle> excluded,
-        Sleeve sleeve) {
+        Sleeve sleeve,
+        boolean idle) {
 
     /** The overlay that carries our frames. */
     public enum Carrier {
@@ -72,7 +73,8 @@ public record NeighbourConnection(
                 PathSize.UNKNOWN,
                 Optional.empty(),
                 Optional.empty(),
-                Sleeve.ABSENT);
+                Sleeve.ABSENT,
+                false);
     }
 
     /** Adds encryption of frames on the fast datapath. */
@@ -87,23 +89,61 @@ public record NeighbourConnection(
 
     private NeighbourConnection with(Optional<Encryption> by, Optional<Obstacle> reason) {
         return new NeighbourConnection(
-                connection, connectionUid, peer, shortId, link, home, heartbeats, size, by, reason, sleeve);
+                connection, connectionUid, peer, shortId, link, home, heartbeats, size, by, reason, sleeve, idle);
     }
 
     /** Replaces the state of sleeve. */
     public NeighbourConnection with(Sleeve next) {
         return new NeighbourConnection(
-                connection, connectionUid, peer, shortId, link, home, heartbeats, size, encryption, excluded, next);
+                connection,
+                connectionUid,
+                peer,
+                shortId,
+                link,
+                home,
+                heartbeats,
+                size,
+                encryption,
+                excluded,
+                next,
+                idle);
     }
 
     private NeighbourConnection with(Heartbeats next) {
         return new NeighbourConnection(
-                connection, connectionUid, peer, shortId, link, home, next, size, encryption, excluded, sleeve);
+                connection, connectionUid, peer, shortId, link, home, next, size, encryption, excluded, sleeve, idle);
     }
 
     private NeighbourConnection with(PathSize next) {
         return new NeighbourConnection(
-                connection, connectionUid, peer, shortId, link, home, heartbeats, next, encryption, excluded, sleeve);
+                connection,
+                connectionUid,
+                peer,
+                shortId,
+                link,
+                home,
+                heartbeats,
+                next,
+                encryption,
+                excluded,
+                sleeve,
+                idle);
+    }
+
+    NeighbourConnection idle(boolean next) {
+        return new NeighbourConnection(
+                connection,
+                connectionUid,
+                peer,
+                shortId,
+                link,
+                home,
+                heartbeats,
+                size,
+                encryption,
+                excluded,
+                sleeve,
+                next);
     }
 
     /** Whether the other end has received our heartbeats on the fast datapath. */
@@ -169,7 +209,7 @@ public record NeighbourConnection(
                 healthy(),
                 Heartbeats.Answers.NONE,
                 0);
-        return with(standing).with(sleeve.verified(0)).with(PathSize.UNKNOWN);
+        return with(standing).with(sleeve.verified(0)).with(PathSize.UNKNOWN).idle(false);
     }
 
     NeighbourConnection confirm(Duration now) {
@@ -195,11 +235,6 @@ public record NeighbourConnection(
     /** The kernel reports the largest frame that fits. */
     NeighbourConnection measured(int fits) {
         return with(size.measured(fits));
-    }
-
-    /** Whether the other end has this address, or had it when the connection began. */
-    boolean isAt(InetAddress address) {
-        return address.equals(link.remote()) || address.equals(home);
     }
 
     /**
@@ -228,7 +263,8 @@ public record NeighbourConnection(
                 size,
                 encryption,
                 excluded,
-                sleeve);
+                sleeve,
+                idle);
     }
 
     NeighbourConnection acknowledged(Duration now) {
@@ -248,7 +284,21 @@ public record NeighbourConnection(
     NeighbourConnection answered(int count, Duration now) {
         // A question without a heartbeat proves nothing about the path.
         int good = size.isHeard() ? Math.max(count, 1) : count;
-        return with(heartbeats.answer(good, now)).with(size.heard(count, encryption.isPresent(), now));
+        Heartbeats beats = heartbeats.answer(good, now);
+        PathSize known = size.heard(count, encryption.isPresent(), now);
+        boolean rests = idle && beats.areProved() && known.isSettled();
+        return with(rests ? beats.due(now.plus(Heartbeats.SLOW)) : beats).with(known);
+    }
+
+    /** The kernel has sent frames on the path again, so that a fault must be noticed soon. */
+    NeighbourConnection used(Duration now) {
+        boolean rests = heartbeats.answered() && heartbeats.next().compareTo(now.plus(Heartbeats.ANSWERED)) > 0;
+        return (rests ? beating(now) : this).idle(false);
+    }
+
+    /** Extends the deadline by the time for which our own heartbeat is overdue. */
+    NeighbourConnection excused(Duration now) {
+        return heartbeatDue(now) ? with(heartbeats.excused(now)) : this;
     }
 
     /** Whether frames may be sent: always if they are not encrypted, else once the kernel encrypts. */

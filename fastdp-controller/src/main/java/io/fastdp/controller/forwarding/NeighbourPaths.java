@@ -11,24 +11,19 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connections to neighbours, and the paths of frames to them. Immutable.
- *
- * @param connections the mesh connections, by our handle
- * @param kept paths whose connection the other end closed or that timed out, while a held peer needs them
- * @param left paths that have ended recently, with the time
  */
-public record NeighbourPaths(
-        ImmutableMap<Long, NeighbourConnection> connections,
-        ImmutableMap<PeerName, Kept> kept,
-        ImmutableMap<VxlanPath, Duration> left) {
-
+public final class NeighbourPaths {
     /**
      * How long frames may still arrive by a path that ended here: until the other end has noticed and uses another one
      * (ADR 7, 20), but not longer than the kernel still drops unencrypted ones.
@@ -50,7 +45,30 @@ public record NeighbourPaths(
 
     /** No paths. */
     public static final NeighbourPaths NONE =
-            new NeighbourPaths(ImmutableMap.of(), ImmutableMap.of(), ImmutableMap.of());
+            new NeighbourPaths(Connections.NONE, ImmutableMap.of(), ImmutableMap.of());
+
+    private final Connections connections;
+    private final ImmutableMap<PeerName, Kept> kept;
+
+    /** Paths that have ended recently, with the time. */
+    private final ImmutableMap<VxlanPath, Duration> left;
+
+    private NeighbourPaths(
+            Connections connections, ImmutableMap<PeerName, Kept> kept, ImmutableMap<VxlanPath, Duration> left) {
+        this.connections = connections;
+        this.kept = kept;
+        this.left = left;
+    }
+
+    /** The mesh connections, by our handle. */
+    public Map<Long, NeighbourConnection> connections() {
+        return connections;
+    }
+
+    /** Paths whose connection the other end closed or that timed out, while a held peer needs them. */
+    public ImmutableMap<PeerName, Kept> kept() {
+        return kept;
+    }
 
     /**
      * The path of the fast datapath to a neighbour, whether it is used or not: that of a connection that has proved it,
@@ -106,7 +124,7 @@ public record NeighbourPaths(
      * was given up.
      */
     boolean isRefused(InetAddress from) {
-        return connections.values().stream()
+        return connections.at(from).stream()
                 .anyMatch(n -> n.encryption().isPresent()
                         && n.excluded().isPresent()
                         && n.link().remote().equals(from));
@@ -124,7 +142,7 @@ public record NeighbourPaths(
 
     /** Whether a path leads to an address. */
     boolean leadTo(InetAddress remote) {
-        return connections.values().stream().anyMatch(n -> n.isAt(remote))
+        return !connections.at(remote).isEmpty()
                 || kept.values().stream().anyMatch(path -> path.link().remote().equals(remote));
     }
 
@@ -182,9 +200,10 @@ public record NeighbourPaths(
         return first(peer, n -> n.carrier() != Carrier.NONE).or(() -> first(peer, n -> true));
     }
 
-    private Optional<NeighbourConnection> first(PeerName peer, Predicate<NeighbourConnection> given) {
-        for (NeighbourConnection neighbour : connections.values()) {
-            if (neighbour.link().peer().equals(peer) && given.test(neighbour)) {
+    /** The first connection to a peer that meets a condition. */
+    public Optional<NeighbourConnection> first(PeerName peer, Predicate<NeighbourConnection> given) {
+        for (NeighbourConnection neighbour : connections.to(peer)) {
+            if (given.test(neighbour)) {
                 return Optional.of(neighbour);
             }
         }
@@ -202,21 +221,41 @@ public record NeighbourPaths(
     /** Whether both need the same flows; the progress of heartbeats does not matter. */
     boolean forwardsLike(NeighbourPaths other) {
         return kept.equals(other.kept)
-                && Maps.transformValues(connections, NeighbourConnection::forwarding)
-                        .equals(Maps.transformValues(other.connections, NeighbourConnection::forwarding));
+                && connections.size() == other.connections.size()
+                && connections.changedSince(other.connections).stream()
+                        .allMatch(now -> other.connection(now.connection())
+                                .filter(was -> was.forwarding().equals(now.forwarding()))
+                                .isPresent());
+    }
+
+    /** The connections whose overlay may have changed since {@code before}, which depends on all paths to their peer. */
+    Collection<NeighbourConnection> changedSince(NeighbourPaths before) {
+        return kept.equals(before.kept)
+                ? connections.changedSince(before.connections).stream()
+                        .map(neighbour -> neighbour.link().peer())
+                        .distinct()
+                        .flatMap(peer -> connections.to(peer).stream())
+                        .toList()
+                : connections.values();
+    }
+
+    /** When the first connection needs a tick. */
+    Optional<Duration> nextWake() {
+        return connections.nextWake();
+    }
+
+    /** The connections that need a tick. */
+    List<NeighbourConnection> due(Duration now) {
+        return connections.due(now);
     }
 
     NeighbourPaths with(NeighbourConnection next) {
-        Map<Long, NeighbourConnection> all = new LinkedHashMap<>(connections);
-        all.put(next.connection(), next);
-        return new NeighbourPaths(ImmutableMap.copyOf(all), kept, left);
+        return new NeighbourPaths(connections.with(next), kept, left);
     }
 
     /** Removes a connection that has ended. */
     NeighbourPaths without(NeighbourConnection gone, Duration now) {
-        Map<Long, NeighbourConnection> all = new LinkedHashMap<>(connections);
-        all.remove(gone.connection());
-        return new NeighbourPaths(ImmutableMap.copyOf(all), kept, leaving(Set.of(gone.link()), now));
+        return new NeighbourPaths(connections.without(gone.connection()), kept, leaving(Set.of(gone.link()), now));
     }
 
     NeighbourPaths keeping(Kept path) {
@@ -251,5 +290,23 @@ public record NeighbourPaths(
         all.values().removeIf(ended -> !isFresh(ended, now));
         gone.forEach(link -> all.put(link, now));
         return ImmutableMap.copyOf(all);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof NeighbourPaths that
+                && connections.equals(that.connections)
+                && kept.equals(that.kept)
+                && left.equals(that.left);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(connections, kept, left);
+    }
+
+    @Override
+    public String toString() {
+        return "connections " + connections + ", kept " + kept + ", left " + left;
     }
 }

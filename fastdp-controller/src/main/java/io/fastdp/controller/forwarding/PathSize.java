@@ -200,4 +200,9 @@ public record PathSize(int fits, int proved, Duration next, int owed, Survey sur
     boolean isHeard() {
         return survey.heard() > 0;
     }
+
+    /** Whether no survey is running or to be confirmed, and no answer is owed. */
+    boolean isSettled() {
+        return owed == 0 && survey.equals(Survey.NONE);
+    }
 }

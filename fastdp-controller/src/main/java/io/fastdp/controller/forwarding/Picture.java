@@ -16,12 +16,29 @@ import java.util.Optional;
  * @param ownBroadcastTo neighbours that receive broadcasts of local containers
  * @param peers every other reachable peer
  * @param relays pairs of other peers whose unicast frames pass through this node
+ * @param owners the peers by their short ids, which every heartbeat is looked up by
  */
 public record Picture(
         ShortId self,
         ImmutableSet<PeerName> ownBroadcastTo,
         ImmutableMap<PeerName, PeerEntry> peers,
-        ImmutableList<Relay> relays) {
+        ImmutableList<Relay> relays,
+        ImmutableMap<ShortId, PeerEntry> owners) {
+    /** A picture in which the first of several peers with one short id owns it. */
+    public Picture(
+            ShortId self,
+            ImmutableSet<PeerName> ownBroadcastTo,
+            ImmutableMap<PeerName, PeerEntry> peers,
+            ImmutableList<Relay> relays) {
+        this(
+                self,
+                ownBroadcastTo,
+                peers,
+                relays,
+                peers.values().stream()
+                        .collect(ImmutableMap.toImmutableMap(
+                                PeerEntry::shortId, peer -> peer, (first, later) -> first)));
+    }
 
     /**
      * One reachable peer.
@@ -78,6 +95,6 @@ public record Picture(
 
     /** The other peer that owns a short id; this node is not considered. */
     public Optional<PeerEntry> owner(ShortId shortId) {
-        return peers.values().stream().filter(p -> p.shortId().equals(shortId)).findFirst();
+        return Optional.ofNullable(owners.get(shortId));
     }
 }

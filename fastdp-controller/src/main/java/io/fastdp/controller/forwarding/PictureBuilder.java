@@ -13,10 +13,10 @@ import io.fastdp.mesh.topology.Routes;
 import io.fastdp.mesh.topology.ShortIdTable;
 import io.fastdp.mesh.topology.Topology;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Computes the {@link Picture} from the mesh's topology.
@@ -30,7 +30,7 @@ public final class PictureBuilder {
     private final Topology topology;
     private final Routes routes;
     private final ShortIdTable shortIds;
-    private final Map<PeerName, Set<PeerName>> adjacent = new HashMap<>();
+    private final List<PeerName> neighbours;
     private final Map<PeerName, Routes> routesOfOthers = new HashMap<>();
 
     private PictureBuilder(MeshView view) {
@@ -38,6 +38,7 @@ public final class PictureBuilder {
         this.topology = view.topology();
         this.routes = view.routes();
         this.shortIds = view.shortIds();
+        this.neighbours = routes.broadcast(self);
     }
 
     /** The picture of a view; {@code fallback} is used while the topology has no short id for this node. */
@@ -57,7 +58,7 @@ public final class PictureBuilder {
             }
         });
         ImmutableMap<PeerName, PeerEntry> entries = peers.buildOrThrow();
-        return new Picture(ours, ImmutableSet.copyOf(routes.broadcast(self)), entries, relays(entries.keySet()));
+        return new Picture(ours, ImmutableSet.copyOf(neighbours), entries, relays(entries.keySet()));
     }
 
     private PeerEntry entry(PeerName peer, ShortId shortId, PeerName nextHop) {
@@ -72,19 +73,19 @@ public final class PictureBuilder {
     }
 
     private Optional<PeerName> broadcastFrom(PeerName source) {
-        return adjacent(self).stream()
+        return neighbours.stream()
                 .filter(neighbour -> routesOf(neighbour).broadcast(source).contains(self))
                 .findFirst();
     }
 
     private ImmutableList<Relay> relays(Set<PeerName> peers) {
         ImmutableList.Builder<Relay> relays = ImmutableList.builder();
-        if (adjacent(self).size() < 2) {
+        if (neighbours.size() < 2) {
             return relays.build();
         }
         for (PeerName source : peers) {
-            for (PeerName destination : peers) {
-                if (!source.equals(destination) && !adjacent(source).contains(destination)) {
+            for (PeerName destination : routes.notAdjacentTo(source)) {
+                if (peers.contains(destination)) {
                     hopBefore(self, source, destination)
                             .ifPresent(from -> routes.unicast(destination)
                                     .ifPresent(to -> relays.add(new Relay(source, destination, from, to))));
@@ -117,27 +118,7 @@ public final class PictureBuilder {
     }
 
     private Routes routesOf(PeerName peer) {
-        return peer.equals(self)
-                ? routes
-                : routesOfOthers.computeIfAbsent(peer, p -> Routes.of(Topology.of(p, topology.peers())));
-    }
-
-    /** The neighbours of a peer over connections that both ends report as established. */
-    private Set<PeerName> adjacent(PeerName peer) {
-        return adjacent.computeIfAbsent(
-                peer,
-                p -> topology.peer(p).stream()
-                        .flatMap(description -> description.connections().stream())
-                        .filter(connection -> connection.established() && describesBack(connection.remote(), p))
-                        .map(connection -> connection.remote())
-                        .collect(Collectors.toSet()));
-    }
-
-    private boolean describesBack(PeerName from, PeerName to) {
-        return topology.peer(from)
-                .flatMap(description -> description.connectionTo(to))
-                .filter(connection -> connection.established())
-                .isPresent();
+        return peer.equals(self) ? routes : routesOfOthers.computeIfAbsent(peer, routes::at);
     }
 
     /** If several peers have one short id, frames go to its owner; the others will draw another one. */

@@ -68,7 +68,7 @@ public final class SleevePlanner {
         }
         Map<MacAddress, Hop> endpoints = new LinkedHashMap<>();
         state.learning().macs().byMac().forEach((mac, entry) -> add(mac, behind.get(entry.place()), endpoints));
-        state.endpoints().remote().forEach((mac, endpoint) -> add(mac, behind.get(endpoint.peer()), endpoints));
+        behind.forEach((peer, hop) -> state.endpoints().remoteAt(peer).forEach(mac -> endpoints.put(mac, hop)));
         return ImmutableMap.copyOf(endpoints);
     }
 

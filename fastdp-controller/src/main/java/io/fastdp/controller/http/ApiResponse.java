@@ -1,5 +1,6 @@
 package io.fastdp.controller.http;
 
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +29,10 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
      */
     record Part(String text, Optional<Rest> rest) {}
 
-    private static final String PLAIN = "text/plain; charset=utf-8";
+    static final String PLAIN = "text/plain; charset=utf-8";
+
+    /** Characters from which on a text is sent in parts. */
+    private static final int PART = 1 << 20;
 
     /** One that is whole. */
     ApiResponse(int status, String contentType, String body) {
@@ -41,6 +45,21 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
 
     ApiResponse with(Map<String, String> more) {
         return new ApiResponse(status, contentType, body, rest, more);
+    }
+
+    /** A text that may be too long for the heap, such as the 250 000 connections of 500 nodes. */
+    static ApiResponse inParts(int status, String contentType, Iterator<String> pieces) {
+        Part first = part(pieces);
+        return new ApiResponse(status, contentType, first.text(), first.rest());
+    }
+
+    private static Part part(Iterator<String> pieces) {
+        StringBuilder text = new StringBuilder();
+        while (pieces.hasNext() && text.length() < PART) {
+            text.append(pieces.next());
+        }
+        Rest rest = () -> CompletableFuture.completedFuture(pieces).thenApply(ApiResponse::part);
+        return new Part(text.toString(), pieces.hasNext() ? Optional.of(rest) : Optional.empty());
     }
 
     static ApiResponse text(int status, String body) {

@@ -107,7 +107,7 @@ final class ApiRouter {
             case "/status/page" -> reading(request, web::data);
             case "/status/targets" -> page(request, StatusText::targets);
             case "/status/connections" -> page(request, StatusText::connections);
-            case "/status/peers" -> page(request, StatusText::peers);
+            case "/status/peers" -> reading(request, this::peers);
             case "/status/ipam" ->
                 agent.status().ipam().isPresent() ? page(request, StatusText::ipam) : reading(request, ApiRouter::off);
             case "/status/dns" -> reading(request, ApiRouter::off);
@@ -127,6 +127,11 @@ final class ApiRouter {
         });
     }
 
+    private ApiResponse peers() {
+        AgentStatus status = agent.status();
+        return ApiResponse.inParts(status.ready() ? 200 : 503, ApiResponse.PLAIN, StatusText.peers(status));
+    }
+
     /** For who starts hanging programs anew; whether the agent is of use, {@code /status} says. */
     private ApiResponse live() {
         return agent.hang().map(why -> ApiResponse.error(500, why)).orElseGet(() -> ApiResponse.ok("ok\n"));
@@ -141,7 +146,8 @@ final class ApiRouter {
         List<String> formats = request.all("format");
         AgentStatus status = agent.status();
         if (request.acceptsJson() || formats.isEmpty()) {
-            return new ApiResponse(200, JSON, GoJson.indented(Report.of(status)));
+            Fields report = request.all("tables").contains("false") ? Report.withoutTables(status) : Report.of(status);
+            return ApiResponse.inParts(200, JSON, GoJson.indentedInPieces(report));
         }
         if (formats.size() > 1) {
             return ApiResponse.error(400, "error: must supply one format parameter");

@@ -25,7 +25,7 @@ public record DoctorPages(AgentControl agent) implements Doctor.Agent {
         AgentStatus status = agent.status();
         return switch (page) {
             case "/status" -> new StatusText(TimeZone.getDefault()).overview(status);
-            case "/report" -> GoJson.compact(Report.withoutTables(status));
+            case "/report?tables=false" -> GoJson.compact(Report.withoutTables(status));
             case "/metrics" -> MetricsPage.text(status, agent.counters(), ProcessNumbers.now(0));
             case "/live" -> agent.hang().orElse("ok");
             case "/ip" ->

@@ -1,35 +1,88 @@
 package io.fastdp.controller.http;
 
+import com.google.common.base.Joiner;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** JSON exactly as the original's language prints it, down to the escapes, since scripts compare texts. Pure. */
-final class GoJson {
+/** JSON exactly as the original's language prints it, down to the escapes, since scripts compare texts. Confined to one thread. */
+final class GoJson implements Iterator<String> {
     private static final String INDENT = "    ";
 
     private final StringBuilder out = new StringBuilder();
     private final boolean indented;
 
-    private GoJson(boolean indented) {
+    /** The objects and arrays that are not closed yet, the innermost first. */
+    private final Deque<Open> open = new ArrayDeque<>();
+
+    private boolean justOpened;
+
+    private record Open(Iterator<?> rest, char bracket) {}
+
+    private GoJson(Object value, boolean indented) {
         this.indented = indented;
+        begin(value);
     }
 
     /** Four spaces a level. */
     static String indented(Object value) {
-        return new GoJson(true).print(value, 0).out.toString();
+        return Joiner.on("").join(indentedInPieces(value));
+    }
+
+    /** The same in small pieces, of which each reads its part of the value only when it is asked for. */
+    static Iterator<String> indentedInPieces(Object value) {
+        return new GoJson(value, true);
     }
 
     /** No blanks at all. */
     static String compact(Object value) {
-        return new GoJson(false).print(value, 0).out.toString();
+        return Joiner.on("").join(new GoJson(value, false));
     }
 
-    private GoJson print(Object value, int depth) {
+    @Override
+    public boolean hasNext() {
+        return !open.isEmpty() || !out.isEmpty();
+    }
+
+    @Override
+    public String next() {
+        if (!open.isEmpty()) {
+            step(open.getFirst());
+        }
+        String piece = out.toString();
+        out.setLength(0);
+        return piece;
+    }
+
+    private void step(Open inner) {
+        boolean first = justOpened;
+        justOpened = false;
+        if (!inner.rest().hasNext()) {
+            open.removeFirst();
+            if (!first) {
+                newLine(open.size());
+            }
+            out.append(inner.bracket());
+            return;
+        }
+        out.append(first ? "" : ",");
+        newLine(open.size());
+        Object value = inner.rest().next();
+        if (value instanceof Map.Entry<?, ?> field) {
+            quoted((String) field.getKey());
+            out.append(indented ? ": " : ":");
+            value = field.getValue();
+        }
+        begin(value);
+    }
+
+    private void begin(Object value) {
         if (value instanceof Fields fields) {
-            object(fields.entries().entrySet().iterator(), depth);
+            open('{', fields.entries().entrySet(), '}');
         } else if (value instanceof List<?> list) {
-            array(list.iterator(), depth);
+            open('[', list, ']');
         } else if (value instanceof String text) {
             quoted(text);
         } else if (value == Fields.Nothing.NOTHING) {
@@ -37,39 +90,12 @@ final class GoJson {
         } else {
             out.append(value); // numbers and booleans print themselves
         }
-        return this;
     }
 
-    private void object(Iterator<Map.Entry<String, Object>> entries, int depth) {
-        out.append('{');
-        boolean any = entries.hasNext();
-        while (entries.hasNext()) {
-            Map.Entry<String, Object> entry = entries.next();
-            newLine(depth + 1);
-            quoted(entry.getKey());
-            out.append(indented ? ": " : ":");
-            print(entry.getValue(), depth + 1);
-            out.append(entries.hasNext() ? "," : "");
-        }
-        close(any, '}', depth);
-    }
-
-    private void array(Iterator<?> values, int depth) {
-        out.append('[');
-        boolean any = values.hasNext();
-        while (values.hasNext()) {
-            newLine(depth + 1);
-            print(values.next(), depth + 1);
-            out.append(values.hasNext() ? "," : "");
-        }
-        close(any, ']', depth);
-    }
-
-    private void close(boolean any, char bracket, int depth) {
-        if (any) {
-            newLine(depth);
-        }
-        out.append(bracket);
+    private void open(char opening, Iterable<?> members, char closing) {
+        out.append(opening);
+        open.addFirst(new Open(members.iterator(), closing));
+        justOpened = true;
     }
 
     private void newLine(int depth) {

@@ -1,5 +1,6 @@
 package io.fastdp.controller.http;
 
+import com.google.common.collect.Lists;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionStatus;
 import io.fastdp.controller.agent.DatapathStatus;
@@ -17,7 +18,7 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.util.List;
 
-/** The report as a tree of fields in the original's order: printed as JSON and walked by templates. Pure. */
+/** The report as a tree of fields in the original's order: printed as JSON and walked by templates. Rows of tables are made when read. Pure. */
 final class Report {
     /** Go's zero time, which the original prints for "never". */
     private static final String NO_TIME = "0001-01-01T00:00:00Z";
@@ -83,7 +84,7 @@ final class Report {
                 .with("Name", settings.name())
                 .with("NickName", settings.nickName())
                 .with("Port", settings.port())
-                .with("Peers", router.peers().stream().map(Report::peer).toList())
+                .with("Peers", Lists.transform(router.peers(), Report::peer))
                 .with(
                         "UnicastRoutes",
                         router.unicastRoutes().stream().map(Report::unicast).toList())
@@ -99,7 +100,7 @@ final class Report {
                 .with("TrustedSubnets", settings.trustedSubnets())
                 .with("Interface", datapath.interfaceName())
                 .with("CaptureStats", captureStats(datapath))
-                .withList("MACs", datapath.macs().stream().map(Report::mac).toList())
+                .withList("MACs", Lists.transform(datapath.macs(), Report::mac))
                 .withOurs("HeldPeers", router.held().stream().map(Report::held).toList());
         router.podMtu()
                 .ifPresent(pod -> fields.with(
@@ -123,7 +124,7 @@ final class Report {
                 .with("UID", unsigned(peer.uid()))
                 .with("ShortID", peer.shortId())
                 .with("Version", unsigned(peer.version()))
-                .withList("Connections", peer.links().stream().map(Report::link).toList());
+                .withList("Connections", Lists.transform(peer.links(), Report::link));
     }
 
     private static Fields link(PeerStatus.Link link) {
@@ -169,7 +170,7 @@ final class Report {
                                     datapath.vports().stream()
                                             .map(Report::vport)
                                             .toList())
-                            .with("Flows", flows.stream().map(Report::flow).toList()));
+                            .with("Flows", Lists.transform(flows, Report::flow)));
         }
         return overlays.withNothing("sleeve");
     }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.http;
 
+import com.google.common.collect.Iterators;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionStatus;
 import io.fastdp.controller.agent.ConnectionStatus.State;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
@@ -130,16 +132,18 @@ final class StatusText {
                 .append('\n');
     }
 
-    static String peers(AgentStatus status) {
-        StringBuilder page = new StringBuilder();
-        for (PeerStatus peer : status.router().peers()) {
-            page.append(peer(peer.name(), peer.nickName())).append('\n');
-            for (PeerStatus.Link link : peer.links()) {
-                page.append("   ").append(arrow(link.outbound()));
-                padded(page, link.address(), ADDRESS_WIDTH);
-                padded(page, peer(link.name(), link.nickName()), PEER_WIDTH);
-                page.append(link.established() ? "established" : "pending").append('\n');
-            }
+    /** The lines of one peer after the other. */
+    static Iterator<String> peers(AgentStatus status) {
+        return Iterators.transform(status.router().peers().iterator(), StatusText::peer);
+    }
+
+    private static String peer(PeerStatus peer) {
+        StringBuilder page = new StringBuilder(peer(peer.name(), peer.nickName())).append('\n');
+        for (PeerStatus.Link link : peer.links()) {
+            page.append("   ").append(arrow(link.outbound()));
+            padded(page, link.address(), ADDRESS_WIDTH);
+            padded(page, peer(link.name(), link.nickName()), PEER_WIDTH);
+            page.append(link.established() ? "established" : "pending").append('\n');
         }
         return page.toString();
     }

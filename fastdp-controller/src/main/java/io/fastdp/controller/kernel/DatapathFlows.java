@@ -1,9 +1,11 @@
 package io.fastdp.controller.kernel;
 
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.FlowPlan;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.odp.Action;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.Flow;
 import io.fastdp.odp.FlowFailure;
@@ -16,12 +18,12 @@ import io.fastdp.odp.PacketOut;
 import io.fastdp.odp.Ufid;
 import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportType;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -49,6 +51,9 @@ public final class DatapathFlows {
     private final Set<Ufid> released = new HashSet<>();
 
     private FlowPlan current = FlowPlan.EMPTY;
+
+    /** Whether the kernel has taken all of {@link #current}, so that the next plan needs only its changes sent. */
+    private boolean sent;
 
     /** A table of flows that has not read the datapath. */
     public DatapathFlows(OdpClient odp, DatapathIndex datapath) {
@@ -118,21 +123,29 @@ public final class DatapathFlows {
 
     /** Changes the datapath's flows to those of the plan. */
     void converge(FlowPlan plan) throws NetlinkException {
+        FlowPlan before = current;
         current = plan;
-        converge();
+        converge(() -> sent ? table.difference(plan, plan.changedSince(before)) : table.difference(plan));
     }
 
     private void converge() throws NetlinkException {
+        converge(() -> table.difference(current));
+    }
+
+    private void converge(Supplier<FlowTable.Difference> needed) throws NetlinkException {
         long start = System.nanoTime();
+        long failed = counters.failed();
+        boolean done = false;
         try {
-            convergeFlows();
+            send(needed.get());
+            done = counters.failed() == failed;
         } finally {
+            sent = done;
             counters.spent(Duration.ofNanos(System.nanoTime() - start));
         }
     }
 
-    private void convergeFlows() throws NetlinkException {
-        FlowTable.Difference difference = table.difference(current);
+    private void send(FlowTable.Difference difference) throws NetlinkException {
         if (difference.isEmpty()) {
             return;
         }
@@ -222,13 +235,11 @@ public final class DatapathFlows {
      * Restores flows that other programs deleted, and deletes theirs.
      *
      * @param recent flows that were used in this time count as used
-     * @return the source addresses that such flows match
      */
-    ImmutableSet<MacAddress> audit(Duration recent) throws NetlinkException {
+    AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException {
         List<FlowSummary> summaries = odp.flows().dumpTerse(datapath);
-        Map<Ufid, FlowMatch> matches = table.matches();
         Set<Ufid> actual = new HashSet<>();
-        ImmutableSet.Builder<MacAddress> used = ImmutableSet.builder();
+        Set<Ufid> used = new HashSet<>();
         Duration now = Duration.ofNanos(System.nanoTime());
         boolean keyed = false;
         for (FlowSummary summary : summaries) {
@@ -238,19 +249,33 @@ public final class DatapathFlows {
             }
             Ufid ufid = summary.ufid().get();
             actual.add(ufid);
-            FlowMatch match = matches.get(ufid);
             boolean isUsed = summary.stats()
                     .age(now)
                     .filter(age -> age.compareTo(recent) < 0)
                     .isPresent();
-            if (match != null && isUsed) {
-                exactSource(match).ifPresent(used::add);
+            if (isUsed) {
+                used.add(ufid);
             }
         }
         repair(actual, keyed);
         // Always: a batch whose acknowledgements were lost is completed here.
         converge();
-        return used.build();
+        return flowsUsed(used);
+    }
+
+    private AgentEvent.FlowsUsed flowsUsed(Set<Ufid> used) {
+        ImmutableSet.Builder<MacAddress> sources = ImmutableSet.builder();
+        ImmutableSet.Builder<InetAddress> destinations = ImmutableSet.builder();
+        table.forEach(used, (match, actions) -> {
+            exactSource(match).ifPresent(sources::add);
+            List<Action> tunnels =
+                    actions.stream().filter(Action.SetTunnel.class::isInstance).toList();
+            // One broadcast would count as use of every path.
+            if (tunnels.size() == 1) {
+                destinations.add(((Action.SetTunnel) tunnels.get(0)).tunnel().dst());
+            }
+        });
+        return new AgentEvent.FlowsUsed(sources.build(), destinations.build());
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -81,21 +82,7 @@ final class FlowTable {
         List<FlowPut> puts = new ArrayList<>();
         // By identity, since hashing a match is the most expensive step here.
         Set<Installed> kept = Collections.newSetFromMap(new IdentityHashMap<>());
-        plan.flows().forEach((match, planned) -> {
-            FlowMatch normal = match.normalised();
-            if (!inherited.isEmpty()) {
-                inherited.remove(normal);
-            }
-            Installed there = installed.get(normal);
-            if (there == null) {
-                puts.add(FlowPut.of(nextUfid.get(), match, planned.actions()));
-                return;
-            }
-            kept.add(there);
-            if (!there.actions().equals(planned.actions())) {
-                puts.add(FlowPut.of(there.ufid(), match, planned.actions()));
-            }
-        });
+        plan.forEach((match, planned) -> compare(match, planned.actions(), puts, kept));
         List<Ufid> deletes = new ArrayList<>();
         installed.forEach((match, there) -> {
             if (!kept.contains(there) && !inherited.contains(match)) {
@@ -103,6 +90,40 @@ final class FlowTable {
             }
         });
         return new Difference(puts, deletes);
+    }
+
+    /** The same if only the flows of these matches may differ from the plan. */
+    Difference difference(FlowPlan plan, Set<FlowMatch> changed) {
+        List<FlowPut> puts = new ArrayList<>();
+        Set<Installed> kept = Collections.newSetFromMap(new IdentityHashMap<>());
+        List<FlowMatch> gone = new ArrayList<>();
+        for (FlowMatch match : changed) {
+            plan.flow(match)
+                    .ifPresentOrElse(planned -> compare(match, planned.actions(), puts, kept), () -> gone.add(match));
+        }
+        List<Ufid> deletes = gone.stream()
+                .map(match -> installed.get(match.normalised()))
+                .filter(there -> there != null && !kept.contains(there))
+                .map(Installed::ufid)
+                .toList();
+        return new Difference(puts, deletes);
+    }
+
+    /** Adds a request to {@code puts} unless the kernel has this flow, and its flow of that match to {@code kept}. */
+    private void compare(FlowMatch match, List<Action> actions, List<FlowPut> puts, Set<Installed> kept) {
+        FlowMatch normal = match.normalised();
+        if (!inherited.isEmpty()) {
+            inherited.remove(normal);
+        }
+        Installed there = installed.get(normal);
+        if (there == null) {
+            puts.add(FlowPut.of(nextUfid.get(), match, actions));
+            return;
+        }
+        kept.add(there);
+        if (!there.actions().equals(actions)) {
+            puts.add(FlowPut.of(there.ufid(), match, actions));
+        }
     }
 
     /** Whether the flow is known to be in the kernel, with this UFID. */
@@ -153,11 +174,13 @@ final class FlowTable {
         return known;
     }
 
-    /** The matches of all known flows. */
-    Map<Ufid, FlowMatch> matches() {
-        Map<Ufid, FlowMatch> matches = new HashMap<>();
-        installed.forEach((match, there) -> matches.put(there.ufid(), match));
-        return matches;
+    /** Visits the match and the actions of those of these flows that are known. */
+    void forEach(Set<Ufid> ufids, BiConsumer<FlowMatch, List<Action>> visit) {
+        installed.forEach((match, there) -> {
+            if (ufids.contains(there.ufid())) {
+                visit.accept(match, there.actions());
+            }
+        });
     }
 
     int size() {

@@ -49,8 +49,11 @@ public final class KernelProgrammer implements AutoCloseable {
     static final int FRAME_OVERHEAD = 512;
 
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
+    /** An audit reads whole tables, so it comes one interval later for each so many endpoints. */
+    private static final int ENDPOINTS_AN_INTERVAL = 10_000;
+
     private static final Duration ENCRYPTION_INTERVAL = Duration.ofSeconds(10);
-    /** Flows used within this time are reported as used. */
+    /** Flows used within this time, or since the last audit, are reported as used. */
     private static final Duration RECENT = Duration.ofSeconds(20);
 
     private static final Logger LOG = LoggerFactory.getLogger(KernelProgrammer.class);
@@ -66,8 +69,8 @@ public final class KernelProgrammer implements AutoCloseable {
         t.setDaemon(true);
         return t;
     });
-    private Set<RemoteEndpoint> wantedEndpoints = Set.of();
-    private Set<RemoteEndpoint> currentEndpoints = Set.of();
+    private ReachedEndpoints wantedEndpoints = ReachedEndpoints.NONE;
+    private ReachedEndpoints currentEndpoints = ReachedEndpoints.NONE;
     private boolean lostNeighbours;
 
     /**
@@ -82,7 +85,7 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Absent if the kernel has no IPsec, or it is not needed. */
     private @Nullable EncryptionTable encryption;
 
-    private record Want(FlowPlan plan, EncryptionPlan encryption, Set<RemoteEndpoint> endpoints) {}
+    private record Want(FlowPlan plan, EncryptionPlan encryption, ReachedEndpoints endpoints) {}
 
     /**
      * A programmer that has not started.
@@ -107,9 +110,24 @@ public final class KernelProgrammer implements AutoCloseable {
             flows.get().adopt(found);
             later(ADOPTION_GRACE, "end of adoption", this::disinherit);
         }
-        every(AUDIT_INTERVAL, "audit of flows", this::audit);
+        every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
         every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
-        later(AUDIT_INTERVAL, "neighbours", () -> every(AUDIT_INTERVAL, "neighbours", this::auditNeighbours));
+        later(AUDIT_INTERVAL, "neighbours", () -> every(AUDIT_INTERVAL, "neighbours", paced(this::auditNeighbours)));
+    }
+
+    private int intervalsOfAnAudit() {
+        return 1 + wantedEndpoints.table().remote().size() / ENDPOINTS_AN_INTERVAL;
+    }
+
+    /** Skips runs of an audit as its tables grow; one that fails is repeated at the next run. */
+    private KernelWork paced(KernelWork audit) {
+        int[] runs = {0};
+        return () -> {
+            if (++runs[0] >= intervalsOfAnAudit()) {
+                audit.run();
+                runs[0] = 0;
+            }
+        };
     }
 
     /**
@@ -151,8 +169,8 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     /** Queues the newest plans and endpoints in place of older ones that still wait. */
-    public void want(FlowPlan plan, EncryptionPlan encrypted, Set<RemoteEndpoint> endpoints) {
-        counters.wanted(plan.flows().size());
+    public void want(FlowPlan plan, EncryptionPlan encrypted, ReachedEndpoints endpoints) {
+        counters.wanted(plan.size());
         if (newest.put(new Want(plan, encrypted, endpoints))) {
             run("flows", this::applyNewest);
         }
@@ -294,7 +312,7 @@ public final class KernelProgrammer implements AutoCloseable {
     public void auditNeighbours() throws NetlinkException {
         convergeNeighbours();
         neighbours.reread();
-        int missing = neighbours.converge(wantedEndpoints);
+        int missing = neighbours.converge(wantedEndpoints.all());
         if (missing > 0 && !lostNeighbours) {
             LOG.info("The bridge had lost {} neighbours and forwarding entries; they are there again", missing);
         }
@@ -303,10 +321,13 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     private void convergeNeighbours() throws NetlinkException {
-        if (!wantedEndpoints.equals(currentEndpoints)) {
-            neighbours.converge(wantedEndpoints);
-            currentEndpoints = wantedEndpoints;
+        Set<MacAddress> changed = wantedEndpoints.changedSince(currentEndpoints);
+        List<RemoteEndpoint> put = wantedEndpoints.among(changed);
+        List<RemoteEndpoint> removed = currentEndpoints.among(changed);
+        if (!put.equals(removed) && !neighbours.change(put, removed)) {
+            neighbours.converge(wantedEndpoints.all());
         }
+        currentEndpoints = wantedEndpoints;
     }
 
     private void auditEncryption() throws NetlinkException {
@@ -316,9 +337,12 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     void audit() throws NetlinkException {
-        ImmutableSet<MacAddress> used = flows.isPresent() ? flows.get().audit(RECENT) : ImmutableSet.of();
+        Duration recent = RECENT.plus(AUDIT_INTERVAL.multipliedBy(intervalsOfAnAudit() - 1L));
+        AgentEvent used = flows.isPresent()
+                ? flows.get().audit(recent)
+                : new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of());
         convergeNeighbours();
-        events.post(new AgentEvent.FlowsUsed(used));
+        events.post(used);
     }
 
     void disinherit() throws NetlinkException {

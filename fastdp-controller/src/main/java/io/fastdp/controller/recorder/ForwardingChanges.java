@@ -7,6 +7,7 @@ import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
 import io.fastdp.controller.forwarding.NeighbourPaths;
+import io.fastdp.controller.forwarding.SharedMap;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
@@ -29,21 +30,29 @@ public final class ForwardingChanges implements Consumer<ForwardingState> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForwardingChanges.class);
 
-    private Map<MacAddress, Endpoint> remote = Map.of();
+    private SharedMap<MacAddress, Endpoint> remote = SharedMap.empty();
     private Map<MacAddress, LocalEndpoint> local = Map.of();
     private Map<PeerName, String> paths = Map.of();
 
     @Override
     public void accept(ForwardingState state) {
         Map<PeerName, String> nextPaths = paths(state);
-        tell("Frames to", paths, nextPaths, path -> path);
+        tell("Frames to", Maps.difference(paths, nextPaths), nextPaths.size(), path -> path);
         paths = nextPaths;
-        if (state.endpoints().remote() != remote) {
-            tell("Container", remote, state.endpoints().remote(), it -> "at " + it.peer() + list(it.addresses()));
-            remote = state.endpoints().remote();
-        }
+        SharedMap<MacAddress, Endpoint> next = state.endpoints().remote();
+        Set<MacAddress> changed = next.changedSince(remote);
+        tell(
+                "Container",
+                Maps.difference(only(changed, remote), only(changed, next)),
+                next.size(),
+                it -> "at " + it.peer() + list(it.addresses()));
+        remote = next;
         if (state.endpoints().local() != local) {
-            tell("Container", local, state.endpoints().local(), it -> "on this node" + list(it.addresses()));
+            tell(
+                    "Container",
+                    Maps.difference(local, state.endpoints().local()),
+                    state.endpoints().local().size(),
+                    it -> "on this node" + list(it.addresses()));
             local = state.endpoints().local();
         }
     }
@@ -68,13 +77,16 @@ public final class ForwardingChanges implements Consumer<ForwardingState> {
                 : addresses.stream().map(InetAddresses::toAddrString).collect(Collectors.joining(" ", " with ", ""));
     }
 
-    private static <K, V> void tell(String what, Map<K, V> before, Map<K, V> now, Function<V, String> text) {
-        MapDifference<K, V> changes = Maps.difference(before, now);
+    private static <K, V> Map<K, V> only(Set<K> keys, Map<K, V> all) {
+        return keys.stream().filter(all::containsKey).collect(Collectors.toMap(key -> key, all::get));
+    }
+
+    private static <K, V> void tell(String what, MapDifference<K, V> changes, int known, Function<V, String> text) {
         int count = changes.entriesOnlyOnLeft().size()
                 + changes.entriesOnlyOnRight().size()
                 + changes.entriesDiffering().size();
         if (count > MOST) {
-            LOG.debug("{}: {} changes at once, {} known", what, count, now.size());
+            LOG.debug("{}: {} changes at once, {} known", what, count, known);
             return;
         }
         changes.entriesOnlyOnLeft().forEach((key, was) -> LOG.debug("{} {}: no longer {}", what, key, text.apply(was)));

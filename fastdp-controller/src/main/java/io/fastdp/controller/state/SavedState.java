@@ -3,6 +3,7 @@ package io.fastdp.controller.state;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.endpoints.Claim;
 import io.fastdp.controller.endpoints.EndpointClaims;
@@ -70,19 +71,29 @@ public record SavedState(
                         .filter(link -> !(state.links().way(peer).orElse(null) instanceof NextHop.BySleeve))
                         .ifPresent(link -> links.add(path(link, state.links().isEncrypted(peer)))));
         return new SavedState(
-                state.self().toString(),
-                picture.self().value(),
-                names(picture.ownBroadcastTo()),
-                picture.peers().values().stream().map(SavedState::peer).toList(),
-                picture.relays().stream()
-                        .map(r -> new Pair(
-                                r.source().toString(),
-                                r.destination().toString(),
-                                r.from().toString(),
-                                r.to().toString()))
-                        .toList(),
-                links.build(),
-                claims.all().stream().map(SavedState::word).toList());
+                        state.self().toString(),
+                        picture.self().value(),
+                        names(picture.ownBroadcastTo()),
+                        picture.peers().values().stream().map(SavedState::peer).toList(),
+                        picture.relays().stream()
+                                .map(r -> new Pair(
+                                        r.source().toString(),
+                                        r.destination().toString(),
+                                        r.from().toString(),
+                                        r.to().toString()))
+                                .toList(),
+                        links.build(),
+                        List.of())
+                .with(claims.all());
+    }
+
+    /** The same state with these claims. Their texts are made when they are read, as there may be 100 000. */
+    public SavedState with(Collection<Claim> others) {
+        return withWords(Lists.transform(List.copyOf(others), SavedState::word));
+    }
+
+    SavedState withWords(List<Word> others) {
+        return new SavedState(name, shortId, ownBroadcastTo, peers, relays, links, others);
     }
 
     private static Peer peer(Picture.PeerEntry entry) {
@@ -119,7 +130,7 @@ public record SavedState(
 
     /** As UTF-8 JSON. */
     public byte[] toJson() {
-        return SavedStateJson.write(this);
+        return SavedStateJson.write(this, false);
     }
 
     /**
@@ -128,13 +139,17 @@ public record SavedState(
      * @throws IOException the JSON has another form; the message says what is wrong
      */
     public static SavedState fromJson(byte[] json) throws IOException {
+        return SavedStateJson.read(json).checked();
+    }
+
+    /** This state, if all its names and addresses can be read. */
+    SavedState checked() throws IOException {
         try {
-            SavedState state = SavedStateJson.read(json);
-            var unused = PeerName.parse(state.name());
-            state.picture();
-            state.paths();
-            state.endpointClaims();
-            return state;
+            var unused = PeerName.parse(name);
+            picture();
+            paths();
+            endpointClaims();
+            return this;
         } catch (IllegalArgumentException e) {
             throw new IOException("not a saved state: " + e.getMessage(), e);
         }

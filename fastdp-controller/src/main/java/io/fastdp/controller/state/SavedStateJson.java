@@ -48,20 +48,35 @@ final class SavedStateJson {
     }
 
     static SavedState read(byte[] json) throws IOException {
+        return state(fields(json));
+    }
+
+    /** Reads a change: a state, or claims that belong to the state {@code before}. */
+    static SavedState read(byte[] json, SavedState before) throws IOException {
+        Fields fields = fields(json);
+        return fields.byName().containsKey("name")
+                ? state(fields)
+                : before.withWords(fields.list("claims", Word.class));
+    }
+
+    private static Fields fields(byte[] json) throws IOException {
         try (JsonParser in = JSON.createParser(json)) {
             if (in.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a saved state: it is no JSON object");
             }
-            Fields fields = Fields.read(in);
-            return new SavedState(
-                    fields.text("name"),
-                    fields.number("shortId"),
-                    fields.list("ownBroadcastTo", String.class),
-                    fields.list("peers", Peer.class),
-                    fields.list("relays", Pair.class),
-                    fields.list("links", Path.class),
-                    fields.list("claims", Word.class));
+            return Fields.read(in);
         }
+    }
+
+    private static SavedState state(Fields fields) throws IOException {
+        return new SavedState(
+                fields.text("name"),
+                fields.number("shortId"),
+                fields.list("ownBroadcastTo", String.class),
+                fields.list("peers", Peer.class),
+                fields.list("relays", Pair.class),
+                fields.list("links", Path.class),
+                fields.list("claims", Word.class));
     }
 
     private static Peer peer(Fields fields) throws IOException {
@@ -167,16 +182,18 @@ final class SavedStateJson {
         }
     }
 
-    static byte[] write(SavedState state) {
+    static byte[] write(SavedState state, boolean claimsOnly) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = JSON.createGenerator(bytes)) {
             out.writeStartObject();
-            out.writeStringField("name", state.name());
-            out.writeNumberField("shortId", state.shortId());
-            texts(out, "ownBroadcastTo", state.ownBroadcastTo());
-            objects(out, "peers", state.peers(), SavedStateJson::write);
-            objects(out, "relays", state.relays(), SavedStateJson::write);
-            objects(out, "links", state.links(), SavedStateJson::write);
+            if (!claimsOnly) {
+                out.writeStringField("name", state.name());
+                out.writeNumberField("shortId", state.shortId());
+                texts(out, "ownBroadcastTo", state.ownBroadcastTo());
+                objects(out, "peers", state.peers(), SavedStateJson::write);
+                objects(out, "relays", state.relays(), SavedStateJson::write);
+                objects(out, "links", state.links(), SavedStateJson::write);
+            }
             objects(out, "claims", state.claims(), SavedStateJson::write);
             out.writeEndObject();
         } catch (IOException e) {

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small file that is replaced as a whole: written beside its place, flushed, then renamed, with a checksum in its
+ * A file that is replaced as a whole: written beside its place, flushed, then renamed, with a checksum in its
  * first line. The previous generation is kept. A damaged file is moved aside and logged once, and never prevents the
  * start. Confined to one thread at a time.
  */
@@ -78,13 +78,14 @@ public final class StateFile {
     }
 
     /**
-     * Deletes the file and its previous generation.
+     * Deletes the file, its previous generation and its journal.
      *
      * @throws IOException one of them still exists
      */
     public void delete() throws IOException {
         Files.deleteIfExists(path);
         Files.deleteIfExists(sibling(".old"));
+        Files.deleteIfExists(StateJournal.pathBeside(path));
     }
 
     /** Moves the file aside because its content is invalid despite a correct checksum. */

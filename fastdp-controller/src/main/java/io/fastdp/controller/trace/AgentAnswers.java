@@ -36,7 +36,7 @@ final class AgentAnswers {
         Map<String, Object> read = Map.of();
         Optional<String> why = Optional.empty();
         try {
-            Tracer.Reply reply = agent.get("/report");
+            Tracer.Reply reply = agent.get("/report?tables=false");
             if (reply.status() == OK) {
                 read = Json.read(reply.body().getBytes(UTF_8));
             } else {

@@ -253,10 +253,10 @@ class BridgeWatchKernelTest {
         BridgeNeighbours neighbours = node.neighbours();
 
         int steps = neighbours.converge(endpoints);
-        neighbours.change(List.of(endpoint(10_001)), List.of(endpoint(5)));
+        boolean changed = neighbours.change(List.of(endpoint(10_001)), List.of(endpoint(5)));
 
         assertThat(steps).isEqualTo(20_000);
-        assertThat(neighbours.size()).isEqualTo(10_000);
+        assertThat(changed).isTrue();
         assertThat(node.route.fdb().of(node.link("weave").index()).stream()
                         .filter(FdbEntry::isStatic)
                         .filter(e -> e.vlan().isEmpty()))

@@ -161,8 +161,12 @@ class LocalEndpointsTest {
         new BridgeNeighbours(route, bridge, Optional.of(routerPort)).converge(List.of(one, two));
         BridgeNeighbours restarted = new BridgeNeighbours(route, bridge, Optional.of(routerPort));
 
-        assertThat(restarted.size()).isEqualTo(2);
-        assertThat(restarted.change(List.of(), List.of(two))).isEqualTo(2);
+        assertThat(restarted.change(List.of(), List.of(two)))
+                .as("before the kernel was read")
+                .isFalse();
+        assertThat(restarted.converge(List.of(one, two))).isZero();
+        assertThat(restarted.change(List.of(), List.of(two))).isTrue();
+        restarted.reread();
         assertThat(restarted.converge(List.of(one))).isZero();
         assertThat(route.neighbours().of(bridge)).hasSize(1);
         assertThat(route.fdb().of(bridge)).hasSize(1);

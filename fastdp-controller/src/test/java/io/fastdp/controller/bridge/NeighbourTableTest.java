@@ -55,10 +55,25 @@ class NeighbourTableTest {
         RemoteEndpoint both = new RemoteEndpoint(LOW, Set.of(ip(5), ip(6)));
         RemoteEndpoint one = new RemoteEndpoint(LOW, Set.of(ip(6)));
 
-        NeighbourTable table = NeighbourTable.of(List.of(both))
-                .changed(NeighbourTable.of(List.of(one)), NeighbourTable.of(List.of(both)));
+        NeighbourTable table = NeighbourTable.of(List.of(both));
+        table.replace(NeighbourTable.of(List.of(both)), NeighbourTable.of(List.of(one)));
 
         assertThat(table).isEqualTo(NeighbourTable.of(List.of(one)));
+    }
+
+    @Test
+    void anAddressThatAnotherEndpointClaimsIsNotChangedApart() {
+        RemoteEndpoint low = new RemoteEndpoint(LOW, Set.of(ip(5)));
+        RemoteEndpoint high = new RemoteEndpoint(HIGH, Set.of(ip(5)));
+        NeighbourTable none = NeighbourTable.of(List.of());
+
+        assertThat(NeighbourTable.of(List.of(low)).mayReplace(none, NeighbourTable.of(List.of(high))))
+                .isFalse();
+        assertThat(NeighbourTable.of(List.of(low, high)).mayReplace(NeighbourTable.of(List.of(low)), none))
+                .isFalse();
+        assertThat(NeighbourTable.of(List.of(low))
+                        .mayReplace(NeighbourTable.of(List.of(low)), NeighbourTable.of(List.of(high))))
+                .isTrue();
     }
 
     @Test
@@ -76,7 +91,7 @@ class NeighbourTableTest {
             Set<MacAddress> macs = new HashSet<>(from.remote());
             steps.deleteMacs().forEach(macs::remove);
             macs.addAll(steps.putMacs());
-            assertThat(new NeighbourTable(neighbours, macs)).isEqualTo(to);
+            assertThat(new NeighbourTable(neighbours, macs, to.contested())).isEqualTo(to);
             assertThat(to.from(to).size()).isZero();
         }
     }

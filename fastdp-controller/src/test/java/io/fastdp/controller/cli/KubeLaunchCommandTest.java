@@ -9,6 +9,7 @@ import io.fastdp.controller.config.LogLevel;
 import io.fastdp.controller.config.PolicyHooks;
 import io.fastdp.controller.config.PolicyOptions;
 import io.fastdp.controller.config.RuleTables;
+import io.fastdp.controller.forwarding.Step;
 import io.fastdp.controller.kubernetes.KubernetesCluster;
 import io.fastdp.controller.kubernetes.Membership;
 import io.fastdp.ipam.AllocatorChange;
@@ -68,7 +69,7 @@ class KubeLaunchCommandTest {
         assertThat(config.ipam().range()).map(Cidr::toString).contains("10.32.0.0/12");
         assertThat(config.ipam().init()).isEmpty();
         assertThat(config.mesh().targets().peers()).containsExactly("192.0.2.11", "192.0.2.12");
-        assertThat(config.mesh().targets().connectionLimit()).isEqualTo(200);
+        assertThat(config.mesh().targets().connectionLimit()).isZero();
         assertThat(config.mesh().port()).isEqualTo(6783);
         assertThat(config.datapath().datapath()).contains("datapath");
         assertThat(config.datapath().hooks()).isEqualTo(PolicyHooks.AS_FOUND);
@@ -407,7 +408,7 @@ class KubeLaunchCommandTest {
         LaunchConfig config = launch("--nickname=called-so", "--ipalloc-init=observer", "192.0.2.77");
 
         assertThat(config.log().level()).isEqualTo(LogLevel.DEBUG);
-        assertThat(config.mesh().targets().connectionLimit()).isEqualTo(200);
+        assertThat(config.mesh().targets().connectionLimit()).isZero();
         assertThat(config.identity().nickName()).isEqualTo("called-so");
         assertThat(config.ipam().init()).contains("observer");
         assertThat(config.mesh().targets().peers()).contains("192.0.2.77");

@@ -33,7 +33,7 @@ class LaunchConfigReaderTest {
         assertThat(config.mesh().password()).isEmpty();
         assertThat(config.mesh().rekeyAfter()).isEqualTo(Duration.ofHours(8));
         assertThat(config.mesh().minProtocolVersion()).isEqualTo(1);
-        assertThat(config.mesh().targets().connectionLimit()).isEqualTo(200);
+        assertThat(config.mesh().targets().connectionLimit()).isZero();
         assertThat(config.mesh().targets().discovery()).isTrue();
         assertThat(config.datapath().bridge()).isEqualTo("weave");
         assertThat(config.datapath().datapath()).isEmpty();

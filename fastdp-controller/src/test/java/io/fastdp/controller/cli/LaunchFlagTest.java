@@ -19,7 +19,7 @@ class LaunchFlagTest {
             bufsz NUMBER "8"
             check SWITCH "false"
             cni-socket TEXT ""
-            conn-limit NUMBER "200"
+            conn-limit NUMBER "0"
             datapath TEXT ""
             db-prefix TEXT "/weavedb/weave"
             dns-domain TEXT "weave.local."

@@ -20,7 +20,8 @@ class AgentReaderTest {
             public String get(String page) {
                 return switch (page) {
                     case "/metrics" -> metrics.remove();
-                    case "/report" -> "{\"Host\":{\"Bridge\":\"b\",\"Datapath\":\"d\",\"DBPrefix\":\"/p\"}}";
+                    case "/report?tables=false" ->
+                        "{\"Host\":{\"Bridge\":\"b\",\"Datapath\":\"d\",\"DBPrefix\":\"/p\"}}";
                     default -> "   NotReady: no bridge\n    Problem: a: b\n    Version: 1\n";
                 };
             }

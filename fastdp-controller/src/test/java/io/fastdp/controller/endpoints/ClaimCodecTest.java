@@ -126,7 +126,7 @@ class ClaimCodecTest {
                     random.nextInt(3) == 0 ? Arrays.copyOf(payload, random.nextInt(payload.length + 9)) : payload;
             try {
                 List<Claim> read = ClaimCodec.decode(hostile);
-                EndpointClaims.NONE.merge(read).claims().endpoints();
+                TestClaims.located(EndpointClaims.NONE.merge(read).claims());
             } catch (ClaimCodec.MalformedClaimsException e) {
                 assertThat(e).hasMessageContaining("offset");
             } catch (RuntimeException e) {

@@ -42,7 +42,7 @@ class EndpointClaimsTest {
                     EndpointClaims.NONE.merge(other).claims().merge(one).claims();
 
             assertThat(there).as("seed %d: %s and %s", seed, one, other).isEqualTo(back);
-            assertThat(there.endpoints()).isEqualTo(back.endpoints());
+            assertThat(TestClaims.located(there)).isEqualTo(TestClaims.located(back));
         }
     }
 

@@ -9,6 +9,7 @@ import static io.fastdp.controller.endpoints.TestClaims.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class EndpointGossipTest {
@@ -50,11 +52,11 @@ class EndpointGossipTest {
 
     @Test
     void theMtuOfOurPathsIsBroadcastWhenItChanges() {
-        gossip.announceMtu(channel, 1450);
+        gossip.announceMtu(1450);
         assertThat(channel.sent).as("before we know our endpoints").isEmpty();
         gossip.announce(channel, wanted());
-        gossip.announceMtu(channel, 1450);
-        gossip.announceMtu(channel, 1350);
+        gossip.announceMtu(1450);
+        gossip.announceMtu(1350);
         gossip.announce(channel, wanted());
 
         assertThat(channel.sent).containsExactly("+0 by 1 v" + AT_NOW, "+0 by 1 v" + (AT_NOW + 1));
@@ -64,7 +66,7 @@ class EndpointGossipTest {
     @Test
     void anotherMtuInOurNameIsAnswered() {
         gossip.announce(channel, wanted());
-        gossip.announceMtu(channel, 1450);
+        gossip.announceMtu(1450);
 
         String answer = relayed(gossip.onGossip(payload(present(1, 0, AT_NOW + 9, "0.0.2.64"))));
 
@@ -103,9 +105,30 @@ class EndpointGossipTest {
     @Test
     void everythingIsTheCompleteState() {
         assertThat(gossip.complete()).isEmpty();
-        gossip.onGossip(payload(present(2, 7, 5), gone(2, 8, 5)));
+        gossip.onGossip(payload(present(2, 7, 5), gone(2, 8, AT_NOW)));
 
-        assertThat(relayed(gossip.complete())).isEqualTo("+7 by 2 v5\n-8 by 2 v5");
+        assertThat(relayed(gossip.complete())).isEqualTo("+7 by 2 v5\n-8 by 2 v" + AT_NOW);
+    }
+
+    @Test
+    void oldWithdrawalIsTakenOnlyIfItEndsAClaim() {
+        gossip.onGossip(payload(present(2, 7, 5)));
+
+        assertThat(relayed(gossip.onGossip(payload(gone(2, 7, 6), gone(2, 8, 6)))))
+                .isEqualTo("-7 by 2 v6");
+    }
+
+    @Test
+    void digestOfAPeerChangesWithItsEndpointsAndNotWithWithdrawalsThatAreForgotten() {
+        EndpointGossip forgetful = gossip(merged(present(2, 7, 5), present(3, 9, 5)));
+        gossip.onGossip(payload(present(2, 7, 5), gone(2, 8, AT_NOW), present(3, 9, 5)));
+        assertThat(gossip.digests()).isEqualTo(forgetful.digests());
+
+        gossip.onGossip(payload(gone(2, 7, AT_NOW)));
+
+        assertThat(Maps.difference(gossip.digests(), forgetful.digests()).entriesDiffering())
+                .containsOnlyKeys(peer(2));
+        assertThat(relayed(gossip.parts(Set.of(peer(2))))).isEqualTo("-7 by 2 v" + AT_NOW + "\n-8 by 2 v" + AT_NOW);
     }
 
     @Test
@@ -115,6 +138,7 @@ class EndpointGossipTest {
         String answer = relayed(gossip.onGossip(payload(gone(1, 7, AT_NOW + 9), present(1, 9, AT_NOW + 3))));
 
         assertThat(answer.lines()).contains("+7 by 1 v" + (AT_NOW + 10), "-9 by 1 v" + (AT_NOW + 4));
+        assertThat(channel.sent).last().isEqualTo("+7 by 1 v" + (AT_NOW + 10) + "\n-9 by 1 v" + (AT_NOW + 4));
         assertThat(endpoints(gossip.claims())).isEqualTo("7 at 1");
     }
 

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 
@@ -40,9 +41,14 @@ final class TestClaims {
         return EndpointClaims.NONE.merge(List.of(claims)).claims();
     }
 
+    /** The location of every claimed address. */
+    static Map<MacAddress, Endpoint> located(EndpointClaims claims) {
+        return claims.endpoints(claims.all().stream().map(Claim::mac).collect(Collectors.toSet()));
+    }
+
     /** One line for each endpoint: MAC address number, peer, addresses. */
     static String endpoints(EndpointClaims claims) {
-        return claims.endpoints().values().stream()
+        return located(claims).values().stream()
                 .map(e -> e.mac().toLong() + " at " + e.peer().value()
                         + e.addresses().stream()
                                 .map(a -> " " + InetAddresses.toAddrString(a))

@@ -186,7 +186,7 @@ class DirectTest {
         scene.on(new AgentEvent.VportsListed(ImmutableSet.copyOf(VPORTS), ImmutableMap.of(HERE, Scene.POD)));
         scene.now = LearnedMacs.LIFE;
 
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
 
         assertThat(locals()).containsOnlyKeys(HERE);
     }
@@ -195,7 +195,7 @@ class DirectTest {
     void sendingAddressesAreNotForgotten() {
         scene.now = LearnedMacs.LIFE;
 
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(BESIDE)));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(BESIDE), ImmutableSet.of()));
 
         assertThat(locals()).containsOnlyKeys(BESIDE);
     }

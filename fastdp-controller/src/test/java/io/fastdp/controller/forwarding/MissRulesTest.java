@@ -113,7 +113,7 @@ class MissRulesTest {
         flood(scene, NOWHERE, 1000);
 
         scene.now = Dropped.LIFE;
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
 
         assertThat(scene.flows(Purpose.TO_UNKNOWN)).isEmpty();
         assertThat(scene.missed(HERE, NOWHERE)).isEqualTo("frame -> T(1>2 to 2)");
@@ -250,7 +250,7 @@ class MissRulesTest {
         assertThat(middle.state.learning().unknownSenders().frames()).isEqualTo(2 * UnknownSenders.LIMIT);
 
         middle.pass(Dropped.LIFE);
-        middle.on(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        middle.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
         assertThat(middle.flows(Purpose.FROM_UNKNOWN)).isEmpty();
     }
 
@@ -339,9 +339,9 @@ class MissRulesTest {
         scene.missed(2, 2, 1, AT_3, HERE);
 
         scene.now = Duration.ofMinutes(9);
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(AT_3)));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(AT_3), ImmutableSet.of()));
         scene.now = LearnedMacs.LIFE;
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
 
         assertThat(scene.flows(Purpose.TO_ENDPOINT)).isEqualTo("br dst:02:00:00:00:03:01 -> T(1>2 to 2)");
     }

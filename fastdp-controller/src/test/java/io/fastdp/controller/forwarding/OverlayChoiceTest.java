@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.NeighbourConnection.Carrier;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.peer.PeerId;
@@ -65,6 +66,27 @@ class OverlayChoiceTest {
 
         assertThat(lost).isEqualTo("2.1s " + USING + LOST);
         assertThat(found).isEqualTo("3.5s " + USING + "fastdp");
+    }
+
+    @Test
+    void aBrokenIdlePathIsLeftSoonAfterItsNextHeartbeat() {
+        both();
+        on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
+        rounds(1, 1);
+
+        assertThat(scene.pass(Heartbeats.SLOW.minus(Heartbeats.ANSWERED))).isEmpty();
+        assertThat(rounds(3, 0)).isEqualTo("12.1s " + USING + LOST);
+    }
+
+    @Test
+    void timeWithoutAProcessorIsNotTheSilenceOfTheOtherEnd() {
+        both();
+
+        scene.now = scene.now.plusMinutes(5);
+        on(new AgentEvent.Tick());
+
+        assertThat(scene.pass(Duration.ofSeconds(59))).doesNotContain("timed out");
+        assertThat(scene.pass(Duration.ofSeconds(1))).contains("fastdp timed out waiting for heartbeat");
     }
 
     @Test

@@ -291,7 +291,7 @@ class RandomWalkTest {
 
         private void used() {
             history.add("flows used");
-            scene.on(new AgentEvent.FlowsUsed(ImmutableSet.copyOf(List.of(mac(), mac()))));
+            scene.on(new AgentEvent.FlowsUsed(ImmutableSet.copyOf(List.of(mac(), mac())), ImmutableSet.of()));
         }
 
         private void pass(int mostMillis) {

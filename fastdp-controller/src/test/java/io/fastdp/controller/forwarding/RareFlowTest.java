@@ -168,11 +168,11 @@ class RareFlowTest {
         scene.missed(VLAN, HERE, AT_3);
 
         scene.now = RareFlows.LIFE.minusSeconds(1);
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
         assertThat(rare()).isNotEmpty();
 
         scene.now = RareFlows.LIFE;
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
         assertThat(rare()).isEmpty();
     }
 
@@ -306,7 +306,7 @@ class RareFlowTest {
         scene.missed(AT_2, NOWHERE);
 
         scene.now = RareFlows.FORGED_LIFE;
-        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
 
         assertThat(rare()).isEmpty();
     }

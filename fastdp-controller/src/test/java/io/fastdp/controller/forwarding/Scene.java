@@ -1,5 +1,7 @@
 package io.fastdp.controller.forwarding;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +57,8 @@ public final class Scene {
     ForwardingState state;
     Duration now = Duration.ZERO;
     private long generation;
+    private final FlowPlans plans = new FlowPlans();
+    private FlowPlan planned = FlowPlan.EMPTY;
 
     private Scene(int self) {
         this.self = self;
@@ -383,8 +388,18 @@ public final class Scene {
                 EndpointClaims.NONE.merge(claims).claims()));
     }
 
+    /** The plan, which must be the same whether it is made anew or of the last one and its changes. */
     FlowPlan plan() {
-        return FlowPlanner.plan(state);
+        FlowPlan next = plans.next(state);
+        Map<FlowMatch, FlowPlan.Planned> flows = new HashMap<>(planned.flows());
+        next.changedSince(planned)
+                .forEach(match ->
+                        flows.compute(match, (same, was) -> next.flow(match).orElse(null)));
+        planned = next;
+        assertThat(flows)
+                .as("flows after the changes")
+                .isEqualTo(FlowPlanner.plan(state).flows());
+        return next;
     }
 
     /** Lets a peer announce one container with any address. */

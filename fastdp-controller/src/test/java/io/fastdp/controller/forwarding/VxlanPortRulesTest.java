@@ -29,7 +29,7 @@ class VxlanPortRulesTest {
 
     /** The programmer reports the use of flows, as it does every few seconds. */
     private String audit() {
-        return Scene.text(scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of())));
+        return Scene.text(scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of())));
     }
 
     @Test

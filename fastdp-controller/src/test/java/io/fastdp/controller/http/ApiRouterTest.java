@@ -2,12 +2,16 @@ package io.fastdp.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.fastdp.controller.agent.AgentStatus;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TimeZone;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,11 +53,39 @@ class ApiRouterTest {
     void reportForTheDoctorHasConnectionsAndNoTables() throws IOException {
         DoctorPages pages = new DoctorPages(agent);
 
-        assertThat(pages.get("/report"))
+        assertThat(pages.get("/report?tables=false"))
                 .contains("\"NickName\"", "\"Connections\"", "\"Address\"")
                 .doesNotContain("FlowKeys", "\"ShortID\"", "\"LastSeen\"");
         assertThat(get(Surface.CONTROL, "/report").body()).contains("\"ShortID\"");
         assertThat(pages.get("/metrics")).contains("process_");
+    }
+
+    @Test
+    void reportLeavesItsTablesOutIfAskedTo() {
+        ApiResponse brief = answer(new ApiRequest("GET", "/report", Map.of("tables", List.of("false")), false, false));
+
+        assertThat(brief.body()).contains("\"Connections\"").doesNotContain("FlowKeys", "\"ShortID\"", "\"LastSeen\"");
+    }
+
+    @Test
+    void longTextIsMadePartByPartAndIsTheSame() {
+        List<Integer> read = new ArrayList<>();
+        List<Integer> rows = IntStream.range(0, 300_000).boxed().toList();
+        Fields table = new Fields().with("Rows", Lists.transform(rows, row -> read.add(row) ? row : 0));
+
+        ApiResponse response = ApiResponse.inParts(200, "application/json", GoJson.indentedInPieces(table));
+
+        assertThat(read.size()).isLessThan(rows.size() / 2);
+        StringBuilder text = new StringBuilder(response.body());
+        for (Optional<ApiResponse.Rest> rest = response.rest(); rest.isPresent(); ) {
+            ApiResponse.Part part = rest.get().next().toCompletableFuture().join();
+            text.append(part.text());
+            rest = part.rest();
+        }
+        assertThat(text.toString())
+                .isEqualTo(rows.stream()
+                        .map(row -> "        " + row)
+                        .collect(Collectors.joining(",\n", "{\n    \"Rows\": [\n", "\n    ]\n}")));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.fastdp.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Joiner;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionStatus;
 import io.fastdp.controller.agent.ConnectionStatus.State;
@@ -52,7 +53,7 @@ class StatusTextTest {
     void peersAreTheOriginalsByteForByte(int node) {
         AgentStatus status = CapturedReport.withPeersInOrder(CapturedReport.status(node));
 
-        String page = StatusText.peers(status);
+        String page = Joiner.on("").join(StatusText.peers(status));
 
         assertThat(sorted(page)).isEqualTo(sorted(CapturedReport.golden("node" + node + "-peers")));
     }

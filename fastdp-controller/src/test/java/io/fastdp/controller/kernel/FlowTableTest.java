@@ -94,8 +94,9 @@ class FlowTableTest {
 
     @Test
     void anAuditForgetsMissingFlowsAndReportsForeignOnes() {
-        table.put(table.difference(plan(Map.of(1, 1, 2, 1))).puts());
-        Ufid there = table.matches().keySet().iterator().next();
+        List<FlowPut> puts = table.difference(plan(Map.of(1, 1, 2, 1))).puts();
+        table.put(puts);
+        Ufid there = puts.get(0).ufid().orElseThrow();
 
         List<Ufid> strangers = table.audit(Set.of(there, OLD));
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EncryptionPlan;
@@ -24,6 +25,7 @@ import io.fastdp.odp.FlowMatch;
 import io.fastdp.odp.FlowPut;
 import io.fastdp.odp.FlowText;
 import io.fastdp.odp.OdpClient;
+import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.Ufid;
 import io.fastdp.odp.VportNumber;
 import io.fastdp.odp.VportSpec;
@@ -328,7 +330,32 @@ class KernelProgrammerTest {
 
         run(programmer, programmer::audit);
 
-        assertThat(events.poll(30, TimeUnit.SECONDS)).isEqualTo(new AgentEvent.FlowsUsed(ImmutableSet.of(mac(5))));
+        assertThat(events.poll(30, TimeUnit.SECONDS))
+                .isEqualTo(new AgentEvent.FlowsUsed(ImmutableSet.of(mac(5)), ImmutableSet.of()));
+    }
+
+    @Test
+    void anAuditReportsWhereUsedFlowsSendUnlessTheyBroadcast() throws Exception {
+        KernelProgrammer programmer = started();
+        want(programmer, plan(to(1, tunnel(1), OUT), to(2, tunnel(2), OUT, tunnel(3), OUT), to(4, tunnel(4), OUT)));
+        kernel.setMonotonic(Duration.ofNanos(System.nanoTime()));
+        kernel.flows(datapath).stream()
+                .filter(flow -> !flow.actions().contains(tunnel(4)))
+                .forEach(flow -> kernel.hit(datapath, flow.ufid().orElseThrow(), 1, 60));
+        events.clear();
+
+        run(programmer, programmer::audit);
+
+        assertThat(events.poll(30, TimeUnit.SECONDS))
+                .isEqualTo(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of(InetAddresses.fromInteger(1))));
+    }
+
+    private static Action tunnel(int host) {
+        return new Action.SetTunnel(TunnelKey.builder()
+                .id(1)
+                .dst(InetAddresses.fromInteger(host))
+                .ttl(64)
+                .build());
     }
 
     @Test
@@ -337,7 +364,7 @@ class KernelProgrammerTest {
         CountDownLatch gate = new CountDownLatch(1);
         programmer.run("wait", gate::await);
         for (int i = 1; i < 50; i++) {
-            programmer.want(plan(to(i, OUT)), EncryptionPlan.NOTHING, Set.of());
+            programmer.want(plan(to(i, OUT)), EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
         }
         gate.countDown();
 
@@ -462,7 +489,7 @@ class KernelProgrammerTest {
         want(programmer, plan(to(1, OUT)));
 
         programmer.close();
-        programmer.want(plan(), EncryptionPlan.NOTHING, Set.of());
+        programmer.want(plan(), EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
         programmer.send(new byte[14], List.of(OUT));
 
         assertThat(kernel.flows(datapath)).hasSize(1);
@@ -478,7 +505,8 @@ class KernelProgrammerTest {
         run(programmer, programmer::disinherit);
 
         assertThat(kernel.takeExecutions()).isEmpty();
-        assertThat(events.poll(30, TimeUnit.SECONDS)).isEqualTo(new AgentEvent.FlowsUsed(ImmutableSet.of()));
+        assertThat(events.poll(30, TimeUnit.SECONDS))
+                .isEqualTo(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
     }
 
     private OdpClient client() throws NetlinkException {
@@ -502,7 +530,7 @@ class KernelProgrammerTest {
     }
 
     private static void want(KernelProgrammer programmer, FlowPlan plan) throws InterruptedException {
-        programmer.want(plan, EncryptionPlan.NOTHING, Set.of());
+        programmer.want(plan, EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
         run(programmer, () -> {});
     }
 

@@ -6,7 +6,9 @@ import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.netlink.MacAddress;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -31,6 +33,7 @@ public class ClaimsBenchmark {
     private final EndpointClaims known = EndpointClaims.NONE.merge(all).claims();
     private final EndpointClaims spread =
             EndpointClaims.NONE.merge(Crowd.claimsOfMany(1L << 40, 100)).claims();
+    private final Set<MacAddress> addresses = all.stream().map(Claim::mac).collect(Collectors.toSet());
     private final List<Claim> one = List.of(Crowd.claim(7, 1L << 41));
 
     /** All at once, as from a peer that connects. */
@@ -54,6 +57,6 @@ public class ClaimsBenchmark {
     /** Who is where. */
     @Benchmark
     public ImmutableMap<MacAddress, Endpoint> endpoints() {
-        return known.endpoints();
+        return known.endpoints(addresses);
     }
 }

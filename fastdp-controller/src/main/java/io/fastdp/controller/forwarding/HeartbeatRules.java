@@ -1,0 +1,66 @@
+package io.fastdp.controller.forwarding;
+
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.odp.Action;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Sends heartbeats when they are due, and gives up paths that are silent. Pure. */
+final class HeartbeatRules {
+    private HeartbeatRules() {}
+
+    /** Does what is due on any connection. */
+    static Step due(ForwardingState state, Duration now) {
+        ForwardingState next = state;
+        List<Effect> effects = new ArrayList<>();
+        for (NeighbourConnection neighbour : state.links().due(now)) {
+            NeighbourConnection current = neighbour.excused(now);
+            if (current.overdue(now)) {
+                current = current.silent(now);
+                effects.add(new Effect.Tell(
+                        Effect.Tell.Level.INFO,
+                        "overlay_switch ->[" + current.peer() + "] fastdp timed out waiting for heartbeat"));
+            }
+            if (current.heartbeatDue(now)) {
+                List<Action> actions =
+                        new Forwarding(next).tunnel(next.self(), current.link().peer(), current.link());
+                current = current.heartbeatSent(now);
+                if (!actions.isEmpty()) {
+                    boolean asks = current.heartbeats().answered()
+                            || next.endpoints()
+                                    .announcing()
+                                    .contains(current.peer().name());
+                    effects.add(new Effect.SendHeartbeat(current, actions, asks));
+                }
+            }
+            next = next.withLinks(next.links().with(current));
+        }
+        return new Step(next, effects);
+    }
+
+    /** Notes which paths are idle, given the addresses to which the kernel has lately sent frames. */
+    static NeighbourPaths used(NeighbourPaths links, Set<InetAddress> destinations, Duration now) {
+        NeighbourPaths next = links;
+        for (NeighbourConnection neighbour : links.connections().values()) {
+            boolean idle = !destinations.contains(neighbour.link().remote());
+            if (idle != neighbour.idle()) {
+                next = next.with(idle ? neighbour.idle(true) : neighbour.used(now));
+            }
+        }
+        return next;
+    }
+
+    /** Makes heartbeats to these peers due at once: they have turned out to run fastdp, which answers questions. */
+    static NeighbourPaths answering(NeighbourPaths links, Set<PeerName> peers, Duration now) {
+        NeighbourPaths next = links;
+        for (NeighbourConnection neighbour : links.connections().values()) {
+            if (peers.contains(neighbour.peer().name())) {
+                next = next.with(neighbour.beating(now));
+            }
+        }
+        return next;
+    }
+}
