@@ -9,6 +9,7 @@ enum Subject {
     REPAIRS("Another program changes what an agent made"),
     FLOODS("Floods beside good traffic"),
     ENDPOINTS("Many endpoints"),
+    NODES("Many nodes"),
     ADDRESSES("Addresses over HTTP"),
     CONTAINERS("Container runtimes and the image"),
     CLUSTER("Nodes leave and return"),

@@ -1,0 +1,82 @@
+package io.fastdp.ipam.service;
+
+import io.fastdp.ipam.Allocator;
+import io.fastdp.ipam.AllocatorChange;
+import io.fastdp.ipam.AllocatorEvent;
+import io.fastdp.ipam.AllocatorReply;
+import io.fastdp.ipam.AllocatorSnapshot;
+import io.fastdp.mesh.Mesh;
+import io.fastdp.mesh.connection.MeshScheduler;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The work of the allocator's thread, on the loop of a simulated mesh and without a disk. */
+public final class SimulatedAllocator {
+    private final MeshScheduler scheduler;
+    private final AllocatorWork.Callers callers = new AllocatorWork.Callers();
+    private final List<AllocatorWork.Job> waiting = new ArrayList<>();
+    private final AllocationGossip gossip;
+    private final AllocatorWork work;
+    private boolean stopped;
+
+    public SimulatedAllocator(Allocator allocator, Mesh mesh, MeshScheduler scheduler) {
+        this.scheduler = scheduler;
+        gossip = new AllocationGossip(this::put, new PeerClocks(scheduler::now));
+        AllocatorWork.Outgoing outgoing =
+                new AllocatorWork.Outgoing(gossip, mesh.channel(AllocationGossip.CHANNEL, gossip), callers);
+        work = new AllocatorWork(AllocatorLogic.of(allocator), new NoDisk(), outgoing, callers, scheduler::now);
+        scheduler.schedule(AllocatorHost.TICK, this::tick);
+    }
+
+    public void post(AllocatorEvent event) {
+        put(AllocatorWork.Job.ours(event));
+    }
+
+    public CompletableFuture<AllocatorReply> allocate(String container) {
+        long number = callers.number();
+        post(new AllocatorEvent.Allocate(number, container, Optional.empty(), false));
+        return callers.expect(number);
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+
+    private void tick() {
+        if (!stopped) {
+            post(new AllocatorEvent.Tick());
+            scheduler.schedule(AllocatorHost.TICK, this::tick);
+        }
+    }
+
+    private void put(AllocatorWork.Job job) {
+        if (waiting.isEmpty()) {
+            scheduler.execute(this::turn);
+        }
+        waiting.add(job);
+    }
+
+    private void turn() {
+        List<AllocatorWork.Job> jobs = List.copyOf(waiting);
+        waiting.clear();
+        if (!stopped) {
+            work.turn(jobs);
+            jobs.stream().filter(AllocatorWork.Job::isGossip).forEach(job -> gossip.taken());
+        }
+    }
+
+    private static final class NoDisk implements AllocatorHost.Store {
+        @Override
+        public void save(Collection<AllocatorChange> changes, Supplier<AllocatorSnapshot> all) {}
+
+        @Override
+        public void saveTargets(List<String> targets, Supplier<AllocatorSnapshot> all) {}
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,221 @@
+package io.fastdp.tests.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.controller.endpoints.EndpointClaims;
+import io.fastdp.controller.endpoints.EndpointGossip;
+import io.fastdp.mesh.MeshConfig;
+import io.fastdp.mesh.MeshEnvironment;
+import io.fastdp.mesh.connection.ByteStream;
+import io.fastdp.mesh.connection.CloseReason;
+import io.fastdp.mesh.connection.MeshScheduler;
+import io.fastdp.mesh.connection.MeshTransport;
+import io.fastdp.mesh.connection.NettyTransport;
+import io.fastdp.mesh.connection.PeerConnection;
+import io.fastdp.mesh.gossip.GossipChannel;
+import io.fastdp.mesh.gossip.GossipData;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.topology.DescriptionChange;
+import io.fastdp.mesh.wire.ChangeCodec;
+import io.fastdp.mesh.wire.Features;
+import io.fastdp.mesh.wire.Introduced;
+import io.fastdp.mesh.wire.IntroductionSettings;
+import io.fastdp.mesh.wire.Octets;
+import io.fastdp.mesh.wire.ProtocolHeader;
+import io.fastdp.mesh.wire.ProtocolMessage;
+import io.fastdp.sleeve.path.ControlMessage;
+import io.fastdp.sleeve.wire.PacketFormat;
+import io.fastdp.sleeve.wire.PacketReader;
+import io.fastdp.sleeve.wire.PacketWriter;
+import io.fastdp.sleeve.wire.SpecialFrame;
+import io.fastdp.tests.scale.LargeMesh;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * All peers of a {@link LargeMesh} but the first, played for one real agent: each dials it, describes itself, announces its pods,
+ * and keeps a path by sleeve alive. They share one address and one UDP socket, and forward nothing.
+ */
+final class PlayedCluster implements AutoCloseable {
+    /** As fast as an agent accepts connections. */
+    private static final Duration APART = Duration.ofMillis(50);
+
+    private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+    private static final int ETHERNET_HEADER = 14;
+
+    private final int size;
+    private final InetSocketAddress agent;
+    private final NettyTransport transport = NettyTransport.open();
+    private final MeshScheduler loop = transport.scheduler();
+    private final DatagramSocket socket = new DatagramSocket();
+    private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
+
+    /** To be called in the namespace that the peers are in. */
+    PlayedCluster(Node node, int size, int pods) throws IOException {
+        this.size = size;
+        this.agent = new InetSocketAddress(node.address(), MeshConfig.DEFAULT_PORT);
+        for (int number = 2; number <= size; number++) {
+            Peer peer = new Peer(number, pods);
+            peers.put((long) number, peer);
+            loop.schedule(APART.multipliedBy(number), peer::dial);
+        }
+        Thread thread = new Thread(this::answerProbes, "played-sleeve");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** One more pod comes to a peer. */
+    void addPod(int number) {
+        Peer peer = peers.get((long) number);
+        loop.execute(() -> peer.announce(peer.pods + 1));
+    }
+
+    private void answerProbes() {
+        DatagramPacket packet = new DatagramPacket(new byte[1 << 16], 1 << 16);
+        PacketReader reader = new PacketReader();
+        try {
+            while (true) {
+                socket.receive(packet);
+                ByteBuffer octets = ByteBuffer.wrap(packet.getData());
+                reader.read(octets, PacketFormat.headerLength(false), packet.getLength());
+                while (reader.next()) {
+                    if (reader.isSpecial()) {
+                        Peer peer = peers.get(reader.destination());
+                        int length = reader.length();
+                        loop.execute(() -> peer.answer(length));
+                    }
+                }
+            }
+        } catch (IOException e) {
+            assertThat(socket.isClosed()).as(e.toString()).isTrue();
+        }
+    }
+
+    @Override
+    public void close() {
+        socket.close();
+        transport.close();
+    }
+
+    private final class Peer implements MeshTransport.DialListener, PeerConnection.Owner, GossipChannel {
+        private final int number;
+        private final PeerName name;
+        private final EndpointGossip endpoints;
+        private int pods;
+        private boolean heard;
+        private PeerConnection connection;
+
+        Peer(int number, int pods) {
+            this.number = number;
+            this.name = PeerName.of(number);
+            this.pods = pods;
+            this.endpoints = new EndpointGossip(name, EndpointClaims.NONE, InstantSource.system(), claims -> {});
+        }
+
+        @Override
+        public void onConnected(ByteStream stream) {
+            Features features = Features.of(
+                    LargeMesh.peer(number, size).summary(),
+                    0,
+                    false,
+                    Optional.of("sleeve"),
+                    Map.of(MeshConfig.COMPARES_STATES, "1"));
+            IntroductionSettings settings = new IntroductionSettings(
+                    true,
+                    ProtocolHeader.ALL,
+                    Optional.empty(),
+                    features,
+                    MeshEnvironment.host().keys());
+            connection = new PeerConnection(stream, true, loop, settings, this);
+            connection.start();
+        }
+
+        @Override
+        public void onIntroduced(PeerConnection introduced, Introduced agentSays) {
+            beat(agentSays.features().connectionId());
+
+            ChangeCodec.Entry whole = new ChangeCodec.Entry(DescriptionChange.of(LargeMesh.peer(number, size)), true);
+            ChangeCodec.encode(List.of(whole))
+                    .forEach(payload ->
+                            connection.send(new ProtocolMessage.Gossip("fastdp-topology", name, Octets.of(payload))));
+            announce(pods);
+        }
+
+        private void beat(long connectionUid) {
+            ByteBuffer packet = ByteBuffer.allocate(100);
+            PacketWriter writer = new PacketWriter(name, false);
+            writer.begin(packet, 0, packet.capacity());
+            writer.append(1, SpecialFrame.heartbeat(connectionUid));
+            try {
+                socket.send(new DatagramPacket(packet.array(), writer.end(), agent));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            loop.schedule(heard ? HEARTBEAT : APART, () -> beat(connectionUid));
+        }
+
+        void answer(int length) {
+            if (length != SpecialFrame.HEARTBEAT) {
+                tell(new ControlMessage(ControlMessage.MTU_VERIFIED, length - ETHERNET_HEADER));
+            } else if (!heard) {
+                heard = true;
+                tell(new ControlMessage(ControlMessage.CONNECTION_ESTABLISHED, 0));
+            }
+        }
+
+        private void tell(ControlMessage message) {
+            connection.send(new ProtocolMessage.OverlayControl(0, message.tag(), Octets.of(message.body())));
+        }
+
+        void announce(int count) {
+            pods = count;
+            endpoints.announce(this, LargeMesh.endpoints(number, count));
+        }
+
+        @Override
+        public void broadcast(GossipData data) {
+            data.encode()
+                    .forEach(payload ->
+                            connection.send(new ProtocolMessage.GossipBroadcast(name(), name, Octets.of(payload))));
+        }
+
+        @Override
+        public String name() {
+            return EndpointGossip.CHANNEL;
+        }
+
+        @Override
+        public void unicast(PeerName destination, byte[] payload) {}
+
+        @Override
+        public void gossip(GossipData data) {}
+
+        @Override
+        public void onDialFailed(String text) {
+            loop.schedule(APART, this::dial);
+        }
+
+        void dial() {
+            transport.dial(new InetSocketAddress(0), agent, this);
+        }
+
+        @Override
+        public void onMessage(PeerConnection from, ProtocolMessage message) {}
+
+        @Override
+        public void onDrained(PeerConnection drained) {}
+
+        @Override
+        public void onEnd(PeerConnection ended, CloseReason reason, String text) {}
+    }
+}

@@ -1,0 +1,185 @@
+package io.fastdp.tests.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.mesh.peer.PeerName;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What hundreds of nodes cost: gossip and decisions in simulation, one real agent among played ones, and dozens of real agents. */
+@AnyKernel
+@TrueMemory
+class ScaleBench {
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final int PODS = 100;
+
+    @Test
+    void gossipOfSimulatedAgents() {
+        String size = String.valueOf(Environment.number("FASTDP_E2E_AGENTS", 200));
+        // Each of them holds the whole topology.
+        simulate("-XX:+UseParallelGC", "-Xmx4g", "gossip", size);
+        simulate("-XX:+UseParallelGC", "-Xmx4g", "election", size);
+        simulate("-XX:+UseParallelGC", "-Xmx1g", "mixed");
+    }
+
+    @Test
+    void decisionsWithTheCompilerOfAnAgent() {
+        simulate("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "decisions");
+    }
+
+    private static void simulate(String collector, String option, String... what) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                collector,
+                option,
+                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ScaleFigures.class.getName()));
+        command.addAll(List.of(what));
+        Running.run(PATIENCE, command.toArray(String[]::new)).orFail();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100, 500})
+    void oneAgentAmongPlayedOnes(int size) {
+        try (Lab lab = Lab.openOnAnyKernel()) {
+            Node node = lab.node(1);
+            String seeds = IntStream.rangeClosed(1, size)
+                    .mapToObj(number -> PeerName.of(number).toString())
+                    .collect(Collectors.joining(","));
+            Agent agent = node.launch(List.of(), "--no-fastdp", "--no-discovery", "--ipalloc-init=seed=" + seeds);
+            agent.awaitAnswer();
+            try (PlayedCluster others = lab.node(2).inside(() -> new PlayedCluster(node, size, PODS))) {
+                Await.until(
+                        "all pods",
+                        Duration.ofMinutes(3),
+                        agent::connections,
+                        () -> agent.metric("fastdp_endpoints{where=\"remote\"}") == (size - 1) * PODS);
+                measure(agent, others, size);
+                measurePages(node, size + " nodes: ");
+                assertThat(agent.connections().lines().filter(line -> line.contains("established")))
+                        .hasSize(size - 1);
+            }
+        }
+    }
+
+    private static void measure(Agent agent, PlayedCluster others, int size) {
+        String what = size + " nodes with " + PODS + " pods, by sleeve: ";
+        Figures.record(Subject.NODES, what + "processor time until all are known", seconds(agent), "s");
+        Await.pause(Duration.ofSeconds(15));
+        double before = seconds(agent);
+        Await.pause(Duration.ofMinutes(1));
+        double idle = seconds(agent) - before;
+        Figures.record(Subject.NODES, what + "share of a processor at rest", idle / 60 * 100, "%");
+        before = seconds(agent);
+        for (int pod = 0; pod < 100; pod++) {
+            others.addPod(2 + pod % (size - 1));
+            Await.pause(Duration.ofMillis(200));
+        }
+        Figures.record(
+                Subject.NODES,
+                what + "processor time of a new pod elsewhere",
+                (seconds(agent) - before - idle / 3) * 10,
+                "ms");
+        Figures.record(Subject.NODES, what + "memory", agent.weight().residentMebibytes(), "MiB");
+        Figures.record(Subject.NODES, what + "threads", agent.weight().threads(), "");
+        Figures.record(Subject.NODES, what + "live objects", agent.liveMebibytes(), "MiB");
+    }
+
+    private static void measurePages(Node node, String what) {
+        for (String page : List.of("/status", "/metrics", "/status/page", "/status/peers", "/report")) {
+            String taken = node.run(
+                            "curl", "-fsS", "-o", "/dev/null", "-w", "%{time_total}", "http://127.0.0.1:6784" + page)
+                    .orFail()
+                    .output();
+            Figures.record(Subject.NODES, what + "GET " + page, Double.parseDouble(taken), "s");
+        }
+    }
+
+    private static double seconds(Agent agent) {
+        return ProcessHandle.of(agent.pid())
+                        .flatMap(process -> process.info().totalCpuDuration())
+                        .orElseThrow()
+                        .toMillis()
+                / 1e3;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {20, 40})
+    void realAgentsStartAtOnce(int size) {
+        try (Lab lab = Lab.openOnAnyKernel()) {
+            List<Node> nodes =
+                    IntStream.rangeClosed(1, size).mapToObj(lab::node).toList();
+            long start = System.nanoTime();
+            List<Agent> agents = nodes.stream()
+                    .map(node -> node.launch(nodes, "--no-fastdp", "--ipalloc-init=consensus=" + size))
+                    .toList();
+            // By their logs: questions would take processor time of the agents.
+            while (!agents.stream().allMatch(agent -> established(agent) == size - 1)) {
+                assertThat(Duration.ofNanos(System.nanoTime() - start))
+                        .as("time until all are connected")
+                        .isLessThan(PATIENCE);
+                Await.pause(Duration.ofSeconds(1));
+            }
+            String what = size + " real agents start at once: ";
+            Figures.record(
+                    Subject.NODES,
+                    what + "all connected after",
+                    (System.nanoTime() - start) / 1e9,
+                    "s",
+                    Goal.atMost(300));
+            Figures.record(
+                    Subject.NODES,
+                    what + "processor time until then, mean",
+                    agents.stream().mapToDouble(ScaleBench::seconds).average().orElseThrow(),
+                    "s",
+                    Goal.atMost(6.5));
+            Await.pause(Duration.ofSeconds(45));
+            Figures.record(
+                    Subject.NODES,
+                    what + "memory, mean",
+                    agents.stream()
+                            .mapToDouble(agent -> agent.weight().residentMebibytes())
+                            .average()
+                            .orElseThrow(),
+                    "MiB");
+            Figures.record(
+                    Subject.NODES,
+                    what + "timeouts",
+                    (double) agents.stream()
+                            .flatMap(agent -> found(agent, "(i/o timeout|timed out)"))
+                            .count(),
+                    "");
+            Figures.record(
+                    Subject.NODES,
+                    what + "smallest MTU of a path",
+                    agents.stream()
+                            .flatMap(agent -> found(agent, "Effective MTU verified at (\\d+)"))
+                            .mapToInt(Integer::parseInt)
+                            .min()
+                            .orElseThrow(),
+                    "",
+                    Goal.atLeast(1400));
+        }
+    }
+
+    private static long established(Agent agent) {
+        return found(agent, "\\|([^]]*)]: connection fully established")
+                .distinct()
+                .count();
+    }
+
+    private static Stream<String> found(Agent agent, String pattern) {
+        return Pattern.compile(pattern).matcher(agent.log()).results().map(match -> match.group(1));
+    }
+}
