@@ -139,6 +139,9 @@ class RareFramesE2eIT {
                 .orFail();
         // Else what IPv6 sends by itself, some seconds later, are frames of further kinds.
         pod.run("ip", "link", "set", name, "addrgenmode", "none").orFail();
+        // Else a pod confirms its neighbour by a unicast ARP, another kind, just when the frames are counted.
+        pod.run("sysctl", "-qw", "net.ipv4.neigh." + name + ".delay_first_probe_time=1")
+                .orFail();
         pod.run("ip", "address", "add", cidr, "dev", name).orFail();
         pod.run("ip", "link", "set", name, "up").orFail();
     }
