@@ -43,6 +43,9 @@ final class Comparisons {
     /** For so long a part is not asked for again, though many neighbours offer it. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    /** The most forms of a shared part that are asked for in that time: hundreds of new neighbours each have another one. */
+    private static final int MOST_SHARED = 4;
+
     private static final Logger log = LoggerFactory.getLogger(Comparisons.class);
 
     private final MeshScheduler scheduler;
@@ -218,6 +221,9 @@ final class Comparisons {
     void request(MeshLink link, String channel, Map<PeerName, Long> digests) {
         Map<PeerName, Long> open = new LinkedHashMap<>(digests);
         requested.values().removeIf(asked -> asked.state() == MeshLink.State.ENDED);
+        if (open.containsKey(ComparedGossiper.SHARED) && sharedRequests(channel) >= MOST_SHARED) {
+            open.remove(ComparedGossiper.SHARED);
+        }
         open.entrySet()
                 .removeIf(
                         each -> requested.putIfAbsent(new Part(channel, each.getKey(), each.getValue()), link) != null);
@@ -233,6 +239,12 @@ final class Comparisons {
                     .flatMap(gossiper -> gossiper.parts(Set.of(ComparedGossiper.SHARED)))
                     .ifPresent(data -> link.answer(channel, data));
         }
+    }
+
+    private long sharedRequests(String channel) {
+        return requested.keySet().stream()
+                .filter(part -> part.channel().equals(channel) && part.owner().equals(ComparedGossiper.SHARED))
+                .count();
     }
 
     private void send(MeshLink link, ComparisonMessage.Kind kind, String channel, Map<PeerName, Long> numbers) {
