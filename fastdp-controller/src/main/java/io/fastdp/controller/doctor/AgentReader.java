@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.primitives.Doubles;
 import io.fastdp.controller.agent.HostParts;
 import io.fastdp.kubernetes.api.Json;
+import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,13 +82,21 @@ final class AgentReader {
         return AgentPages.connections(earlier);
     }
 
-    /** Names of other nodes by the MAC addresses that are there. */
-    Map<String, String> places() {
-        Map<String, String> places = new HashMap<>();
-        for (Map<String, Object> mac : Json.objects(Json.object(earlier, "Router"), "MACs")) {
-            places.put(Json.text(mac, "Mac"), Json.text(mac, "NickName"));
+    /** The name of the node that has a MAC address, if the agent tells it. */
+    Optional<String> nodeOf(MacAddress mac) {
+        if (!answers()) {
+            return Optional.empty();
         }
-        return places;
+        try {
+            Map<String, Object> report =
+                    Json.read(agent.get(Doctor.Agent.REPORT_WITH_MAC + mac).getBytes(UTF_8));
+            return Json.objects(Json.object(report, "Router"), "MACs").stream()
+                    .filter(each -> Json.text(each, "Mac").equals(mac.toString()))
+                    .map(each -> Json.text(each, "NickName"))
+                    .findFirst();
+        } catch (IOException e) {
+            return Optional.empty(); // it has ended since; the duplicate is told without the name
+        }
     }
 
     /** Identifiers that have addresses. */
@@ -148,7 +157,7 @@ final class AgentReader {
         look.last(LONG_LOOK);
         Optional<AgentProcess> now = load.agent();
         boolean hangs = silent.isPresent() && now.isPresent() && now.get().isStuckSince(silent.get()) && !hasSpoken;
-        if (hangs) {
+        if (hangs && !load.end(false).isAgentSlow()) {
             return AgentPages.State.HANGS;
         }
         look.missed("agent", Look.LATE);
@@ -166,7 +175,7 @@ final class AgentReader {
     }
 
     private Map<String, Object> report() throws IOException {
-        String text = agent.get("/report?tables=false");
+        String text = agent.get(Doctor.Agent.REPORT);
         hasSpoken = true;
         return Json.read(text.getBytes(UTF_8));
     }

@@ -60,6 +60,11 @@ public final class Doctor {
 
     /** The agent's pages. */
     public interface Agent {
+        /** The report without its large tables. */
+        String REPORT = "/report?tables=false";
+        /** The same with the MAC address that is appended. */
+        String REPORT_WITH_MAC = REPORT + "&mac=";
+
         /** Where it is asked, for people. */
         String address();
 
@@ -116,7 +121,7 @@ public final class Doctor {
         Devices devices = look.read("devices", DeviceReader.nothing(parts), () -> reader.read(files));
         List<PodEnd> pods = pods(look, parts.bridge());
         List<Duplicate> duplicates = Privilege.isGiven()
-                ? look.read("addresses", List.of(), () -> DuplicateReader.read(parts.bridge(), pods, pages.places()))
+                ? look.read("addresses", List.of(), () -> DuplicateReader.read(parts.bridge(), pods, pages::nodeOf))
                 : List.of();
         Filter filter = filter(look, parts, pages);
         Map<String, String> refusals =

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Finds addresses that two hosts of the network use: pods by what is set inside them, machines on the bridge by ARP, and what is on
@@ -58,8 +59,8 @@ final class DuplicateReader {
         this.bridge = bridge;
     }
 
-    /** @param nodes names of nodes by the MAC addresses that are there */
-    static List<Duplicate> read(String bridgeName, List<PodEnd> pods, Map<String, String> nodes)
+    /** @param nodes tells the name of the node that has a MAC address */
+    static List<Duplicate> read(String bridgeName, List<PodEnd> pods, Function<MacAddress, Optional<String>> nodes)
             throws NetlinkException {
         try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
             Optional<Link> bridge = route.links().get(bridgeName);
@@ -86,7 +87,7 @@ final class DuplicateReader {
         }
     }
 
-    private void others(Map<String, String> nodes) throws NetlinkException {
+    private void others(Function<MacAddress, Optional<String>> nodes) throws NetlinkException {
         for (Neighbour each : route.neighbours().of(bridge.index())) {
             if (each.isPermanent()
                     && each.protocol() == BridgeNeighbours.PROTOCOL
@@ -103,12 +104,12 @@ final class DuplicateReader {
         }
     }
 
-    private static String node(MacAddress mac, Map<String, String> nodes) {
-        return "at " + nodes.getOrDefault(mac.toString(), "another node") + " (" + mac + ")";
+    private static String node(MacAddress mac, Function<MacAddress, Optional<String>> nodes) {
+        return "at " + nodes.apply(mac).orElse("another node") + " (" + mac + ")";
     }
 
     /** Asks what is plugged into the bridge and is no pod, such as a virtual machine. */
-    private void machines(Map<String, String> nodes) throws NetlinkException {
+    private void machines(Function<MacAddress, Optional<String>> nodes) throws NetlinkException {
         List<Link> ports = route.links().portsOf(bridge.index()).stream()
                 .filter(port -> !port.name().startsWith(DeviceNames.PREFIX))
                 .toList();

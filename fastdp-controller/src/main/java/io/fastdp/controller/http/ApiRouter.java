@@ -146,7 +146,9 @@ final class ApiRouter {
         List<String> formats = request.all("format");
         AgentStatus status = agent.status();
         if (request.acceptsJson() || formats.isEmpty()) {
-            Fields report = request.all("tables").contains("false") ? Report.withoutTables(status) : Report.of(status);
+            Fields report = request.all("tables").contains("false")
+                    ? Report.withoutTables(status, request.all("mac"))
+                    : Report.of(status);
             return ApiResponse.inParts(200, JSON, GoJson.indentedInPieces(report));
         }
         if (formats.size() > 1) {

@@ -6,6 +6,7 @@ import io.fastdp.controller.doctor.Doctor;
 import io.fastdp.ipam.service.AddressControl;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.List;
 import java.util.TimeZone;
 import java.util.concurrent.ExecutionException;
 
@@ -23,9 +24,13 @@ public record DoctorPages(AgentControl agent) implements Doctor.Agent {
     @Override
     public String get(String page) throws IOException {
         AgentStatus status = agent.status();
+        if (page.startsWith(Doctor.Agent.REPORT_WITH_MAC)) {
+            return GoJson.compact(
+                    Report.withoutTables(status, List.of(page.substring(Doctor.Agent.REPORT_WITH_MAC.length()))));
+        }
         return switch (page) {
             case "/status" -> new StatusText(TimeZone.getDefault()).overview(status);
-            case "/report?tables=false" -> GoJson.compact(Report.withoutTables(status));
+            case Doctor.Agent.REPORT -> GoJson.compact(Report.withoutTables(status, List.of()));
             case "/metrics" -> MetricsPage.text(status, agent.counters(), ProcessNumbers.now(0));
             case "/live" -> agent.hang().orElse("ok");
             case "/ip" ->

@@ -32,20 +32,25 @@ final class Report {
         return of(status, status.router(), status.datapath());
     }
 
-    /** Without peers, routes, flows and MAC addresses, which are most of it in a large network. */
-    static Fields withoutTables(AgentStatus status) {
+    /** Without peers, broadcast routes, flows and all MAC addresses but the given ones: they are most of it in a large network. */
+    static Fields withoutTables(AgentStatus status, List<String> macs) {
         RouterStatus router = status.router();
         RouterStatus few = new RouterStatus(
                 router.settings(),
                 List.of(),
-                List.of(),
+                router.unicastRoutes(),
                 List.of(),
                 router.connections(),
                 router.terminationCount(),
                 router.targets(),
                 router.held(),
                 router.podMtu());
-        return of(status, few, DatapathStatus.NONE);
+        List<MacStatus> asked = macs.isEmpty()
+                ? List.of()
+                : status.datapath().macs().stream()
+                        .filter(each -> macs.contains(each.mac()))
+                        .toList();
+        return of(status, few, new DatapathStatus(false, "", "", List.of(), List::of, 0, asked));
     }
 
     private static Fields of(AgentStatus status, RouterStatus router, DatapathStatus datapath) {

@@ -26,6 +26,8 @@ final class AgentAnswers {
     private static final int MESH_PORT = 6783;
     private static final Policies NONE = new Policies(false, Optional.empty(), Optional.empty(), "");
 
+    private static final String REPORT = "/report?tables=false";
+
     private final Tracer.Agent agent;
     private final Map<String, Object> report;
     private final Optional<String> trouble;
@@ -36,7 +38,7 @@ final class AgentAnswers {
         Map<String, Object> read = Map.of();
         Optional<String> why = Optional.empty();
         try {
-            Tracer.Reply reply = agent.get("/report?tables=false");
+            Tracer.Reply reply = agent.get(REPORT);
             if (reply.status() == OK) {
                 read = Json.read(reply.body().getBytes(UTF_8));
             } else {
@@ -151,9 +153,18 @@ final class AgentAnswers {
         return side + ": " + LineText.singleLine(Json.text(Json.object(answer, side), "reason"));
     }
 
+    private Map<String, Object> reportWith(MacAddress mac) {
+        try {
+            Tracer.Reply reply = agent.get(REPORT + "&mac=" + mac);
+            return reply.status() == OK ? Json.read(reply.body().getBytes(UTF_8)) : report;
+        } catch (IOException e) {
+            return report; // no agent, or it has ended since
+        }
+    }
+
     /** Which node has a container's address, and how it is reached. */
     Agent towards(Optional<MacAddress> mac, HostReader host) throws IOException {
-        Map<String, Object> router = Json.object(report, "Router");
+        Map<String, Object> router = Json.object(mac.map(this::reportWith).orElse(report), "Router");
         Optional<Map<String, Object>> owner = Json.objects(router, "MACs").stream()
                 .filter(each -> mac.isPresent()
                         && Json.text(each, "Mac").equals(mac.get().toString()))

@@ -68,6 +68,19 @@ class ApiRouterTest {
     }
 
     @Test
+    void shortReportHasRoutesAndTheMacAddressThatIsAskedFor() throws IOException {
+        String mac = agent.status().datapath().macs().get(0).mac();
+        Map<String, List<String>> query = Map.of("tables", List.of("false"), "mac", List.of(mac));
+
+        ApiResponse brief = answer(new ApiRequest("GET", "/report", query, false, false));
+
+        assertThat(brief.body()).contains("\"Via\"", mac).containsOnlyOnce("\"LastSeen\"");
+        assertThat(new DoctorPages(agent).get("/report?tables=false&mac=" + mac))
+                .contains(mac)
+                .containsOnlyOnce("\"LastSeen\"");
+    }
+
+    @Test
     void longTextIsMadePartByPartAndIsTheSame() {
         List<Integer> read = new ArrayList<>();
         List<Integer> rows = IntStream.range(0, 300_000).boxed().toList();
