@@ -10,15 +10,17 @@ class DoctorCalmE2eIT {
     private static final int RUNS = 20;
     private static final int FEW = 6;
     private static final String RULES = "--host-rules=auto";
-    /** Gives a process a twentieth of a processor, as a limit of 50m does, with either version of control groups. */
+    /** Finds the control groups of processors; where the kernel keeps them in version 1, the lab has not mounted them. */
+    private static final String GROUPS =
+            "g=/sys/fs/cgroup; if ! grep -qsw cpu $g/cgroup.controllers; then g=/run/%1$s; mkdir -p $g;"
+                    + " mountpoint -q $g || mount -t cgroup -o $(grep -w cpu /proc/self/cgroup | cut -d: -f2) cgroup $g; fi; ";
+    /** Gives a process a twentieth of a processor, as a limit of 50m does. */
     private static final String LIMIT =
-            "g=/sys/fs/cgroup/cpu; if [ -e $g/cpu.cfs_quota_us ]; then mkdir $g/%1$s && echo 5000 >$g/%1$s/cpu.cfs_quota_us;"
-                    + " else g=/sys/fs/cgroup; echo +cpu >$g/cgroup.subtree_control; mkdir $g/%1$s && echo '5000 100000' >$g/%1$s/cpu.max; fi"
+            GROUPS + "if [ -e $g/cpu.cfs_quota_us ]; then mkdir $g/%1$s && echo 5000 >$g/%1$s/cpu.cfs_quota_us;"
+                    + " else echo +cpu >$g/cgroup.subtree_control; mkdir $g/%1$s && echo '5000 100000' >$g/%1$s/cpu.max; fi"
                     + " && echo %2$d >$g/%1$s/cgroup.procs";
 
-    private static final String UNLIMIT =
-            "for g in /sys/fs/cgroup/cpu /sys/fs/cgroup; do [ ! -d $g/%1$s ] || break; done;"
-                    + " echo %2$d >$g/cgroup.procs; rmdir $g/%1$s";
+    private static final String UNLIMIT = GROUPS + "echo %2$d >$g/cgroup.procs; rmdir $g/%1$s";
 
     @Test
     void healthyNodesAtRestAndBesideBusyProcesses() {
