@@ -216,6 +216,10 @@ final class PlayedCluster implements AutoCloseable {
         public void onDrained(PeerConnection drained) {}
 
         @Override
-        public void onEnd(PeerConnection ended, CloseReason reason, String text) {}
+        public void onEnd(PeerConnection ended, CloseReason reason, String text) {
+            if (!heard) {
+                loop.schedule(HEARTBEAT, this::dial); // a handshake may time out on a busy machine
+            }
+        }
     }
 }

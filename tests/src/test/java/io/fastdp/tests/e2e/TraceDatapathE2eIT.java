@@ -36,6 +36,14 @@ class TraceDatapathE2eIT {
                 .isEmpty();
     }
 
+    @Test
+    void nodeOfTheDestinationIsNamed(Pair pair) {
+        Node node = pair.cluster().node(1);
+
+        assertThat(node.fastdp("trace", "left", pair.right().address()).orFail().output())
+                .contains("VXLAN to node02");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void captureHasAPacketAtEachDeviceThatItPasses(boolean ipv6, Pair pair) throws IOException {
