@@ -67,9 +67,10 @@ public record Heartbeats(
      * @param any whether any report has arrived
      * @param streak reports in a row: positive with received heartbeats, negative without
      * @param noneFrom when the next report without received heartbeats counts
+     * @param starting until when the other agent may still be starting: such reports then count as one
      */
-    public record Answers(boolean any, int streak, Duration noneFrom) {
-        static final Answers NONE = new Answers(false, 0, Duration.ZERO);
+    public record Answers(boolean any, int streak, Duration noneFrom, Duration starting) {
+        static final Answers NONE = new Answers(false, 0, Duration.ZERO, Duration.ZERO);
 
         /**
          * Counts a report. Reports of none that arrive together count once: a busy agent may handle our questions
@@ -77,16 +78,17 @@ public record Heartbeats(
          */
         Answers next(boolean some, Duration now) {
             if (!some && now.compareTo(noneFrom) < 0) {
-                return new Answers(true, streak, noneFrom);
+                return new Answers(true, streak, noneFrom, starting);
             }
             int run = some ? Math.max(streak, 0) + 1 : Math.min(streak, 0) - 1;
-            return new Answers(
-                    true, Math.max(-LOST, Math.min(run, FOUND)), some ? now : now.plus(ANSWERED.dividedBy(2)));
+            int least = now.compareTo(starting) < 0 ? -1 : -LOST;
+            Duration from = some ? now : now.plus(ANSWERED.dividedBy(2));
+            return new Answers(true, Math.max(least, Math.min(run, FOUND)), from, starting);
         }
 
         /** Restarts the streak; reports of none before {@code from} are ignored. */
         Answers afresh(Duration from) {
-            return new Answers(any, 0, from);
+            return new Answers(any, 0, from, starting);
         }
     }
 
@@ -110,7 +112,7 @@ public record Heartbeats(
     }
 
     Heartbeats confirm(Duration now) {
-        Answers later = answers.afresh(now.plus(START));
+        Answers later = new Answers(answers.any(), 0, now.plus(START), now.plus(START));
         return new Heartbeats(true, heardAt, established, now, now.plus(TIMEOUT), true, later, unanswered);
     }
 

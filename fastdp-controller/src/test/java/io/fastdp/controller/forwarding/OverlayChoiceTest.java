@@ -64,8 +64,8 @@ class OverlayChoiceTest {
         String lost = rounds(3, 0);
         String found = rounds(2, 1);
 
-        assertThat(lost).isEqualTo("2.1s " + USING + LOST);
-        assertThat(found).isEqualTo("3.5s " + USING + "fastdp");
+        assertThat(lost).isEqualTo("5.1s " + USING + LOST);
+        assertThat(found).isEqualTo("6.5s " + USING + "fastdp");
     }
 
     @Test
@@ -75,7 +75,7 @@ class OverlayChoiceTest {
         rounds(1, 1);
 
         assertThat(scene.pass(Heartbeats.SLOW.minus(Heartbeats.ANSWERED))).isEmpty();
-        assertThat(rounds(3, 0)).isEqualTo("12.1s " + USING + LOST);
+        assertThat(rounds(3, 0)).isEqualTo("15.1s " + USING + LOST);
     }
 
     @Test
@@ -141,6 +141,17 @@ class OverlayChoiceTest {
         assertThat(rounds(1, 0)).isEmpty();
 
         assertThat(carrier()).isEqualTo(Carrier.FASTDP);
+    }
+
+    @Test
+    void aStartingAgentThatMissesHeartbeatsAfterItsAcknowledgementKeepsThePath() {
+        scene.prepareBoth(2);
+        on(new AgentEvent.SleeveEstablished(2));
+        on(new AgentEvent.HeartbeatAcknowledged(2));
+        on(new AgentEvent.HeartbeatsHeard(2, 1));
+
+        assertThat(rounds(5, 0)).isEmpty();
+        assertThat(rounds(1, 0)).as("its start is over").contains(LOST);
     }
 
     @Test
@@ -439,6 +450,7 @@ class OverlayChoiceTest {
     /** A connection on which both overlays are established. */
     private void both() {
         scene.prepareBoth(2);
+        scene.pass(Heartbeats.START);
         on(new AgentEvent.SleeveEstablished(2));
         on(new AgentEvent.HeartbeatAcknowledged(2));
         on(new AgentEvent.HeartbeatsHeard(2, 1));

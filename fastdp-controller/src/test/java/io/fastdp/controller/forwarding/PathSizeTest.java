@@ -105,6 +105,7 @@ class PathSizeTest {
     void aPathThatIsBrokenForAllSizesIsLeftWithinThreeHeartbeatsAndFoundAgainWithItsSize() {
         connect();
         measure(1450);
+        rounds(Heartbeats.START);
         carries = 0;
 
         rounds(Duration.ofMillis(2100));
