@@ -140,8 +140,13 @@ public final class PolicyAgent implements PolicyControl {
     public CompletionStage<Void> admit(LinkIndex port) {
         return within(
                 answer -> inbox.put(() -> admissions.add(port.value(), answer)),
-                () -> "network policies do not hold for this pod yet: "
-                        + status().obstacle().orElse(status().summary()) + "; try again later");
+                () -> "network policies do not hold for this pod yet: " + whyLate() + "; try again later");
+    }
+
+    private String whyLate() {
+        PolicyStatus now = status();
+        return now.obstacle()
+                .orElse(now.summary() + ", but this node is too busy to answer within " + PATIENCE.toSeconds() + " s");
     }
 
     @Override

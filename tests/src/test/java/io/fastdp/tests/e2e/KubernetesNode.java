@@ -29,6 +29,7 @@ final class KubernetesNode implements Closeable {
     static final String DEVICE = "eth0";
 
     private static final String CONFIG = "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"type\":\"weave-net\"}";
+    private static final Pattern BUSY = Pattern.compile("\"code\":11,.* busy");
     private static final Pattern ADDRESS = Pattern.compile("\"address\":\"([0-9./]+)\"");
 
     private final Lab lab;
@@ -142,10 +143,15 @@ final class KubernetesNode implements Closeable {
                         + known + "]}}"));
     }
 
-    /** Plugs a pod in, of which the API server need not have told. */
+    /** Plugs a pod in, of which the API server need not have told. Like the kubelet, it tries again on a busy node. */
     TestPod plug(String name) throws IOException {
         lab.addNamespace(name);
+        long end = System.nanoTime() + Lab.COMMAND_LIMIT.toNanos();
         Answer answer = add(name);
+        while (BUSY.matcher(answer.output()).find() && System.nanoTime() - end < 0) {
+            assertThat(call("DEL", name).status()).isZero();
+            answer = add(name);
+        }
         Matcher address = ADDRESS.matcher(answer.output());
         assertThat(address.find()).as(answer.toString() + agent.log()).isTrue();
         return TestPod.existing(lab, name, address.group(1));
@@ -153,14 +159,19 @@ final class KubernetesNode implements Closeable {
 
     /** What the agent answers to an ADD for a pod whose namespace is there. */
     Answer add(String pod) throws IOException {
-        String container = String.format("%064x", ++containers);
+        containers++;
+        return call("ADD", pod);
+    }
+
+    /** A call for the latest container. */
+    private Answer call(String command, String pod) throws IOException {
         return new Plugin(
                         List.of(),
                         Map.of(
                                 "CNI_COMMAND",
-                                "ADD",
+                                command,
                                 "CNI_CONTAINERID",
-                                container,
+                                String.format("%064x", containers),
                                 "CNI_IFNAME",
                                 DEVICE,
                                 "CNI_NETNS",
