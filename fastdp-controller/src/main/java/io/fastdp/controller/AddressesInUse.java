@@ -6,7 +6,6 @@ import io.fastdp.ipam.AllocatorEvent.Claim;
 import io.fastdp.ipam.AllocatorEvent.Request;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
-import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -41,13 +40,13 @@ final class AddressesInUse {
     List<Claim> claims(Collection<IpPrefix> onBridge, Collection<Attachment> attachments) {
         LOG.info("Checking for pre-existing addresses on {} bridge", bridge);
         List<Claim> claims = new ArrayList<>();
-        for (Cidr address : ipv4(onBridge)) {
+        for (Cidr address : Cidr.ipv4(onBridge)) {
             LOG.info("{} bridge has address {}", bridge, address);
             claims.add(claim(Attachments.EXPOSED, address));
         }
         for (Attachment attachment : attachments) {
             String identifier = attachment.identifier().orElse(NO_ID);
-            for (Cidr address : ipv4(attached(attachment))) {
+            for (Cidr address : Cidr.ipv4(attached(attachment))) {
                 LOG.info("Found address {} for ID {}", address, identifier);
                 claims.add(claim(identifier, address));
             }
@@ -60,13 +59,6 @@ final class AddressesInUse {
                 .remembered()
                 .map(address -> List.of(new IpPrefix(address, prefixLength)))
                 .orElseGet(() -> List.copyOf(attachment.prefixes()));
-    }
-
-    private static List<Cidr> ipv4(Collection<IpPrefix> prefixes) {
-        return prefixes.stream()
-                .filter(prefix -> prefix.address() instanceof Inet4Address)
-                .map(prefix -> new Cidr((Inet4Address) prefix.address(), prefix.length()))
-                .toList();
     }
 
     private static Claim claim(String identifier, Cidr address) {

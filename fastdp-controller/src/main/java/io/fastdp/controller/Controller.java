@@ -2,9 +2,9 @@ package io.fastdp.controller;
 
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionStatus;
-import io.fastdp.controller.agent.HostParts;
 import io.fastdp.controller.bridge.BridgeException;
 import io.fastdp.controller.bridge.CaptureOffloads;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.bridge.Reset;
 import io.fastdp.controller.bundle.BundleAnswerer;
 import io.fastdp.controller.cni.CniSocket;

@@ -1,6 +1,6 @@
 package io.fastdp.controller;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.ipam.journal.HandBack;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;

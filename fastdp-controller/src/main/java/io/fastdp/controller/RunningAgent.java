@@ -1,7 +1,6 @@
 package io.fastdp.controller;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.agent.AgentCounters;
 import io.fastdp.controller.agent.AgentCounters.Durations;
 import io.fastdp.controller.agent.AgentStatus;
@@ -11,11 +10,9 @@ import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.DeviceKeeper;
 import io.fastdp.controller.bridge.DeviceNames;
-import io.fastdp.controller.bridge.LocalChange;
 import io.fastdp.controller.bridge.LocalEndpoints;
 import io.fastdp.controller.bridge.Plugging;
 import io.fastdp.controller.bridge.PodMtuKeeper;
-import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.NeighbourConnection;
 import io.fastdp.controller.forwarding.NeighbourPaths;
@@ -110,13 +107,8 @@ record RunningAgent(
 
     /** Begins to hear what changes on the bridge. */
     LocalEndpoints watchBridge(NetlinkKernel kernel) throws NetlinkException {
-        LocalReports reports = new LocalReports();
-        return LocalEndpoints.start(
-                kernel,
-                bridge.bridge(),
-                bridge.routerPort(),
-                change -> queue.post(change.accept(reports)),
-                devices::alarm);
+
+        return LocalEndpoints.start(kernel, bridge.bridge(), bridge.routerPort(), queue, devices::alarm);
     }
 
     AgentStatus status(String version) {
@@ -217,36 +209,5 @@ record RunningAgent(
     /** Looks for all that is attached; on the programmer's thread. */
     void listAttached() throws IOException {
         host.attached().search(attacher::list);
-    }
-
-    /** Translates what the bridge reports into events. Stateless. */
-    static final class LocalReports implements LocalChange.Handler<AgentEvent> {
-        @Override
-        public AgentEvent onSnapshot(LocalChange.Snapshot change) {
-            return new AgentEvent.LocalsListed(
-                    ImmutableSet.copyOf(change.macs().keySet()),
-                    change.bridgeMac(),
-                    ImmutableSet.copyOf(change.bridgeAddresses()));
-        }
-
-        @Override
-        public AgentEvent onAppeared(LocalChange.Appeared change) {
-            return new AgentEvent.LocalSeen(change.mac());
-        }
-
-        @Override
-        public AgentEvent onDisappeared(LocalChange.Disappeared change) {
-            return new AgentEvent.LocalUnseen(change.mac());
-        }
-
-        @Override
-        public AgentEvent onMoved(LocalChange.Moved change) {
-            return new AgentEvent.LocalSeen(change.mac());
-        }
-
-        @Override
-        public AgentEvent onBridgeAddresses(LocalChange.BridgeAddresses change) {
-            return new AgentEvent.BridgeAddressed(ImmutableSet.copyOf(change.addresses()));
-        }
     }
 }

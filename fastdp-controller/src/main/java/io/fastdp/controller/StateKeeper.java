@@ -1,6 +1,5 @@
 package io.fastdp.controller;
 
-import io.fastdp.controller.agent.LatestValue;
 import io.fastdp.controller.endpoints.Claim;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
@@ -9,6 +8,8 @@ import io.fastdp.controller.log.OpenProblems;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateJournal;
+import io.fastdp.controller.threads.LatestValue;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,11 +96,7 @@ final class StateKeeper implements AutoCloseable {
     }
 
     private static ScheduledExecutorService ownThread() {
-        ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, work -> {
-            Thread t = new Thread(work, "fastdp-state");
-            t.setDaemon(true);
-            return t;
-        });
+        ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Threads.named("fastdp-state"));
         // The end of the agent is not to wait for what is due later.
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         return thread;

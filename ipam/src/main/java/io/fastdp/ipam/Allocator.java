@@ -162,6 +162,8 @@ public final class Allocator {
             containers.destroyed(destroyed.identifier(), now);
         } else if (event instanceof ContainersRunning running) {
             containers.prune(running.identifiers(), now);
+        } else {
+            throw new IllegalArgumentException("unknown case: " + event);
         }
     }
 
@@ -191,6 +193,8 @@ public final class Allocator {
             if (questions.noted(source, denied.range())) {
                 answer(source, questions.isTaking(source), now);
             }
+        } else {
+            throw new IllegalArgumentException("unknown case: " + received.message());
         }
     }
 

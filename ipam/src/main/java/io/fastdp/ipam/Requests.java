@@ -113,6 +113,8 @@ final class Requests {
             }
         } else if (request instanceof HandOver handOver) {
             handOver(handOver);
+        } else {
+            throw new IllegalArgumentException("unknown case: " + request);
         }
     }
 

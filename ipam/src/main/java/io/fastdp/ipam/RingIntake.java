@@ -2,16 +2,16 @@ package io.fastdp.ipam;
 
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
+import io.fastdp.ipam.ring.MergeResult;
+import io.fastdp.ipam.ring.MergeResult.Cause;
+import io.fastdp.ipam.ring.MergeResult.Refused;
+import io.fastdp.ipam.ring.MergeResult.Repair;
+import io.fastdp.ipam.ring.MergeResult.Updated;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.ipam.ring.RingEntry;
 import io.fastdp.ipam.ring.RingHealing;
 import io.fastdp.ipam.ring.RingHealing.GiveIn;
 import io.fastdp.ipam.ring.RingHealing.Keep;
-import io.fastdp.ipam.ring.RingMerge;
-import io.fastdp.ipam.ring.RingMerge.Cause;
-import io.fastdp.ipam.ring.RingMerge.Refused;
-import io.fastdp.ipam.ring.RingMerge.Repair;
-import io.fastdp.ipam.ring.RingMerge.Updated;
 import io.fastdp.mesh.peer.PeerName;
 import java.time.Instant;
 import java.util.List;
@@ -62,7 +62,7 @@ final class RingIntake {
     void take(Optional<PeerName> source, Ring received, Instant now) {
         Optional<PeerName> direct = source.filter(received.self()::equals);
         Ring before = ledger.ring();
-        RingMerge merge = merge(received, ledger::usesIn);
+        MergeResult merge = merge(received, ledger::usesIn);
         if (merge instanceof Refused refused) {
             merge = refused(refused, received, now);
         }
@@ -77,7 +77,7 @@ final class RingIntake {
         }
     }
 
-    private RingMerge merge(Ring received, Predicate<Span> allocatedHere) {
+    private MergeResult merge(Ring received, Predicate<Span> allocatedHere) {
         return ledger.isOutdated()
                 ? ledger.ring().mergeIntoOld(received, allocatedHere, peers::nickName)
                 : ledger.ring().merge(received, allocatedHere, peers::nickName);
@@ -148,12 +148,12 @@ final class RingIntake {
                 && Spans.subtract(List.of(span), said.spansOf(ledger.self())).isEmpty();
     }
 
-    private RingMerge refused(Refused refused, Ring received, Instant now) {
+    private MergeResult refused(Refused refused, Ring received, Instant now) {
         if (refused.cause() == Cause.OTHER_SEEDS && heal(received, now)) {
-            return new RingMerge.Unchanged(ledger.ring());
+            return new MergeResult.Unchanged(ledger.ring());
         }
         if (refused.cause() == Cause.IN_USE && mayGiveIn(received)) {
-            RingMerge merge = merge(received, span -> false);
+            MergeResult merge = merge(received, span -> false);
             if (merge instanceof Updated) {
                 outbox.warn("giving in, and asking for the addresses in use here: " + refused.text());
                 return merge;

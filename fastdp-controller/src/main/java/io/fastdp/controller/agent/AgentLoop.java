@@ -5,6 +5,7 @@ import io.fastdp.controller.forwarding.Decider;
 import io.fastdp.controller.forwarding.Effect;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.Step;
+import io.fastdp.controller.threads.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public final class AgentLoop implements AutoCloseable {
     private final EventQueue queue;
     private final Outlet outlet;
     private final Supplier<Duration> clock;
-    private final Thread thread = new Thread(this::run, "fastdp-agent");
+    private final Thread thread = Threads.of("fastdp-agent", this::run);
     private volatile ForwardingState state;
     private volatile Optional<Duration> turnBegan = Optional.empty();
 
@@ -49,7 +50,6 @@ public final class AgentLoop implements AutoCloseable {
         this.queue = queue;
         this.outlet = outlet;
         this.clock = clock;
-        thread.setDaemon(true);
     }
 
     /** Starts the thread, which first passes the initial state to the outlet. */

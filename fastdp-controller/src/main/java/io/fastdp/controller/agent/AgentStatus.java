@@ -1,5 +1,6 @@
 package io.fastdp.controller.agent;
 
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.policy.PolicyStatus;
 import io.fastdp.controller.rules.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;

@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.controller.threads.LatestValue;
 import io.fastdp.mesh.MeshView;
 import io.fastdp.netlink.MacAddress;
 import java.time.Duration;

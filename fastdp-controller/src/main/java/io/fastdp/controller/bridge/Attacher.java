@@ -341,7 +341,7 @@ public final class Attacher {
             return true;
         }
         return told("restore the route of " + address, () -> {
-            IpPrefix network = InnerEnd.prefix(address.network());
+            IpPrefix network = address.network().prefix();
             Link device = bridge();
             boolean isThere = route.routes().list().stream()
                     .anyMatch(each ->

@@ -18,7 +18,6 @@ import io.fastdp.ipam.address.Spans;
 import io.fastdp.ipam.service.AllocatorHost;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.NetworkInterface;
@@ -134,11 +133,7 @@ public final class Exposing implements AutoCloseable {
                     LOG.info("Re-exposing {} on bridge \"{}\"", each.address(), bridge);
                 }
             }
-            for (IpPrefix found : attacher.bridgeAddresses()) {
-                if (found.address() instanceof Inet4Address ip) {
-                    exposures.found(new Cidr(ip, found.length()));
-                }
-            }
+            Cidr.ipv4(attacher.bridgeAddresses()).forEach(exposures::found);
         } catch (BridgeException | IllegalArgumentException e) {
             LOG.warn("Not everything is exposed that was: {}", e.getMessage());
         }

@@ -19,10 +19,7 @@ public final class Gateway {
      * @param range that addresses are handed out from. A container outside gets any address if none fits, since there is none to give
      */
     public static Optional<Inet4Address> of(Cidr container, Collection<IpPrefix> onBridge, Optional<Cidr> range) {
-        List<Cidr> own = onBridge.stream()
-                .filter(each -> each.address() instanceof Inet4Address)
-                .map(each -> new Cidr((Inet4Address) each.address(), each.length()))
-                .toList();
+        List<Cidr> own = Cidr.ipv4(onBridge);
         Optional<Cidr> fitting = own.stream()
                 .filter(each -> each.contains(container.address()))
                 .filter(each -> container.contains(each.address())

@@ -109,10 +109,6 @@ final class InnerEnd {
     }
 
     private static InterfaceAddress interfaceAddress(Link link, Cidr address) {
-        return new InterfaceAddress(link.index(), prefix(address));
-    }
-
-    static IpPrefix prefix(Cidr cidr) {
-        return new IpPrefix(cidr.address(), cidr.prefixLength());
+        return new InterfaceAddress(link.index(), address.prefix());
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -16,14 +18,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Watches the bridge's own addresses and the MAC addresses on its local ports (all except the router port). A thread
- * reads the kernel's events and passes {@linkplain LocalChange changes} to one listener, in order, starting with a
- * {@link LocalChange.Snapshot}. After a loss of events the complete state is read again.
+ * reads the kernel's events and posts the changes in order, starting with an
+ * {@link AgentEvent.LocalsListed}. After a loss of events the complete state is read again.
  *
  * <p>It also logs, once each time, when the bridge goes down or another program sets hairpin mode on the router port.
  */
@@ -41,7 +42,7 @@ public final class LocalEndpoints implements Closeable {
     private final LinkIndex bridge;
     private final LocalView view;
     private final LinkWatch watch;
-    private final Consumer<LocalChange> listener;
+    private final EventSink listener;
     private final Runnable alarm;
     private final Thread reader;
 
@@ -50,7 +51,7 @@ public final class LocalEndpoints implements Closeable {
             RouteNetlink route,
             LinkIndex bridge,
             Optional<LinkIndex> routerPort,
-            Consumer<LocalChange> listener,
+            EventSink listener,
             Runnable alarm) {
         this.events = events;
         this.route = route;
@@ -59,8 +60,7 @@ public final class LocalEndpoints implements Closeable {
         this.watch = new LinkWatch(bridge, routerPort);
         this.listener = listener;
         this.alarm = alarm;
-        this.reader = new Thread(this::read, "fastdp-bridge-events");
-        reader.setDaemon(true);
+        this.reader = Threads.of("fastdp-bridge-events", this::read);
     }
 
     /**
@@ -71,11 +71,7 @@ public final class LocalEndpoints implements Closeable {
      * @throws NetlinkException the kernel refused a socket
      */
     public static LocalEndpoints start(
-            NetlinkKernel kernel,
-            LinkIndex bridge,
-            Optional<LinkIndex> routerPort,
-            Consumer<LocalChange> listener,
-            Runnable alarm)
+            NetlinkKernel kernel, LinkIndex bridge, Optional<LinkIndex> routerPort, EventSink listener, Runnable alarm)
             throws NetlinkException {
         RouteEvents events = RouteEvents.open(kernel, GROUPS);
         RouteNetlink route;
@@ -127,24 +123,15 @@ public final class LocalEndpoints implements Closeable {
             return;
         }
         watch.onLink(link.get());
-        List<Link> ports = route.links().portsOf(bridge);
-        ports.forEach(watch::onPort);
-        post(view.load(
-                link.get().mac(),
-                ports,
-                route.fdb().of(bridge),
-                route.addresses().of(bridge)));
-    }
-
-    private void post(LocalChange change) {
-        listener.accept(change);
+        route.links().portsOf(bridge).forEach(watch::onPort);
+        listener.post(view.load(
+                link.get().mac(), route.fdb().of(bridge), route.addresses().of(bridge)));
     }
 
     private final RouteEvent.Handler handler = new RouteEvent.Handler() {
         @Override
         public void onLinkChanged(RouteEvent.LinkChanged event) {
             watch.onLink(event.link());
-            view.onPort(event.link());
             if (watch.isBroken(event.link())) {
                 alarm.run();
             }
@@ -153,7 +140,7 @@ public final class LocalEndpoints implements Closeable {
         @Override
         public void onLinkRemoved(RouteEvent.LinkRemoved event) {
             watch.onRemoved(event.link());
-            view.onPortGone(event.link().index()).forEach(LocalEndpoints.this::post);
+            view.onPortGone(event.link().index()).forEach(listener::post);
             if (watch.isMissed(event.link())) {
                 alarm.run();
             }
@@ -166,12 +153,12 @@ public final class LocalEndpoints implements Closeable {
 
         @Override
         public void onPortLeft(RouteEvent.PortLeft event) {
-            view.onPortGone(event.port()).forEach(LocalEndpoints.this::post);
+            view.onPortGone(event.port()).forEach(listener::post);
         }
 
         @Override
         public void onAddressChanged(RouteEvent.AddressChanged event) {
-            view.onAddress(event.address(), event.present()).ifPresent(LocalEndpoints.this::post);
+            view.onAddress(event.address(), event.present()).ifPresent(listener::post);
             if (!event.present() && event.address().link().equals(bridge)) {
                 alarm.run();
             }
@@ -184,7 +171,7 @@ public final class LocalEndpoints implements Closeable {
 
         @Override
         public void onFdbChanged(RouteEvent.FdbChanged event) {
-            view.onEntry(event.entry(), event.present()).ifPresent(LocalEndpoints.this::post);
+            view.onEntry(event.entry(), event.present()).ifPresent(listener::post);
         }
 
         @Override

@@ -1,9 +1,10 @@
 package io.fastdp.controller.bridge;
 
+import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.InterfaceAddress;
-import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -21,9 +22,7 @@ import java.util.Set;
 final class LocalView {
     private final LinkIndex bridge;
     private final Optional<LinkIndex> routerPort;
-    private final Map<LinkIndex, String> portNames = new HashMap<>();
     private final Map<MacAddress, LinkIndex> local = new HashMap<>();
-    private final Set<MacAddress> remote = new HashSet<>();
     private final Set<InetAddress> addresses = new HashSet<>();
     private MacAddress bridgeMac = MacAddress.ZERO;
 
@@ -33,47 +32,29 @@ final class LocalView {
     }
 
     /** Replaces the state by the kernel's tables. */
-    LocalChange load(
-            MacAddress newBridgeMac,
-            Collection<Link> ports,
-            Collection<FdbEntry> entries,
-            Collection<InterfaceAddress> ownAddresses) {
-        portNames.clear();
+    AgentEvent load(MacAddress newBridgeMac, Collection<FdbEntry> entries, Collection<InterfaceAddress> ownAddresses) {
         local.clear();
-        remote.clear();
         addresses.clear();
         bridgeMac = newBridgeMac;
-        ports.forEach(port -> portNames.put(port.index(), port.name()));
         entries.forEach(entry -> onEntry(entry, true));
         ownAddresses.forEach(address -> addresses.add(address.prefix().address()));
-        Map<MacAddress, String> macs = new HashMap<>();
-        local.forEach((mac, port) -> macs.put(mac, nameOf(port)));
-        return new LocalChange.Snapshot(macs, bridgeMac, addresses);
+        return new AgentEvent.LocalsListed(
+                ImmutableSet.copyOf(local.keySet()), bridgeMac, ImmutableSet.copyOf(addresses));
     }
 
     /** A forwarding entry was added or removed. */
-    Optional<LocalChange> onEntry(FdbEntry entry, boolean present) {
+    Optional<AgentEvent> onEntry(FdbEntry entry, boolean present) {
         if (!concerns(entry)) {
             return Optional.empty();
         }
         MacAddress mac = entry.mac();
-        if (!present) {
-            remote.remove(mac);
-            return local.remove(mac, entry.port()) ? Optional.of(new LocalChange.Disappeared(mac)) : Optional.empty();
+        if (present && !isRouterPort(entry.port())) {
+            boolean known = entry.port().equals(local.put(mac, entry.port()));
+            return known ? Optional.empty() : Optional.of(new AgentEvent.LocalSeen(mac));
         }
-        if (isRouterPort(entry.port())) {
-            if (entry.isStatic()) {
-                remote.add(mac);
-            }
-            return local.remove(mac) == null ? Optional.empty() : Optional.of(new LocalChange.Disappeared(mac));
-        }
-        LinkIndex before = local.put(mac, entry.port());
-        if (remote.remove(mac)) {
-            return Optional.of(new LocalChange.Moved(mac, nameOf(entry.port())));
-        }
-        return entry.port().equals(before)
-                ? Optional.empty()
-                : Optional.of(new LocalChange.Appeared(mac, nameOf(entry.port())));
+        // Seen behind the router port, or removed from the port that it is known at.
+        boolean gone = present ? local.remove(mac) != null : local.remove(mac, entry.port());
+        return gone ? Optional.of(new AgentEvent.LocalUnseen(mac)) : Optional.empty();
     }
 
     private boolean isRouterPort(LinkIndex port) {
@@ -89,33 +70,22 @@ final class LocalView {
                 && !entry.mac().equals(bridgeMac);
     }
 
-    void onPort(Link link) {
-        if (link.master().filter(bridge::equals).isPresent()) {
-            portNames.put(link.index(), link.name());
-        }
-    }
-
     /** A port was removed, with all addresses behind it. The kernel may not report each of them. */
-    List<LocalChange> onPortGone(LinkIndex port) {
-        portNames.remove(port);
+    List<AgentEvent> onPortGone(LinkIndex port) {
         List<MacAddress> gone = local.entrySet().stream()
                 .filter(entry -> entry.getValue().equals(port))
                 .map(Map.Entry::getKey)
                 .toList();
         gone.forEach(local::remove);
-        return gone.stream().<LocalChange>map(LocalChange.Disappeared::new).toList();
+        return gone.stream().<AgentEvent>map(AgentEvent.LocalUnseen::new).toList();
     }
 
-    Optional<LocalChange> onAddress(InterfaceAddress address, boolean present) {
+    Optional<AgentEvent> onAddress(InterfaceAddress address, boolean present) {
         if (!address.link().equals(bridge)) {
             return Optional.empty();
         }
         InetAddress ip = address.prefix().address();
         boolean changed = present ? addresses.add(ip) : addresses.remove(ip);
-        return changed ? Optional.of(new LocalChange.BridgeAddresses(addresses)) : Optional.empty();
-    }
-
-    private String nameOf(LinkIndex port) {
-        return portNames.getOrDefault(port, "port " + port);
+        return changed ? Optional.of(new AgentEvent.BridgeAddressed(ImmutableSet.copyOf(addresses))) : Optional.empty();
     }
 }

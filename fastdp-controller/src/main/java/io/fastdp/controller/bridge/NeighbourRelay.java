@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkClosedException;
@@ -89,9 +90,7 @@ public final class NeighbourRelay implements Closeable {
             route.close();
             throw e;
         }
-        Thread thread = new Thread(relay::run, "fastdp-arp");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("fastdp-arp", relay::run);
         return relay;
     }
 

@@ -1,6 +1,7 @@
 package io.fastdp.controller.bridge;
 
 import io.fastdp.controller.bridge.BridgePorts.Plugged;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
@@ -13,8 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -29,7 +29,6 @@ public final class Plugging implements BridgePorts, Closeable {
     /** As many calls as container runtimes may have under way. */
     private static final int THREADS = 32;
 
-    private static final int IDLE_SECONDS = 5;
     private static final int PATIENCE_SECONDS = 10;
 
     private final NetlinkKernel kernel;
@@ -37,12 +36,7 @@ public final class Plugging implements BridgePorts, Closeable {
     private final Host host;
     private final ReadWriteLock containers;
     private final Executor later;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                Thread thread = new Thread(work, "fastdp-plug");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ExecutorService threads = Threads.pool("fastdp-plug", THREADS, Integer.MAX_VALUE);
 
     /**
      * The agent's other knowledge of the bridge.
@@ -69,7 +63,6 @@ public final class Plugging implements BridgePorts, Closeable {
         this.host = host;
         this.containers = containers;
         this.later = later;
-        threads.allowCoreThreadTimeOut(true);
     }
 
     public static Executor afterPatience() {

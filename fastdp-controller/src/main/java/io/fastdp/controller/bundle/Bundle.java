@@ -1,5 +1,6 @@
 package io.fastdp.controller.bundle;
 
+import io.fastdp.controller.threads.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
@@ -58,11 +59,7 @@ public final class Bundle {
     /** Reads all parts, several at once. */
     public void gather(List<Part> parts) throws InterruptedException {
         long deadline = System.nanoTime() + forAll.toNanos();
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, work -> {
-            Thread thread = new Thread(work, "fastdp-bundle");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, Threads.named("fastdp-bundle"));
         List<Future<String>> texts = new ArrayList<>();
         parts.forEach(part -> texts.add(threads.submit(() -> part.source().read(forEach))));
         for (int i = 0; i < parts.size(); i++) {

@@ -1,7 +1,7 @@
 package io.fastdp.controller.cli;
 
 import com.google.common.primitives.Longs;
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.bridge.Privilege;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;

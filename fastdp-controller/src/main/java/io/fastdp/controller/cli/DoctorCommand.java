@@ -2,7 +2,7 @@ package io.fastdp.controller.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
@@ -13,6 +13,7 @@ import io.fastdp.controller.doctor.Doctor;
 import io.fastdp.controller.doctor.Finding;
 import io.fastdp.controller.doctor.FindingsAnswerer;
 import io.fastdp.controller.doctor.Readings;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.kubernetes.api.ApiAccess;
 import io.fastdp.kubernetes.api.Json;
 import java.io.IOException;
@@ -144,9 +145,7 @@ final class DoctorCommand {
     private static Future<List<OtherNodes.Reply>> ask(OtherNodes others, Optional<String> node) {
         FutureTask<List<OtherNodes.Reply>> task = new FutureTask<>(
                 () -> others.ask(FindingsAnswerer.KIND, Map.of(), node.stream().toList(), PATIENCE));
-        Thread thread = new Thread(task, "fastdp-doctor-others");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("fastdp-doctor-others", task);
         return task;
     }
 

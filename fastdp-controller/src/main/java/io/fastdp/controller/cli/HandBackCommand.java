@@ -1,7 +1,7 @@
 package io.fastdp.controller.cli;
 
 import io.fastdp.controller.HandedBack;
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.bridge.Reset;
 import io.fastdp.controller.cli.AgentClient.Reply;
 import io.fastdp.controller.cli.terminal.Arguments;

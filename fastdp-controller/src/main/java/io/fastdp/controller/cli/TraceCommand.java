@@ -2,7 +2,7 @@ package io.fastdp.controller.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.bridge.Privilege;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
@@ -42,7 +43,7 @@ record CniResult(
      */
     record Ip(IpPrefix address, Optional<InetAddress> gateway) {
         static Ip of(Cidr address, Optional<Inet4Address> gateway) {
-            return new Ip(Ip.prefix(address), gateway.map(InetAddress.class::cast));
+            return new Ip(address.prefix(), gateway.map(InetAddress.class::cast));
         }
 
         static InetAddress address(String text) {
@@ -52,7 +53,7 @@ record CniResult(
         /** An address with its prefix length. */
         static IpPrefix prefix(String text) {
             if (!hasColon(text)) {
-                return prefix(Cidr.parse(text));
+                return Cidr.parse(text).prefix();
             }
             int slash = text.indexOf('/');
             try {
@@ -61,10 +62,6 @@ record CniResult(
             } catch (IllegalArgumentException | StringIndexOutOfBoundsException e) {
                 throw new IllegalArgumentException("invalid CIDR address: " + text, e);
             }
-        }
-
-        static IpPrefix prefix(Cidr cidr) {
-            return new IpPrefix(cidr.address(), cidr.prefixLength());
         }
 
         static String text(IpPrefix prefix) {
@@ -121,11 +118,7 @@ record CniResult(
     }
 
     List<Cidr> ipv4() {
-        return ips.stream()
-                .filter(ip -> !ip.isIpv6())
-                .map(ip -> new Cidr(
-                        (Inet4Address) ip.address().address(), ip.address().length()))
-                .toList();
+        return Cidr.ipv4(Lists.transform(ips, Ip::address));
     }
 
     List<IpPrefix> ipv6() {

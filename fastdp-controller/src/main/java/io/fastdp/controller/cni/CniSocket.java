@@ -2,6 +2,7 @@ package io.fastdp.controller.cni;
 
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.cni.CniException.Code;
+import io.fastdp.controller.threads.Threads;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -19,8 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -41,7 +41,6 @@ public final class CniSocket implements Closeable {
     private static final int MOST_CALLS = 512;
 
     private static final int LARGEST_CALL = 5 << 20;
-    private static final int IDLE_SECONDS = 5;
 
     /** A call is sent at once, so a slower sender has failed. */
     private static final int PATIENCE_SECONDS = 10;
@@ -54,19 +53,13 @@ public final class CniSocket implements Closeable {
     private final MissedDeletes missed;
     private final CniPlugin plugin;
     private final AtomicInteger underWay = new AtomicInteger();
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                Thread thread = new Thread(work, "fastdp-cni-call");
-                thread.setDaemon(true);
-                return thread;
-            });
+    private final ExecutorService threads = Threads.pool("fastdp-cni-call", THREADS, Integer.MAX_VALUE);
 
     private CniSocket(Path path, ServerSocketChannel server, Attachments network, Consumer<Duration> added) {
         this.path = path;
         this.server = server;
         this.missed = new MissedDeletes(path.toAbsolutePath().resolveSibling("deleted"));
         this.plugin = new CniPlugin(network, added, missed, threads);
-        threads.allowCoreThreadTimeOut(true);
     }
 
     /**
@@ -90,15 +83,11 @@ public final class CniSocket implements Closeable {
             throw new IOException("--cni-socket: cannot listen on " + path + ": " + e.getMessage(), e);
         }
         CniSocket socket = new CniSocket(path, server, network, added);
-        Thread thread = new Thread(
-                () -> {
-                    socket.plugin.prepare();
-                    socket.missed.makeUp(socket.plugin);
-                    accept(server::accept, socket::take);
-                },
-                "fastdp-cni");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("fastdp-cni", () -> {
+            socket.plugin.prepare();
+            socket.missed.makeUp(socket.plugin);
+            accept(server::accept, socket::take);
+        });
         LOG.info("Listening for CNI calls on {}", path);
         return socket;
     }

@@ -2,6 +2,7 @@ package io.fastdp.controller.cni;
 
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.Attachments;
+import io.fastdp.controller.threads.Threads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,14 +30,13 @@ public final class RebootLeftovers implements Closeable {
     private final Path note;
     private final String boot;
     private final Duration patience;
-    private final Thread thread = new Thread(this::run, "fastdp-reboot");
+    private final Thread thread = Threads.of("fastdp-reboot", this::run);
 
     private RebootLeftovers(Attachments network, Path note, String boot, Duration patience) {
         this.network = network;
         this.note = note;
         this.boot = boot;
         this.patience = patience;
-        thread.setDaemon(true);
     }
 
     /**

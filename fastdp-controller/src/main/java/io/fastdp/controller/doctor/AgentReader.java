@@ -3,7 +3,7 @@ package io.fastdp.controller.doctor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Doubles;
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;

@@ -1,9 +1,10 @@
 package io.fastdp.controller.doctor;
 
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.agent.HostParts;
 import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.DeviceNames;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.doctor.Readings.Devices;
 import io.fastdp.controller.hostpath.LinkManagers;
 import io.fastdp.controller.state.SavedState;
@@ -13,6 +14,7 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -122,11 +124,7 @@ final class DeviceReader {
     }
 
     private static List<Cidr> addresses(RouteNetlink route, Link bridge) throws NetlinkException {
-        return route.addresses().of(bridge.index()).stream()
-                .map(each -> each.prefix())
-                .filter(prefix -> prefix.address() instanceof Inet4Address)
-                .map(prefix -> new Cidr((Inet4Address) prefix.address(), prefix.length()))
-                .toList();
+        return Cidr.ipv4(Lists.transform(route.addresses().of(bridge.index()), InterfaceAddress::prefix));
     }
 
     /** Addresses that the agent had heard of from others when it last saved its state. */

@@ -1,6 +1,6 @@
 package io.fastdp.controller.doctor;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.bridge.PodEnd;
 import io.fastdp.controller.bridge.Privilege;
 import io.fastdp.controller.doctor.Readings.Devices;
@@ -9,6 +9,7 @@ import io.fastdp.controller.doctor.Readings.Filter;
 import io.fastdp.controller.doctor.Readings.Host;
 import io.fastdp.controller.doctor.Readings.HostFiles;
 import io.fastdp.controller.doctor.Readings.Service;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.kubernetes.api.ApiAccess;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -163,9 +164,7 @@ public final class Doctor {
         boolean able = listens && pages.answers() && Privilege.isGiven();
         FutureTask<Map<String, Long>> arrivals = new FutureTask<>(
                 new ArrivalReader(able ? pages.connections() : List.of(), pages.port() + 1, SHORTEST.toNanos()));
-        Thread thread = new Thread(arrivals, "fastdp-doctor");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("fastdp-doctor", arrivals);
         return arrivals;
     }
 

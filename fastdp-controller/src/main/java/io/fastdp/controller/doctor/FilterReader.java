@@ -2,7 +2,7 @@ package io.fastdp.controller.doctor;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.doctor.AgentPages.Connection;
 import io.fastdp.controller.doctor.Readings.Filter;
 import io.fastdp.controller.hostpath.PacketFilter;

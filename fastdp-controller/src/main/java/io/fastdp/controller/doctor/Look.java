@@ -1,5 +1,6 @@
 package io.fastdp.controller.doctor;
 
+import io.fastdp.controller.threads.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -55,9 +56,7 @@ final class Look {
     <T> FutureTask<T> begin(String what, Callable<T> work) {
         progress.accept(what);
         FutureTask<T> task = new FutureTask<>(work);
-        Thread thread = new Thread(task, "fastdp-doctor");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("fastdp-doctor", task);
         return task;
     }
 

@@ -6,6 +6,7 @@ import io.fastdp.controller.config.NotBuiltIn;
 import io.fastdp.controller.http.PageFindings.Examination;
 import io.fastdp.controller.http.template.Template;
 import io.fastdp.controller.http.template.TemplateException;
+import io.fastdp.controller.threads.Threads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,14 +36,10 @@ final class ApiRouter {
         this.actions = new ControlActions(agent);
         long start = System.nanoTime();
         PageFindings findings = new PageFindings(
-                examination, ApiRouter::inBackground, () -> Duration.ofNanos(System.nanoTime() - start));
+                examination,
+                work -> Threads.start("fastdp-doctor", work),
+                () -> Duration.ofNanos(System.nanoTime() - start));
         this.web = new StatusPage(agent, history, findings);
-    }
-
-    private static void inBackground(Runnable work) {
-        Thread thread = new Thread(work, "fastdp-doctor");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     void remember(Moment moment) {

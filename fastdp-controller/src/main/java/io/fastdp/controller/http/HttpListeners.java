@@ -1,6 +1,7 @@
 package io.fastdp.controller.http;
 
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.controller.threads.Threads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -59,7 +60,7 @@ final class HttpListeners implements AutoCloseable {
     private HttpListeners(ApiRouter router, boolean epoll) {
         this.epoll = epoll;
         this.group = new MultiThreadIoEventLoopGroup(
-                1, HttpListeners::thread, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                1, Threads.named("fastdp-http"), epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         this.pipelines = surface -> new HttpConnection.Pipeline(surface, router, clients);
     }
 
@@ -70,12 +71,6 @@ final class HttpListeners implements AutoCloseable {
     /** Without native code. */
     static HttpListeners startPortable(ApiRouter router) {
         return new HttpListeners(router, false);
-    }
-
-    private static Thread thread(Runnable loop) {
-        Thread thread = new Thread(loop, "fastdp-http");
-        thread.setDaemon(true);
-        return thread;
     }
 
     SocketAddress bind(Surface surface, ListenAddress address) throws IOException {

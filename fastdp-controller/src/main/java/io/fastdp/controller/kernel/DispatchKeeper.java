@@ -3,6 +3,7 @@ package io.fastdp.controller.kernel;
 import io.fastdp.controller.bridge.DatapathState;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.Datapath;
@@ -36,7 +37,7 @@ public final class DispatchKeeper implements AutoCloseable {
     private final UpcallClaim upcalls;
     private final EventSink events;
     private final AtomicLong restored = new AtomicLong();
-    private final Thread thread = new Thread(this::run, "fastdp-datapath");
+    private final Thread thread = Threads.of("fastdp-datapath", this::run);
     private long lastWarning = Long.MIN_VALUE;
 
     /**
@@ -53,7 +54,6 @@ public final class DispatchKeeper implements AutoCloseable {
         this.datapath = datapath;
         this.upcalls = upcalls;
         this.events = events;
-        thread.setDaemon(true);
     }
 
     /**

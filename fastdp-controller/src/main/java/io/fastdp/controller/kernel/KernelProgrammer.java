@@ -1,7 +1,6 @@
 package io.fastdp.controller.kernel;
 
 import com.google.common.collect.ImmutableSet;
-import io.fastdp.controller.agent.LatestValue;
 import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.RemoteEndpoint;
 import io.fastdp.controller.forwarding.AgentEvent;
@@ -9,6 +8,8 @@ import io.fastdp.controller.forwarding.EncryptionPlan;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.FlowPlan;
 import io.fastdp.controller.log.OpenProblems;
+import io.fastdp.controller.threads.LatestValue;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.xfrm.Direction;
@@ -64,11 +65,8 @@ public final class KernelProgrammer implements AutoCloseable {
     private final ProgramCounters counters;
     private final OpenProblems problems = new OpenProblems();
     private final LatestValue<Want> newest = new LatestValue<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread t = new Thread(work, "fastdp-kernel");
-        t.setDaemon(true);
-        return t;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-kernel"));
     private ReachedEndpoints wantedEndpoints = ReachedEndpoints.NONE;
     private ReachedEndpoints currentEndpoints = ReachedEndpoints.NONE;
     private boolean lostNeighbours;

@@ -1,5 +1,6 @@
 package io.fastdp.controller.kernel;
 
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.xfrm.PolicyRemovals;
@@ -19,12 +20,11 @@ public final class PolicyKeeper implements AutoCloseable {
 
     private final PolicyRemovals removals;
     private final Runnable repair;
-    private final Thread thread = new Thread(this::run, "fastdp-policies");
+    private final Thread thread = Threads.of("fastdp-policies", this::run);
 
     private PolicyKeeper(PolicyRemovals removals, Runnable repair) {
         this.removals = removals;
         this.repair = repair;
-        thread.setDaemon(true);
     }
 
     /**

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.RateLimiter;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.MissedFrame;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.DatapathIndex;
@@ -38,14 +39,13 @@ public final class UpcallReader implements AutoCloseable {
     private final AtomicLong received = new AtomicLong();
     private final AtomicLong misses = new AtomicLong();
     private final RateLimiter pace = RateLimiter.create(PACE);
-    private final Thread thread = new Thread(this::run, "fastdp-upcall");
+    private final Thread thread = Threads.of("fastdp-upcall", this::run);
 
     /** A reader that has not started; it owns the socket. */
     public UpcallReader(UpcallSocket socket, DatapathIndex datapath, EventSink events) {
         this.socket = socket;
         this.datapath = datapath;
         this.events = events;
-        thread.setDaemon(true);
     }
 
     /** Starts the thread. */

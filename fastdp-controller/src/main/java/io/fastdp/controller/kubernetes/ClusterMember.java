@@ -5,9 +5,11 @@ import io.fastdp.controller.agent.AgentControl;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionStatus;
 import io.fastdp.controller.config.PolicyOptions;
+import io.fastdp.controller.forwarding.Step;
 import io.fastdp.controller.policy.PolicyAgent;
 import io.fastdp.controller.policy.PolicyControl;
 import io.fastdp.controller.policy.PolicyHost;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.kubernetes.ClusterCare;
 import io.fastdp.kubernetes.Timing;
@@ -161,7 +163,7 @@ public final class ClusterMember implements KubernetesCluster {
         return new Companion() {
             private final AtomicReference<@Nullable AgentOfNode> ours = new AtomicReference<>();
             private final AtomicReference<@Nullable PolicyAgent> policies = new AtomicReference<>();
-            private final Successor successor = new Successor(api, membership.dbPrefix());
+            private final RollbackCheck rollback = new RollbackCheck(api, membership.dbPrefix());
             /** The present agent's watch, from the start of policy enforcement on. */
             private final AtomicReference<@Nullable ClusterWatch> watched = new AtomicReference<>();
 
@@ -179,7 +181,7 @@ public final class ClusterMember implements KubernetesCluster {
                 watched.set(watch);
                 PolicyAgent begun = PolicyAgent.start(self.nodeName(), enforced.get(), host, watch, api);
                 policies.set(begun);
-                thread("fastdp-next", () -> learn(successor));
+                Threads.start("fastdp-next", () -> learn(rollback));
                 return Optional.of(begun);
             }
 
@@ -194,7 +196,7 @@ public final class ClusterMember implements KubernetesCluster {
              */
             @Override
             public boolean ending() {
-                boolean original = isOriginal(successor);
+                boolean original = isOriginal(rollback);
                 PolicyAgent present = policies.get();
                 if (original && present != null && present.hasTables()) {
                     LOG.info("Network policies are left to {}, which comes next", PolicyAgent.OTHER_CONTROLLER);
@@ -210,8 +212,10 @@ public final class ClusterMember implements KubernetesCluster {
                 boolean again = ours.getAndSet(made) != null;
                 ClusterWatch watch =
                         Objects.requireNonNullElseGet(watched.getAndSet(null), () -> new ClusterWatch(api));
-                Thread care = thread("fastdp-kubernetes", care(watch, self, made, again ? Optional.empty() : dialled));
-                Thread expose = thread("fastdp-expose", expose(agent, made, exposed, onNetwork, self.nodeName()));
+                Thread care =
+                        Threads.start("fastdp-kubernetes", care(watch, self, made, again ? Optional.empty() : dialled));
+                Thread expose =
+                        Threads.start("fastdp-expose", expose(agent, made, exposed, onNetwork, self.nodeName()));
                 return endOf(care, expose, watch);
             }
 
@@ -248,27 +252,20 @@ public final class ClusterMember implements KubernetesCluster {
         };
     }
 
-    private void learn(Successor successor) {
+    private void learn(RollbackCheck rollback) {
         try {
-            successor.learn(timing);
+            rollback.learn(timing);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
     /** Whether Weave Net is started next; false if the API server does not answer in time. */
-    private static boolean isOriginal(Successor successor) {
+    private static boolean isOriginal(RollbackCheck rollback) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        thread("fastdp-next", () -> answer.complete(successor.isOriginal()));
+        Threads.start("fastdp-next", () -> answer.complete(rollback.isWeaveNetNext()));
         return answer.completeOnTimeout(false, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-    }
-
-    private static Thread thread(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
     }
 
     /** Whether pods of this node can have addresses and reach other nodes. Pure. */

@@ -1,5 +1,6 @@
 package io.fastdp.controller.policy;
 
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.conntrack.ConnectionFilter;
@@ -28,11 +29,7 @@ final class ConnectionTable {
 
     /** As {@link PolicyControl#tracked}. */
     CompletionStage<Map<TrackedFlow, Integer>> read(Set<InetAddress> ends) {
-        return CompletableFuture.supplyAsync(() -> list(ends), work -> {
-            Thread thread = new Thread(work, "fastdp-tracked");
-            thread.setDaemon(true);
-            thread.start();
-        });
+        return CompletableFuture.supplyAsync(() -> list(ends), work -> Threads.start("fastdp-tracked", work));
     }
 
     private synchronized Map<TrackedFlow, Integer> list(Set<InetAddress> ends) {

@@ -7,7 +7,6 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
-import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.Evaluator;
 import io.fastdp.policy.Explanation;
@@ -80,7 +79,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
     private final Containers containers;
     private final Takeover takeover;
     private final Obstacles obstacles;
-    private final OtherNodes others;
+    private final NodeSources others;
 
     private final Set<Kind> listed = EnumSet.noneOf(Kind.class);
     private final Map<Kind, String> away = new EnumMap<>(Kind.class);
@@ -128,7 +127,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
                 new ForbiddenConnections(parts.connections(), parts.options().strict(), parts.nanoClock());
         this.writer = new TableWriter(state, tables, parts.connections(), parts.nanoClock());
         this.containers = new Containers(state);
-        this.others = new OtherNodes(host, state);
+        this.others = new NodeSources(host, state);
         this.takeover = parts.takeover();
         this.mistakes = parts.mistakes();
         this.obstacles = new Obstacles(host, tables, mistakes);
@@ -359,7 +358,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
     }
 
     private static Range range(Cidr network) {
-        return Range.of(new IpPrefix(network.address(), network.prefixLength()));
+        return Range.of(network.prefix());
     }
 
     /** Whether pods and other objects that policies depend on must be watched. */

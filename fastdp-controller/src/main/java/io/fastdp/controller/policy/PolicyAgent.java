@@ -1,6 +1,7 @@
 package io.fastdp.controller.policy;
 
 import io.fastdp.controller.config.PolicyOptions;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.kubernetes.api.ApiServer;
 import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.netlink.NetlinkException;
@@ -79,19 +80,15 @@ public final class PolicyAgent implements PolicyControl {
                 TrackedConnections.of(kernel),
                 new Takeover(host, inbox::put),
                 new Mistakes(
-                        node, warning -> api.warn(warning, Instant.now()), PolicyAgent::runBeside, System::nanoTime),
+                        node,
+                        warning -> api.warn(warning, Instant.now()),
+                        task -> Threads.start("fastdp-event", task),
+                        System::nanoTime),
                 options,
                 System::nanoTime));
         PolicyAgent agent = new PolicyAgent(inbox, enforcer, new ConnectionTable(kernel));
         agent.begin(host, new ClusterNews(watch, inbox, enforcer), tables);
         return agent;
-    }
-
-    /** Runs a task that waits for the API server on a short-lived thread. */
-    private static void runBeside(Runnable task) {
-        Thread thread = new Thread(task, "fastdp-event");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** Without nftables for bridges, pods can use addresses of others; everything else is enforced. */
@@ -116,7 +113,8 @@ public final class PolicyAgent implements PolicyControl {
                 .exceptionally(failure -> true) // unknown, so pods must be watched to find it
                 .thenAccept(is -> inbox.put(() -> enforcer.knowsController(is)));
         LOG.debug("Network policies begin: {}, {}", listed, known);
-        Thread thread = new Thread(
+        Threads.start(
+                "fastdp-network-policy",
                 new PolicyLoop(
                         inbox,
                         enforcer,
@@ -125,10 +123,7 @@ public final class PolicyAgent implements PolicyControl {
                         new BlockedLog(host.kernel()),
                         new ControllerPort(host, System::nanoTime),
                         news,
-                        status),
-                "fastdp-network-policy");
-        thread.setDaemon(true);
-        thread.start();
+                        status));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.fastdp.controller.questions;
 
 import io.fastdp.controller.questions.Answerer.Access;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
@@ -10,9 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
 final class Answerers implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MOST_WAITING = 32;
-    private static final int IDLE_SECONDS = 5;
     private static final Logger LOG = LoggerFactory.getLogger(Answerers.class);
 
     private final PeerName self;
@@ -34,19 +32,7 @@ final class Answerers implements AutoCloseable {
     Answerers(PeerName self, boolean hasPassword) {
         this.self = self;
         this.hasPassword = hasPassword;
-        threads = threads(THREADS, MOST_WAITING, "fastdp-answer");
-    }
-
-    /** Threads that end when they have nothing to do. */
-    static ExecutorService threads(int most, int waiting, String name) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                most, most, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(waiting), work -> {
-                    Thread thread = new Thread(work, name);
-                    thread.setDaemon(true);
-                    return thread;
-                });
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
+        threads = Threads.pool("fastdp-answer", THREADS, MOST_WAITING);
     }
 
     void add(String kind, Access access, Answerer answerer) {

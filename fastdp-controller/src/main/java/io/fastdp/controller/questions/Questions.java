@@ -6,6 +6,7 @@ import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.questions.Answer.Outcome;
 import io.fastdp.controller.questions.Message.MalformedQuestionException;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshView;
@@ -58,7 +59,7 @@ public final class Questions implements AutoCloseable {
     private final Map<Long, Asked> open = new ConcurrentHashMap<>();
     private final AnswerBudget budget = new AnswerBudget();
     /** Reads answers one by one, so that they take little memory at a time. */
-    private final ExecutorService reader = Answerers.threads(1, Integer.MAX_VALUE, "fastdp-answered");
+    private final ExecutorService reader = Threads.pool("fastdp-answered", 1, Integer.MAX_VALUE);
 
     Questions(
             Supplier<MeshView> view,

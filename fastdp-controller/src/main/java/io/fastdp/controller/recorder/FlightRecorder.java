@@ -2,6 +2,7 @@ package io.fastdp.controller.recorder;
 
 import io.fastdp.controller.config.LogLevel;
 import io.fastdp.controller.log.LogOutput;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ public final class FlightRecorder implements LogOutput.Listener, AutoCloseable {
     private final BlockingQueue<Heard> waiting = new ArrayBlockingQueue<>(WAITING);
     private final AtomicLong lost = new AtomicLong();
     private final Repeats repeats = new Repeats();
-    private final Thread thread = new Thread(this::run, "fastdp-recorder");
+    private final Thread thread = Threads.of("fastdp-recorder", this::run);
     private Optional<EventRing> ring = Optional.empty();
     private long periodBegan = System.nanoTime();
     private boolean begun;
@@ -50,7 +51,6 @@ public final class FlightRecorder implements LogOutput.Listener, AutoCloseable {
         this.path = path;
         this.isFirst = !Files.exists(path);
         this.log = log;
-        thread.setDaemon(true);
     }
 
     /** Starts to record the lines of a log. */

@@ -2,6 +2,7 @@ package io.fastdp.controller.rules;
 
 import io.fastdp.controller.config.PolicyHooks;
 import io.fastdp.controller.config.RuleTables;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
@@ -39,11 +40,8 @@ public final class HostRulesKeeper implements AutoCloseable {
     private final RuleTools tools;
     private final BackendSelector backends;
     private final Supplier<Facts> facts;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(work -> {
-        Thread t = new Thread(work, "fastdp-rules");
-        t.setDaemon(true);
-        return t;
-    });
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-rules"));
     private volatile RulesStatus status = new RulesStatus("not in place yet", "");
     /** Confined to the thread, like all fields below. */
     private RuleOptions options;

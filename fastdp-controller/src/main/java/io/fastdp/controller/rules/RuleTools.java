@@ -33,7 +33,7 @@ interface RuleTools {
                 if (flavour == Flavour.LEGACY || programs.isEmpty()) {
                     return programs;
                 }
-                return hasNftables() ? Optional.of(new KernelTables(programs.get(), kernel)) : Optional.empty();
+                return hasNftables() ? Optional.of(new KernelIptables(programs.get(), kernel)) : Optional.empty();
             }
 
             @Override

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.log.LineText;
 import io.fastdp.controller.trace.Facts.Agent;
 import io.fastdp.controller.trace.Facts.Owner;

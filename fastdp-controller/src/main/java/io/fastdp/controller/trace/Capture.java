@@ -1,9 +1,9 @@
 package io.fastdp.controller.trace;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.agent.HostParts;
 import io.fastdp.controller.bridge.ContainerDevice;
 import io.fastdp.controller.bridge.DeviceNames;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.trace.FactReader.End;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;

@@ -1,6 +1,6 @@
 package io.fastdp.controller.trace;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.questions.Answerer;
 import io.fastdp.controller.trace.Capture.Limits;
 import io.fastdp.kubernetes.api.Json;

@@ -1,8 +1,8 @@
 package io.fastdp.controller.trace;
 
-import io.fastdp.controller.agent.HostParts;
 import io.fastdp.controller.bridge.ContainerDevice;
 import io.fastdp.controller.bridge.DeviceNames;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.hostpath.HostFault;
 import io.fastdp.controller.hostpath.HostRoutes;
 import io.fastdp.controller.trace.Facts.Hop;

@@ -1,8 +1,8 @@
 package io.fastdp.controller.trace;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.agent.HostParts;
 import io.fastdp.controller.bridge.ContainerDevice;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.doctor.NodeTraffic;
 import io.fastdp.controller.hostpath.PacketFilter;
 import io.fastdp.controller.log.LineText;

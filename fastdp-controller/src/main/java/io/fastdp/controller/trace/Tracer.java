@@ -1,6 +1,6 @@
 package io.fastdp.controller.trace;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.trace.FactReader.End;
 import io.fastdp.controller.trace.Facts.Owner;
 import io.fastdp.controller.trace.Facts.PathToPeer;

@@ -7,6 +7,7 @@ import io.fastdp.controller.bridge.InterfaceOptions;
 import io.fastdp.controller.bridge.InterfaceRequest;
 import io.fastdp.controller.bridge.NamespaceRef;
 import io.fastdp.controller.bridge.WantedAddress;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
@@ -54,8 +55,8 @@ final class TestEndpoint implements Closeable {
     private final Cidr address;
     private final EchoSocket echo;
     private final LoadSocket load;
-    private final Thread echoing = new Thread(this::echo, "fastdp-verify");
-    private final Thread loading = new Thread(this::load, "fastdp-verify-tcp");
+    private final Thread echoing = Threads.of("fastdp-verify", this::echo);
+    private final Thread loading = Threads.of("fastdp-verify-tcp", this::load);
     private final Optional<InetAddress> gateway;
     private final int mtu;
 
@@ -162,8 +163,6 @@ final class TestEndpoint implements Closeable {
     }
 
     private void start() {
-        echoing.setDaemon(true);
-        loading.setDaemon(true);
         echoing.start();
         loading.start();
     }

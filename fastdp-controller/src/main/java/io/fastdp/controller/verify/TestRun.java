@@ -2,6 +2,7 @@ package io.fastdp.controller.verify;
 
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.questions.Answerer;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.peer.PeerName;
@@ -131,9 +132,7 @@ public final class TestRun implements Answerer, Closeable {
     }
 
     private void watch(Running begun) {
-        Thread watcher = new Thread(() -> await(begun), "fastdp-verify-end");
-        watcher.setDaemon(true);
-        watcher.start();
+        Threads.start("fastdp-verify-end", () -> await(begun));
     }
 
     private void await(Running begun) {

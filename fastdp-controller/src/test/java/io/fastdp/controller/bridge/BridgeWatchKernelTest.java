@@ -2,6 +2,7 @@ package io.fastdp.controller.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.Sysctl;
@@ -34,7 +35,7 @@ class BridgeWatchKernelTest {
     private static final MacAddress REMOTE = MacAddress.parse("0a:58:0a:20:00:63");
 
     private TestNode node;
-    private final LinkedBlockingQueue<LocalChange> changes = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<AgentEvent> changes = new LinkedBlockingQueue<>();
     private final Semaphore alarms = new Semaphore(0);
 
     @BeforeEach
@@ -58,10 +59,10 @@ class BridgeWatchKernelTest {
                 alarms::release);
     }
 
-    private LocalChange await(Predicate<LocalChange> wanted) throws InterruptedException {
-        List<LocalChange> seen = new ArrayList<>();
+    private AgentEvent await(Predicate<AgentEvent> wanted) throws InterruptedException {
+        List<AgentEvent> seen = new ArrayList<>();
         while (true) {
-            LocalChange change = changes.poll(30, TimeUnit.SECONDS);
+            AgentEvent change = changes.poll(30, TimeUnit.SECONDS);
             if (change == null) {
                 throw new AssertionError("not seen; seen: " + seen);
             }
@@ -98,15 +99,15 @@ class BridgeWatchKernelTest {
         long container = node.container();
         try (LocalEndpoints endpoints = watch()) {
             assertThat(endpoints).isNotNull();
-            await(LocalChange.Snapshot.class::isInstance);
+            await(AgentEvent.LocalsListed.class::isInstance);
 
             Attachment attachment = attach(container, "10.32.0.5/12");
-            LocalChange appeared = await(LocalChange.Appeared.class::isInstance);
+            AgentEvent appeared = await(AgentEvent.LocalSeen.class::isInstance);
             node.namespace.call(() -> node.attacher().detach(TestNode.request(container, "10.32.0.5/12")));
-            LocalChange gone = await(LocalChange.Disappeared.class::isInstance);
+            AgentEvent gone = await(AgentEvent.LocalUnseen.class::isInstance);
 
-            assertThat(appeared).isEqualTo(new LocalChange.Appeared(attachment.mac(), attachment.hostLink()));
-            assertThat(gone).isEqualTo(new LocalChange.Disappeared(attachment.mac()));
+            assertThat(appeared).isEqualTo(new AgentEvent.LocalSeen(attachment.mac()));
+            assertThat(gone).isEqualTo(new AgentEvent.LocalUnseen(attachment.mac()));
         }
     }
 
@@ -115,11 +116,11 @@ class BridgeWatchKernelTest {
         long container = node.container();
         try (LocalEndpoints endpoints = watch()) {
             assertThat(endpoints).isNotNull();
-            await(LocalChange.Snapshot.class::isInstance);
+            await(AgentEvent.LocalsListed.class::isInstance);
 
             attach(container, "10.32.0.5/12");
             node.namespace.call(() -> node.attacher().detach(TestNode.request(container, "10.32.0.5/12")));
-            await(LocalChange.Disappeared.class::isInstance);
+            await(AgentEvent.LocalUnseen.class::isInstance);
 
             assertThat(alarms.availablePermits()).isZero();
         }
@@ -138,7 +139,7 @@ class BridgeWatchKernelTest {
         node.route.addresses().add(new InterfaceAddress(node.link("weave").index(), new IpPrefix(ip("10.32.0.1"), 12)));
         try (LocalEndpoints endpoints = watch()) {
             assertThat(endpoints).isNotNull();
-            await(LocalChange.Snapshot.class::isInstance);
+            await(AgentEvent.LocalsListed.class::isInstance);
 
             Process ip = node.namespace.call(() -> new ProcessBuilder(("ip " + change).split(" ")).start());
 
@@ -154,11 +155,12 @@ class BridgeWatchKernelTest {
 
         try (LocalEndpoints endpoints = watch()) {
             assertThat(endpoints).isNotNull();
-            LocalChange.Snapshot snapshot = (LocalChange.Snapshot) await(LocalChange.Snapshot.class::isInstance);
+            AgentEvent.LocalsListed snapshot =
+                    (AgentEvent.LocalsListed) await(AgentEvent.LocalsListed.class::isInstance);
 
-            assertThat(snapshot.macs()).containsEntry(attachment.mac(), attachment.hostLink());
-            assertThat(snapshot.bridgeMac()).isEqualTo(TestNode.BRIDGE_MAC);
-            assertThat(snapshot.bridgeAddresses()).contains(ip("10.32.0.1"));
+            assertThat(snapshot.macs()).contains(attachment.mac());
+            assertThat(snapshot.bridge()).isEqualTo(TestNode.BRIDGE_MAC);
+            assertThat(snapshot.addresses()).contains(ip("10.32.0.1"));
         }
     }
 
@@ -166,15 +168,15 @@ class BridgeWatchKernelTest {
     void anAddressOfTheBridgeIsTold() throws Exception {
         try (LocalEndpoints endpoints = watch()) {
             assertThat(endpoints).isNotNull();
-            await(LocalChange.Snapshot.class::isInstance);
+            await(AgentEvent.LocalsListed.class::isInstance);
 
             node.route
                     .addresses()
                     .add(new InterfaceAddress(node.link("weave").index(), new IpPrefix(ip("10.32.0.1"), 12)));
 
-            LocalChange change = await(c -> c instanceof LocalChange.BridgeAddresses a
+            AgentEvent change = await(c -> c instanceof AgentEvent.BridgeAddressed a
                     && a.addresses().stream().anyMatch(java.net.Inet4Address.class::isInstance));
-            assertThat(((LocalChange.BridgeAddresses) change).addresses()).contains(ip("10.32.0.1"));
+            assertThat(((AgentEvent.BridgeAddressed) change).addresses()).contains(ip("10.32.0.1"));
         }
     }
 
@@ -184,12 +186,11 @@ class BridgeWatchKernelTest {
         long container = node.container();
         try (LocalEndpoints endpoints = watch()) {
             assertThat(endpoints).isNotNull();
-            await(LocalChange.Snapshot.class::isInstance);
+            await(AgentEvent.LocalsListed.class::isInstance);
 
             Attachment attachment = attach(container, "10.32.0.99/12");
 
-            assertThat(await(LocalChange.Moved.class::isInstance))
-                    .isEqualTo(new LocalChange.Moved(REMOTE, attachment.hostLink()));
+            assertThat(await(AgentEvent.LocalSeen.class::isInstance)).isEqualTo(new AgentEvent.LocalSeen(REMOTE));
         }
     }
 

@@ -223,11 +223,11 @@ public final class FakeBridge implements BridgePorts, AddressControl {
 
     @Override
     public CompletionStage<Boolean> expose(Cidr address, boolean masquerade) {
-        return unlessInTrouble(() -> onBridge.add(new IpPrefix(address.address(), address.prefixLength())));
+        return unlessInTrouble(() -> onBridge.add(address.prefix()));
     }
 
     @Override
     public CompletionStage<Boolean> hide(Cidr address) {
-        return unlessInTrouble(() -> onBridge.remove(new IpPrefix(address.address(), address.prefixLength())));
+        return unlessInTrouble(() -> onBridge.remove(address.prefix()));
     }
 }

@@ -2,6 +2,9 @@ package io.fastdp.controller.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.AgentEvent;
+import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.BridgePortOption;
@@ -17,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +33,7 @@ class LocalEndpointsTest {
     private static final MacAddress OTHER = MacAddress.parse("0a:58:0a:20:00:06");
 
     private final FakeRouteKernel kernel = new FakeRouteKernel();
-    private final LinkedBlockingQueue<LocalChange> changes = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<AgentEvent> changes = new LinkedBlockingQueue<>();
     private RouteNetlink route;
     private LinkIndex bridge;
     private LinkIndex routerPort;
@@ -58,12 +60,12 @@ class LocalEndpointsTest {
         return route.links().get(name).orElseThrow().index();
     }
 
-    private LocalEndpoints start(Consumer<LocalChange> listener) throws NetlinkException {
+    private LocalEndpoints start(EventSink listener) throws NetlinkException {
         return LocalEndpoints.start(kernel, bridge, Optional.of(routerPort), listener, () -> {});
     }
 
-    private LocalChange next() throws InterruptedException {
-        LocalChange change = changes.poll(30, TimeUnit.SECONDS);
+    private AgentEvent next() throws InterruptedException {
+        AgentEvent change = changes.poll(30, TimeUnit.SECONDS);
         assertThat(change).as("a change").isNotNull();
         return change;
     }
@@ -74,15 +76,16 @@ class LocalEndpointsTest {
         try (LocalEndpoints endpoints = start(changes::add)) {
             assertThat(endpoints).isNotNull();
             assertThat(next())
-                    .isEqualTo(new LocalChange.Snapshot(Map.of(MAC, "vethwepl1"), TestNode.BRIDGE_MAC, Set.of()));
+                    .isEqualTo(
+                            new AgentEvent.LocalsListed(ImmutableSet.of(MAC), TestNode.BRIDGE_MAC, ImmutableSet.of()));
 
             kernel.frameFrom(OTHER, "vethwepl1");
             kernel.forget(MAC);
             kernel.frameFrom(OTHER, DeviceNames.ROUTER_PORT);
 
-            assertThat(next()).isEqualTo(new LocalChange.Appeared(OTHER, "vethwepl1"));
-            assertThat(next()).isEqualTo(new LocalChange.Disappeared(MAC));
-            assertThat(next()).isEqualTo(new LocalChange.Disappeared(OTHER));
+            assertThat(next()).isEqualTo(new AgentEvent.LocalSeen(OTHER));
+            assertThat(next()).isEqualTo(new AgentEvent.LocalUnseen(MAC));
+            assertThat(next()).isEqualTo(new AgentEvent.LocalUnseen(OTHER));
         }
     }
 
@@ -95,7 +98,7 @@ class LocalEndpointsTest {
 
             kernel.removeLink("vethwepl1");
 
-            assertThat(next()).isEqualTo(new LocalChange.Disappeared(MAC));
+            assertThat(next()).isEqualTo(new AgentEvent.LocalUnseen(MAC));
         }
     }
 
@@ -109,7 +112,7 @@ class LocalEndpointsTest {
 
             kernel.frameFrom(MAC, "vethwepl1");
 
-            assertThat(next()).isEqualTo(new LocalChange.Moved(MAC, "vethwepl1"));
+            assertThat(next()).isEqualTo(new AgentEvent.LocalSeen(MAC));
         }
     }
 
@@ -119,7 +122,7 @@ class LocalEndpointsTest {
         CountDownLatch entered = new CountDownLatch(1);
         try (LocalEndpoints endpoints = start(change -> {
             changes.add(change);
-            if (change instanceof LocalChange.Appeared) {
+            if (change instanceof AgentEvent.LocalSeen) {
                 entered.countDown();
                 awaitQuietly(busy);
             }
@@ -128,7 +131,7 @@ class LocalEndpointsTest {
             next();
             kernel.frameFrom(MAC, "vethwepl1");
             entered.await();
-            assertThat(next()).isInstanceOf(LocalChange.Appeared.class);
+            assertThat(next()).isInstanceOf(AgentEvent.LocalSeen.class);
 
             // The reader is blocked, so its queue fills.
             kernel.limitQueues(2);
@@ -138,11 +141,11 @@ class LocalEndpointsTest {
             kernel.limitQueues(Integer.MAX_VALUE);
             busy.countDown();
 
-            LocalChange change = next();
-            while (!(change instanceof LocalChange.Snapshot)) {
+            AgentEvent change = next();
+            while (!(change instanceof AgentEvent.LocalsListed)) {
                 change = next();
             }
-            assertThat(((LocalChange.Snapshot) change).macs()).hasSize(51);
+            assertThat(((AgentEvent.LocalsListed) change).macs()).hasSize(51);
         }
     }
 

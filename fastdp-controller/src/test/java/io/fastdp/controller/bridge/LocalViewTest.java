@@ -2,19 +2,17 @@ package io.fastdp.controller.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.netlink.route.Link;
-import io.fastdp.netlink.route.LinkDetails;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LocalViewTest {
@@ -35,24 +33,13 @@ class LocalViewTest {
         return new FdbEntry(port, mac, state, 0, Optional.of(BRIDGE), vlan);
     }
 
-    private static Link port(LinkIndex index, String name) {
-        return new Link(index, name, 1, MAC, 1376, Optional.of(BRIDGE), Optional.empty(), LinkDetails.NONE);
-    }
-
-    private LocalChange load(FdbEntry... entries) {
-        return view.load(
-                BRIDGE_MAC,
-                List.of(
-                        port(ROUTER_PORT, "vethwe-bridge"),
-                        port(POD_PORT, "vethwepl1"),
-                        port(OTHER_POD_PORT, "vethwepl2")),
-                List.of(entries),
-                List.of());
+    private AgentEvent load(FdbEntry... entries) {
+        return view.load(BRIDGE_MAC, List.of(entries), List.of());
     }
 
     @Test
     void theSnapshotHasLocalPortsOnly() {
-        LocalChange snapshot = load(
+        AgentEvent snapshot = load(
                 learnt(POD_PORT),
                 entry(ROUTER_PORT, MacAddress.of(7), FdbEntry.STATIC, OptionalInt.empty()),
                 entry(POD_PORT, MacAddress.of(8), FdbEntry.LOCAL, OptionalInt.empty()),
@@ -60,14 +47,15 @@ class LocalViewTest {
                 entry(POD_PORT, BRIDGE_MAC, FdbEntry.LEARNT, OptionalInt.empty()),
                 entry(POD_PORT, MacAddress.BROADCAST, FdbEntry.STATIC, OptionalInt.empty()));
 
-        assertThat(snapshot).isEqualTo(new LocalChange.Snapshot(Map.of(MAC, "vethwepl1"), BRIDGE_MAC, Set.of()));
+        assertThat(snapshot)
+                .isEqualTo(new AgentEvent.LocalsListed(ImmutableSet.of(MAC), BRIDGE_MAC, ImmutableSet.of()));
     }
 
     @Test
     void aMacAppearsOnce() {
         load();
 
-        assertThat(view.onEntry(learnt(POD_PORT), true)).contains(new LocalChange.Appeared(MAC, "vethwepl1"));
+        assertThat(view.onEntry(learnt(POD_PORT), true)).contains(new AgentEvent.LocalSeen(MAC));
         assertThat(view.onEntry(learnt(POD_PORT), true)).isEmpty();
     }
 
@@ -75,14 +63,14 @@ class LocalViewTest {
     void aMacThatChangesItsLocalPortAppearsThere() {
         load(learnt(POD_PORT));
 
-        assertThat(view.onEntry(learnt(OTHER_POD_PORT), true)).contains(new LocalChange.Appeared(MAC, "vethwepl2"));
+        assertThat(view.onEntry(learnt(OTHER_POD_PORT), true)).contains(new AgentEvent.LocalSeen(MAC));
     }
 
     @Test
     void aMacThatAgesDisappears() {
         load(learnt(POD_PORT));
 
-        assertThat(view.onEntry(learnt(POD_PORT), false)).contains(new LocalChange.Disappeared(MAC));
+        assertThat(view.onEntry(learnt(POD_PORT), false)).contains(new AgentEvent.LocalUnseen(MAC));
         assertThat(view.onEntry(learnt(POD_PORT), false)).isEmpty();
     }
 
@@ -98,7 +86,7 @@ class LocalViewTest {
     void aMacThatShowsUpBehindTheRouterPortDisappears() {
         load(learnt(POD_PORT));
 
-        assertThat(view.onEntry(learnt(ROUTER_PORT), true)).contains(new LocalChange.Disappeared(MAC));
+        assertThat(view.onEntry(learnt(ROUTER_PORT), true)).contains(new AgentEvent.LocalUnseen(MAC));
     }
 
     @Test
@@ -106,23 +94,14 @@ class LocalViewTest {
         load(entry(ROUTER_PORT, MAC, FdbEntry.STATIC, OptionalInt.empty()));
 
         assertThat(view.onEntry(entry(POD_PORT, MAC, FdbEntry.STATIC, OptionalInt.empty()), true))
-                .contains(new LocalChange.Moved(MAC, "vethwepl1"));
-    }
-
-    @Test
-    void aRemoteMacThatWasRemovedAppearsLikeAnyOther() {
-        FdbEntry remote = entry(ROUTER_PORT, MAC, FdbEntry.STATIC, OptionalInt.empty());
-        load(remote);
-        view.onEntry(remote, false);
-
-        assertThat(view.onEntry(learnt(POD_PORT), true)).contains(new LocalChange.Appeared(MAC, "vethwepl1"));
+                .contains(new AgentEvent.LocalSeen(MAC));
     }
 
     @Test
     void aPortTakesItsMacsWithIt() {
         load(learnt(POD_PORT));
 
-        assertThat(view.onPortGone(POD_PORT)).containsExactly(new LocalChange.Disappeared(MAC));
+        assertThat(view.onPortGone(POD_PORT)).containsExactly(new AgentEvent.LocalUnseen(MAC));
         assertThat(view.onPortGone(POD_PORT)).isEmpty();
     }
 
@@ -141,10 +120,10 @@ class LocalViewTest {
         InetAddress ip = InetAddress.getByName("10.32.0.1");
         InterfaceAddress address = new InterfaceAddress(BRIDGE, new IpPrefix(ip, 12));
 
-        assertThat(view.onAddress(address, true)).contains(new LocalChange.BridgeAddresses(Set.of(ip)));
+        assertThat(view.onAddress(address, true)).contains(new AgentEvent.BridgeAddressed(ImmutableSet.of(ip)));
         assertThat(view.onAddress(address, true)).isEmpty();
         assertThat(view.onAddress(new InterfaceAddress(POD_PORT, new IpPrefix(ip, 12)), false))
                 .isEmpty();
-        assertThat(view.onAddress(address, false)).contains(new LocalChange.BridgeAddresses(Set.of()));
+        assertThat(view.onAddress(address, false)).contains(new AgentEvent.BridgeAddressed(ImmutableSet.of()));
     }
 }

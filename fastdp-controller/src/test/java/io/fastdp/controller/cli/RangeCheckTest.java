@@ -3,7 +3,6 @@ package io.fastdp.controller.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.Route;
 import java.util.List;
@@ -43,6 +42,6 @@ class RangeCheckTest {
 
     private static Route route(String destination) {
         Cidr cidr = Cidr.parse(destination);
-        return Route.onLink(new IpPrefix(cidr.address(), cidr.prefixLength()), new LinkIndex(2));
+        return Route.onLink(cidr.prefix(), new LinkIndex(2));
     }
 }

@@ -2,7 +2,7 @@ package io.fastdp.controller.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.bridge.RealKernel;
 import io.fastdp.controller.doctor.Readings.Filter;
 import io.fastdp.netlink.NetworkNamespace;

@@ -6,7 +6,7 @@ import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus.Origin;
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -15,7 +15,6 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.netlink.route.IpPrefix;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +47,7 @@ class BridgeAddressTaskTest {
         AgentOfNode ours = run(List.of());
 
         assertThat(ours.hasNetwork()).isTrue();
-        assertThat(bridge.onBridge).containsExactly(new IpPrefix(ADDRESS.address(), ADDRESS.prefixLength()));
+        assertThat(bridge.onBridge).containsExactly(ADDRESS.prefix());
         assertThat(asked).containsExactly(new AllocatorEvent.Allocate(7, "weave:expose", Optional.empty(), false));
     }
 
@@ -58,7 +57,7 @@ class BridgeAddressTaskTest {
 
         run(List.of("10.32.0.1/12"));
 
-        assertThat(bridge.onBridge).containsExactly(new IpPrefix(ADDRESS.address(), ADDRESS.prefixLength()));
+        assertThat(bridge.onBridge).containsExactly(ADDRESS.prefix());
         assertThat(asked).containsExactly(new AllocatorEvent.Claim(7, "weave:expose", ADDRESS, false, true));
     }
 
@@ -98,7 +97,7 @@ class BridgeAddressTaskTest {
         AgentOfNode ours = run(List.of());
 
         assertThat(ours.hasNetwork()).isTrue();
-        assertThat(bridge.onBridge).containsExactly(new IpPrefix(other.address(), other.prefixLength()));
+        assertThat(bridge.onBridge).containsExactly(other.prefix());
         assertThat(pauses).hasSize(2);
     }
 
@@ -112,7 +111,7 @@ class BridgeAddressTaskTest {
         AgentOfNode ours = run(List.of());
 
         assertThat(ours.hasNetwork()).isTrue();
-        assertThat(bridge.onBridge).containsExactly(new IpPrefix(ADDRESS.address(), ADDRESS.prefixLength()));
+        assertThat(bridge.onBridge).containsExactly(ADDRESS.prefix());
         assertThat(now).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(20));
     }
 

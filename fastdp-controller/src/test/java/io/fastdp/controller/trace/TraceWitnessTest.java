@@ -2,7 +2,7 @@ package io.fastdp.controller.trace;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.controller.agent.HostParts;
+import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.HashMap;

@@ -1,6 +1,9 @@
 package io.fastdp.ipam.address;
 
+import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
+import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -18,6 +21,19 @@ public record Cidr(Inet4Address address, int prefixLength) {
         if (prefixLength < 0 || prefixLength > BITS) {
             throw new IllegalArgumentException("prefix length must be 0 to 32, not " + prefixLength);
         }
+    }
+
+    /** Those of these prefixes that are of IPv4, in their order. */
+    public static List<Cidr> ipv4(Collection<IpPrefix> prefixes) {
+        return prefixes.stream()
+                .filter(prefix -> prefix.address() instanceof Inet4Address)
+                .map(prefix -> new Cidr((Inet4Address) prefix.address(), prefix.length()))
+                .toList();
+    }
+
+    /** The same as the kernel's type, which also has IPv6. */
+    public IpPrefix prefix() {
+        return new IpPrefix(address, prefixLength);
     }
 
     /**

@@ -34,6 +34,8 @@ final class ReplayedState {
             targets = changed.targets();
         } else if (change instanceof OriginalRead read) {
             originalTransaction = OptionalLong.of(read.transaction());
+        } else {
+            throw new IllegalArgumentException("unknown case: " + change);
         }
     }
 
@@ -46,6 +48,8 @@ final class ReplayedState {
             ring = Optional.of(changed.ring());
         } else if (change instanceof MemoryChanged changed) {
             memory = changed.memory();
+        } else {
+            throw new IllegalArgumentException("unknown case: " + change);
         }
     }
 

@@ -242,16 +242,16 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
      * @param allocatedHere whether some address of a span is in use here
      * @param nickName the nickname of a peer, empty if unknown
      */
-    public RingMerge merge(Ring received, Predicate<Span> allocatedHere, Function<PeerName, String> nickName) {
-        return new Merge(this, received, allocatedHere, nickName, true).make();
+    public MergeResult merge(Ring received, Predicate<Span> allocatedHere, Function<PeerName, String> nickName) {
+        return new RingMerger(this, received, allocatedHere, nickName, true).make();
     }
 
     /**
      * Like {@link #merge}, for a copy that may lack later changes by its holder. It raises no version of the holder's
      * entries, since that version may already be in use for giving the range away.
      */
-    public RingMerge mergeIntoOld(Ring received, Predicate<Span> allocatedHere, Function<PeerName, String> nickName) {
-        return new Merge(this, received, allocatedHere, nickName, false).make();
+    public MergeResult mergeIntoOld(Ring received, Predicate<Span> allocatedHere, Function<PeerName, String> nickName) {
+        return new RingMerger(this, received, allocatedHere, nickName, false).make();
     }
 
     /** How far it is from one token to the next, around the ring; the whole universe from a token to itself. */

@@ -6,8 +6,8 @@ import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.gossip.AllocationMessage.Denied;
 import io.fastdp.ipam.gossip.AllocationMessage.RingUpdate;
 import io.fastdp.ipam.gossip.AllocationMessage.SpaceRequest;
+import io.fastdp.ipam.ring.MergeResult;
 import io.fastdp.ipam.ring.Ring;
-import io.fastdp.ipam.ring.RingMerge;
 import io.fastdp.mesh.wire.GobWriter;
 import java.util.HexFormat;
 import java.util.stream.Stream;
@@ -70,7 +70,7 @@ class AllocationVectorsTest {
 
             assertThat(none.merge(received, any -> false, peer -> ""))
                     .isInstanceOfSatisfying(
-                            RingMerge.Updated.class,
+                            MergeResult.Updated.class,
                             merged -> assertThat(merged.ring()).isEqualTo(received));
         });
     }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
+import io.fastdp.ipam.ring.MergeResult;
+import io.fastdp.ipam.ring.MergeResult.Cause;
+import io.fastdp.ipam.ring.MergeResult.Refused;
+import io.fastdp.ipam.ring.MergeResult.Updated;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.ipam.ring.RingHealing;
-import io.fastdp.ipam.ring.RingMerge;
-import io.fastdp.ipam.ring.RingMerge.Cause;
-import io.fastdp.ipam.ring.RingMerge.Refused;
-import io.fastdp.ipam.ring.RingMerge.Updated;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,7 +21,7 @@ final class HostileRing {
         Span used = new Span(
                 ours.ownedSpans().get(0).start() + 2, ours.ownedSpans().get(0).start() + 5);
 
-        RingMerge merge = ours.merge(received, used::overlaps, peer -> "");
+        MergeResult merge = ours.merge(received, used::overlaps, peer -> "");
 
         if (merge instanceof Updated updated) {
             assertThat(updated.ring().check()).isEmpty();

@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
-import io.fastdp.ipam.ring.RingMerge.Cause;
-import io.fastdp.ipam.ring.RingMerge.Refused;
-import io.fastdp.ipam.ring.RingMerge.Unchanged;
-import io.fastdp.ipam.ring.RingMerge.Updated;
+import io.fastdp.ipam.ring.MergeResult.Cause;
+import io.fastdp.ipam.ring.MergeResult.Refused;
+import io.fastdp.ipam.ring.MergeResult.Unchanged;
+import io.fastdp.ipam.ring.MergeResult.Updated;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -73,7 +73,7 @@ class RingMergeTest {
         "our count that no longer fits, .0 p1 v9/256, .0 p2 v8/8 · .64 p3 v0/1, .0 p1 v10/64 · .64 p3 v0/1",
     })
     void tokenByTokenTheNewerEntryIsKept(String what, String ours, String theirs, String merged) {
-        RingMerge result = merge(ring(1, ours), ring(2, theirs), allocated());
+        MergeResult result = merge(ring(1, ours), ring(2, theirs), allocated());
 
         assertThat(text(ringOf(result))).as(what).isEqualTo(merged);
         assertThat(result).as(what).isInstanceOf(ours.equals(merged) ? Unchanged.class : Updated.class);
@@ -91,7 +91,7 @@ class RingMergeTest {
 
     @Test
     void usedPartOfARangeOfOursIsNotCutOff() {
-        RingMerge merged = merge(ring(1, FOUNDED), ring(2, ".0 p1 v1/64 · .64 p3 v0/64"), allocated(127));
+        MergeResult merged = merge(ring(1, FOUNDED), ring(2, ".0 p1 v1/64 · .64 p3 v0/64"), allocated(127));
 
         assertThat(merged)
                 .isEqualTo(
@@ -149,7 +149,7 @@ class RingMergeTest {
         assertThat(text(merged.ring())).isEqualTo(".0 p3 v100/128 · .128 p2 v0/128");
         assertThat(merged.lost()).containsExactly(span(0, 127));
         assertThat(merged.repairs())
-                .extracting(RingMerge.Repair::toString)
+                .extracting(MergeResult.Repair::toString)
                 .containsExactly(
                         "ring: repair inconsistent data by accepting token 10.0.0.0 from 00:00:00:00:00:03 - no"
                                 + " allocations up to 10.0.0.128");
@@ -179,7 +179,7 @@ class RingMergeTest {
     void refusedRingLeavesOursAsItWasEvenIfPartOfItIsGood() {
         Ring ours = ring(1, ".0 p1 v3/127 · .128 p2 v0/128");
 
-        RingMerge merged = merge(ours, ring(3, ".0 p3 v9/128 · .128 p2 v5/3"), allocated(5));
+        MergeResult merged = merge(ours, ring(3, ".0 p3 v9/128 · .128 p2 v5/3"), allocated(5));
 
         assertThat(merged).isInstanceOf(Refused.class);
         assertThat(text(ours)).isEqualTo(".0 p1 v3/127 · .128 p2 v0/128");
@@ -198,7 +198,7 @@ class RingMergeTest {
         Ring theirs = new Ring(UNIVERSE, peer(3), List.of(peer(2), peer(3)), entries(FOUNDED));
         Map<Long, String> names = Map.of(2L, "node-b");
 
-        RingMerge merged = ring(1, FOUNDED).merge(theirs, allocated(), peer -> names.getOrDefault(peer.value(), ""));
+        MergeResult merged = ring(1, FOUNDED).merge(theirs, allocated(), peer -> names.getOrDefault(peer.value(), ""));
 
         assertThat(merged)
                 .isEqualTo(new Refused(
@@ -256,12 +256,12 @@ class RingMergeTest {
         return new Refused(Cause.IN_USE, text);
     }
 
-    private static Updated updated(RingMerge merge) {
+    private static Updated updated(MergeResult merge) {
         assertThat(merge).isInstanceOf(Updated.class);
         return (Updated) merge;
     }
 
-    private static Ring ringOf(RingMerge merge) {
+    private static Ring ringOf(MergeResult merge) {
         return merge instanceof Unchanged unchanged
                 ? unchanged.ring()
                 : updated(merge).ring();

@@ -67,9 +67,9 @@ class RingPropertyTest {
             Span range = own.isEmpty() ? new Span(0, 0) : own.get(random.nextInt(own.size()));
             Span used = new Span(range.start(), range.start() + random.nextInt(2 + (int) range.size() / 4) / 2);
 
-            RingMerge merge = ours.merge(received, used::overlaps, peer -> "");
+            MergeResult merge = ours.merge(received, used::overlaps, peer -> "");
 
-            if (merge instanceof RingMerge.Updated now) {
+            if (merge instanceof MergeResult.Updated now) {
                 updated++;
                 Ring ring = now.ring();
                 assertThat(ring.check()).isEmpty();
@@ -79,7 +79,7 @@ class RingPropertyTest {
                 assertThat(Spans.subtract(own, now.lost())).isEqualTo(Spans.subtract(ring.ownedSpans(), now.gained()));
                 assertThat(ring.merge(received, used::overlaps, peer -> ""))
                         .as("seed %d", seed)
-                        .isEqualTo(new RingMerge.Unchanged(ring));
+                        .isEqualTo(new MergeResult.Unchanged(ring));
             }
         }
         assertThat(updated).isGreaterThan(FUZZ / 4);
@@ -172,8 +172,8 @@ class RingPropertyTest {
     }
 
     private static Ring merged(Ring ours, Ring received) {
-        RingMerge merge = ours.merge(received, none -> false, peer -> "");
-        assertThat(merge).isNotInstanceOf(RingMerge.Refused.class);
-        return merge instanceof RingMerge.Updated updated ? updated.ring() : ours;
+        MergeResult merge = ours.merge(received, none -> false, peer -> "");
+        assertThat(merge).isNotInstanceOf(MergeResult.Refused.class);
+        return merge instanceof MergeResult.Updated updated ? updated.ring() : ours;
     }
 }

@@ -84,16 +84,16 @@ class RingScenariosTest {
         Ring returning = founded(1, 2, 3, 4).heldBy(peer(4));
         Ring theirs = returning.heldBy(peer(1)).transfer(peer(4), peer(1));
 
-        RingMerge unused = returning.merge(theirs, UNUSED, peer -> "");
-        RingMerge inUse = returning
+        MergeResult unused = returning.merge(theirs, UNUSED, peer -> "");
+        MergeResult inUse = returning
                 .reportFree(span -> span.size() - 3)
                 .merge(theirs, span -> span.contains(address("10.44.0.1")), peer -> "");
 
         assertThat(updated(unused).lost()).containsExactly(Span.of(Cidr.parse("10.44.0.0/14")));
         assertThat(updated(unused).repairs()).hasSize(1);
         assertThat(inUse)
-                .isEqualTo(new RingMerge.Refused(
-                        RingMerge.Cause.IN_USE,
+                .isEqualTo(new MergeResult.Refused(
+                        MergeResult.Cause.IN_USE,
                         "Received update for IP range I own at 10.44.0.0 v1: incoming message says owner"
                                 + " 00:00:00:00:00:01 v100"));
     }
@@ -119,14 +119,14 @@ class RingScenariosTest {
                 .reportFree(span -> span.size() - 1)
                 .heldBy(peer(3));
 
-        RingMerge unused = old.merge(known, span -> span.contains(address("10.32.0.1")), peer -> "");
-        RingMerge inUse = old.merge(known, span -> span.contains(address("10.36.0.1")), peer -> "");
+        MergeResult unused = old.merge(known, span -> span.contains(address("10.32.0.1")), peer -> "");
+        MergeResult inUse = old.merge(known, span -> span.contains(address("10.36.0.1")), peer -> "");
 
         assertThat(updated(unused).ring().entries().get(0).version()).isGreaterThan(2);
         assertThat(updated(unused).lost()).containsExactly(Span.of(Cidr.parse("10.36.0.0/14")));
         assertThat(inUse)
-                .isEqualTo(new RingMerge.Refused(
-                        RingMerge.Cause.IN_USE,
+                .isEqualTo(new MergeResult.Refused(
+                        MergeResult.Cause.IN_USE,
                         "Peer 00:00:00:00:00:03 says it owns the IP range from 10.36.0.0, which I think I own"));
     }
 
@@ -153,8 +153,8 @@ class RingScenariosTest {
                 .toList();
     }
 
-    private static RingMerge.Updated updated(RingMerge merge) {
-        assertThat(merge).isInstanceOf(RingMerge.Updated.class);
-        return (RingMerge.Updated) merge;
+    private static MergeResult.Updated updated(MergeResult merge) {
+        assertThat(merge).isInstanceOf(MergeResult.Updated.class);
+        return (MergeResult.Updated) merge;
     }
 }

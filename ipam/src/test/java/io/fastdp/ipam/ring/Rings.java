@@ -61,7 +61,7 @@ final class Rings {
         return span -> Arrays.stream(octets).anyMatch(octet -> span.contains(UNIVERSE.start() + octet));
     }
 
-    static RingMerge merge(Ring ours, Ring received, Predicate<Span> allocated) {
+    static MergeResult merge(Ring ours, Ring received, Predicate<Span> allocated) {
         return ours.merge(received, allocated, peer -> "");
     }
 

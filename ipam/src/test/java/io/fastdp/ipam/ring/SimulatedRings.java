@@ -108,13 +108,13 @@ final class SimulatedRings {
     }
 
     private void receive(PeerName to, Ring sent) {
-        RingMerge merge = ringOf(to).merge(sent, span -> inUse(to, span), peer -> "");
-        require(!(merge instanceof RingMerge.Refused), to, merge);
-        if (merge instanceof RingMerge.Updated updated) {
+        MergeResult merge = ringOf(to).merge(sent, span -> inUse(to, span), peer -> "");
+        require(!(merge instanceof MergeResult.Refused), to, merge);
+        if (merge instanceof MergeResult.Updated updated) {
             require(updated.lost().isEmpty(), to, merge);
             rings.put(to, updated.ring());
-            RingMerge again = updated.ring().merge(sent, span -> inUse(to, span), peer -> "");
-            require(again.equals(new RingMerge.Unchanged(updated.ring())), to, again);
+            MergeResult again = updated.ring().merge(sent, span -> inUse(to, span), peer -> "");
+            require(again.equals(new MergeResult.Unchanged(updated.ring())), to, again);
             report(to);
         }
     }

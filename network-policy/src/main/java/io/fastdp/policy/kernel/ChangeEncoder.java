@@ -166,6 +166,8 @@ final class ChangeEncoder {
             }
         } else if (match instanceof Match.Bits bits) {
             builder.anyBit(bits.field().field(), bits.field().value(bits.mask()), bits.any());
+        } else {
+            throw new IllegalArgumentException("unknown case: " + match);
         }
     }
 

@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param dbPrefix of the file's name
  */
-record Successor(ApiServer api, String dbPrefix) {
+record RollbackCheck(ApiServer api, String dbPrefix) {
     private static final Duration PAUSE = Duration.ofSeconds(30);
-    private static final Logger LOG = LoggerFactory.getLogger(Successor.class);
+    private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
 
     private Path note() {
         return Path.of(dbPrefix + "daemonset-read");
@@ -47,7 +47,7 @@ record Successor(ApiServer api, String dbPrefix) {
     }
 
     /** Whether Weave Net is started next; false if that cannot be determined. */
-    boolean isOriginal() {
+    boolean isWeaveNetNext() {
         try {
             return api.nextContainers().contains(PolicyAgent.OTHER_CONTROLLER);
         } catch (ApiException e) {

@@ -1,4 +1,4 @@
-package io.fastdp.controller.agent;
+package io.fastdp.controller.threads;
 
 import static java.util.Objects.requireNonNull;
 

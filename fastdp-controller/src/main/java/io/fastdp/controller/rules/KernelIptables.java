@@ -26,7 +26,7 @@ import java.util.OptionalInt;
  *
  * @param programs of iptables-nft
  */
-record KernelTables(Iptables programs, NetlinkKernel kernel) implements Iptables {
+record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptables {
     /** Deletions in one transaction, which must fit the socket's buffer. */
     private static final int MOST = 1000;
 

@@ -1,4 +1,4 @@
-package io.fastdp.controller.agent;
+package io.fastdp.controller.bridge;
 
 /**
  * What an agent has on its host, by the names that it was started with. Immutable.

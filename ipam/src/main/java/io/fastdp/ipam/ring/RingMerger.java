@@ -3,11 +3,11 @@ package io.fastdp.ipam.ring;
 import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
-import io.fastdp.ipam.ring.RingMerge.Cause;
-import io.fastdp.ipam.ring.RingMerge.Refused;
-import io.fastdp.ipam.ring.RingMerge.Repair;
-import io.fastdp.ipam.ring.RingMerge.Unchanged;
-import io.fastdp.ipam.ring.RingMerge.Updated;
+import io.fastdp.ipam.ring.MergeResult.Cause;
+import io.fastdp.ipam.ring.MergeResult.Refused;
+import io.fastdp.ipam.ring.MergeResult.Repair;
+import io.fastdp.ipam.ring.MergeResult.Unchanged;
+import io.fastdp.ipam.ring.MergeResult.Updated;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * refused if an address that we would lose is in use here. Exactly the lost addresses are checked, where the original
  * checks more (it refuses every cut of the last range) or fewer. Used once.
  */
-final class Merge {
+final class RingMerger {
     private final Ring ours;
     private final Ring received;
     private final Predicate<Span> allocatedHere;
@@ -34,7 +34,7 @@ final class Merge {
     private final boolean insists;
 
     /** {@code insists} is false if other peers may know newer versions of our own ranges. */
-    Merge(
+    RingMerger(
             Ring ours,
             Ring received,
             Predicate<Span> allocatedHere,
@@ -47,7 +47,7 @@ final class Merge {
         this.insists = insists;
     }
 
-    RingMerge make() {
+    MergeResult make() {
         Optional<Refused> refused = incompatible().or(this::inconsistent);
         if (refused.isPresent()) {
             return refused.get();
@@ -79,12 +79,12 @@ final class Merge {
         return theirs.token() == mine.token() && (same || theirs.version() < mine.version());
     }
 
-    private RingMerge accept(Ring merged) {
+    private MergeResult accept(Ring merged) {
         Optional<Ring.Violation> violation = merged.check();
         if (violation.isPresent()) {
             return refuse(
                     Cause.INVALID,
-                    "Merge of incoming data causes: " + violation.get().text());
+                    "RingMerger of incoming data causes: " + violation.get().text());
         }
         List<Span> before = ours.ownedSpans();
         List<Span> after = merged.ownedSpans();

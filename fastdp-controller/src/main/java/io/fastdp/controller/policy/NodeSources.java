@@ -13,7 +13,7 @@ import java.util.Map;
  * Finds the addresses that programs of other nodes have for pods: those of the nodes' bridges, which agents tell each
  * other, while policies name the ones that Kubernetes lists. Only for IPv4. Confined to one thread.
  */
-final class OtherNodes {
+final class NodeSources {
     private final PolicyHost host;
     private final PolicyState state;
     /** By the names of nodes. */
@@ -21,7 +21,7 @@ final class OtherNodes {
 
     private List<NodeSource> told = List.of();
 
-    OtherNodes(PolicyHost host, PolicyState state) {
+    NodeSources(PolicyHost host, PolicyState state) {
         this.host = host;
         this.state = state;
     }

@@ -6,7 +6,7 @@ import io.fastdp.mesh.peer.PeerName;
 import java.util.List;
 
 /** The result of merging a received ring into ours. Immutable. */
-public sealed interface RingMerge {
+public sealed interface MergeResult {
     /**
      * The received ring has something new.
      *
@@ -16,7 +16,7 @@ public sealed interface RingMerge {
      *     that
      * @param gained addresses that we own in the merged ring only; some may be in use here already
      */
-    record Updated(Ring ring, List<Repair> repairs, List<Span> lost, List<Span> gained) implements RingMerge {
+    record Updated(Ring ring, List<Repair> repairs, List<Span> lost, List<Span> gained) implements MergeResult {
         public Updated {
             repairs = List.copyOf(repairs);
             lost = List.copyOf(lost);
@@ -29,7 +29,7 @@ public sealed interface RingMerge {
      *
      * @param ring the ring as it was
      */
-    record Unchanged(Ring ring) implements RingMerge {}
+    record Unchanged(Ring ring) implements MergeResult {}
 
     /**
      * The received ring cannot be merged as it is. Depending on the cause, the caller may still adopt it by
@@ -38,7 +38,7 @@ public sealed interface RingMerge {
      * @param cause the reason, to decide by
      * @param text the reason, in the words of the original
      */
-    record Refused(Cause cause, String text) implements RingMerge {}
+    record Refused(Cause cause, String text) implements MergeResult {}
 
     /** Why a ring is refused. */
     enum Cause {

@@ -18,23 +18,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class SuccessorTest {
+class RollbackCheckTest {
     private final FakeApiServer server;
     private final ApiServer api;
 
     @TempDir
     Path directory;
 
-    private Successor successor;
+    private RollbackCheck rollback;
 
-    SuccessorTest() throws IOException {
+    RollbackCheckTest() throws IOException {
         server = new FakeApiServer(InetAddress.getLoopbackAddress(), 0);
         api = new ApiServer(new ApiAccess(server.uri(), Path.of("/nonexistent")), Duration.ofSeconds(10));
     }
 
     @BeforeEach
     void begin() {
-        successor = new Successor(api, directory + "/weave-");
+        rollback = new RollbackCheck(api, directory + "/weave-");
     }
 
     @AfterEach
@@ -62,24 +62,24 @@ class SuccessorTest {
     @Test
     void theDaemonSetListsTheNextContainers() {
         deploy("weave");
-        assertThat(successor.isOriginal()).isFalse();
+        assertThat(rollback.isWeaveNetNext()).isFalse();
 
         deploy("weave", "weave-npc");
-        assertThat(successor.isOriginal()).isTrue();
+        assertThat(rollback.isWeaveNetNext()).isTrue();
     }
 
     /** Weave Net's Role is like ours without the right to read the DaemonSet. */
     @Test
     void weaveNetIsRecognisedByTheLostRight() throws Exception {
         deploy("weave");
-        successor.learn(new ClusterMember.RealTiming());
+        rollback.learn(new ClusterMember.RealTiming());
         forbid("daemonsets");
-        new Successor(api, directory + "/weave-").learn(new ClusterMember.RealTiming());
+        new RollbackCheck(api, directory + "/weave-").learn(new ClusterMember.RealTiming());
 
-        assertThat(successor.isOriginal())
+        assertThat(rollback.isWeaveNetNext())
                 .as("also after a restart without the right")
                 .isTrue();
-        assertThat(successor.isOriginal())
+        assertThat(rollback.isWeaveNetNext())
                 .as("the next agent was ours after all")
                 .isFalse();
     }
@@ -87,26 +87,26 @@ class SuccessorTest {
     @Test
     void aRightThatNeverExistedProvesNothing() throws Exception {
         forbid("daemonsets");
-        successor.learn(new ClusterMember.RealTiming());
+        rollback.learn(new ClusterMember.RealTiming());
 
-        assertThat(successor.isOriginal()).isFalse();
+        assertThat(rollback.isWeaveNetNext()).isFalse();
     }
 
     @Test
     void withoutAnyRightsNoControllerFollows() throws Exception {
         deploy("weave");
-        successor.learn(new ClusterMember.RealTiming());
+        rollback.learn(new ClusterMember.RealTiming());
         forbid("/");
 
-        assertThat(successor.isOriginal()).isFalse();
+        assertThat(rollback.isWeaveNetNext()).isFalse();
     }
 
     @Test
     void aServerThatDoesNotAnswerProvesNothing() throws Exception {
         deploy("weave");
-        successor.learn(new ClusterMember.RealTiming());
+        rollback.learn(new ClusterMember.RealTiming());
         server.failing(request -> Optional.of(Fault.status(500)));
 
-        assertThat(successor.isOriginal()).isFalse();
+        assertThat(rollback.isWeaveNetNext()).isFalse();
     }
 }
