@@ -1,6 +1,11 @@
 package io.fastdp.controller;
 
 import com.google.common.collect.ImmutableMap;
+import io.fastdp.controller.Upkeep.AwaitedModule;
+import io.fastdp.controller.Upkeep.BrokenAllocator;
+import io.fastdp.controller.Upkeep.Repair;
+import io.fastdp.controller.Upkeep.WaitingWork;
+import io.fastdp.controller.addressing.Addressing;
 import io.fastdp.controller.agent.AgentLoop;
 import io.fastdp.controller.agent.EventQueue;
 import io.fastdp.controller.bridge.AttachedList;
@@ -17,34 +22,34 @@ import io.fastdp.controller.bridge.DatapathState;
 import io.fastdp.controller.bridge.DeviceKeeper;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.Exposing;
+import io.fastdp.controller.bridge.LocalEndpoints;
 import io.fastdp.controller.bridge.Mending;
+import io.fastdp.controller.bridge.NeighbourRelay;
 import io.fastdp.controller.bridge.OwnBroadcasts;
 import io.fastdp.controller.bridge.Plugging;
-import io.fastdp.controller.bridge.PodLinks;
-import io.fastdp.controller.bridge.PodMtuKeeper;
 import io.fastdp.controller.bridge.Reset;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
-import io.fastdp.controller.config.MeshOptions;
-import io.fastdp.controller.config.Secret;
-import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.KeyLimits;
-import io.fastdp.controller.forwarding.PodMtu;
+import io.fastdp.controller.forwarding.Picture;
 import io.fastdp.controller.forwarding.Ports;
+import io.fastdp.controller.http.HttpApi;
 import io.fastdp.controller.kernel.DatapathFlows;
 import io.fastdp.controller.kernel.KernelProgrammer;
-import io.fastdp.controller.kernel.PathMtu;
 import io.fastdp.controller.kernel.PossibleCpus;
 import io.fastdp.controller.kernel.UpcallClaim;
+import io.fastdp.controller.mtu.FirstMtu;
+import io.fastdp.controller.mtu.PathMtu;
+import io.fastdp.controller.mtu.PodLinks;
+import io.fastdp.controller.mtu.PodMtu;
+import io.fastdp.controller.mtu.PodMtuKeeper;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.questions.Questions;
 import io.fastdp.controller.recorder.ForwardingChanges;
-import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
-import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.ipam.service.AllocatorHost;
@@ -52,24 +57,19 @@ import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.MeshEvent;
 import io.fastdp.mesh.connection.NettyTransport;
-import io.fastdp.mesh.connection.Subnet;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
-import io.fastdp.mesh.wire.Password;
-import io.fastdp.mesh.wire.ProtocolHeader;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
-import io.fastdp.odp.Flow;
 import io.fastdp.sleeve.forwarder.SleeveConnections;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import io.fastdp.sleeve.path.UdpAddress;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds one agent: makes or adopts the devices, reads what an earlier agent left, connects the parts and starts them in
+ * Builds one agent: makes the devices, reads the {@link Adoption}, connects the parts and starts them in
  * the order in which they depend on each other. Used once.
  */
 final class AgentAssembly {
@@ -110,6 +110,7 @@ final class AgentAssembly {
     private final SecureRandom random = new SecureRandom();
     private final PeerUid uid = PeerUid.of(nonZero());
     private final EventQueue queue = new EventQueue();
+    private final MoveCounter moves = new MoveCounter();
     private final AtomicReference<@Nullable Addressing> addressing = new AtomicReference<>();
     /** Write lock: changing all containers. Read lock: changing one. */
     private final ReadWriteLock containers = new ReentrantReadWriteLock();
@@ -127,7 +128,7 @@ final class AgentAssembly {
         this.clock = () -> Duration.ofNanos(System.nanoTime() - start);
     }
 
-    RunningAgent assemble() throws IOException, BridgeException {
+    RunningAgent assemble(HttpApi api) throws IOException, BridgeException {
         UpcallClaim upcalls = parts.add(new UpcallClaim(kernel, PossibleCpus.count()));
         BridgeSetup setup = BridgeSetup.of(kernel, upcalls);
         Sizes sizes = sizes();
@@ -147,7 +148,7 @@ final class AgentAssembly {
                             ? "Communication between peers via untrusted networks is encrypted."
                             : "Communication between peers is unencrypted.");
             LOG.info("Our name is {}({})", self, config.identity().nickName());
-            return assemble(setup, bridge, upcalls, sizes);
+            return assemble(setup, bridge, upcalls, sizes, api);
         } catch (IOException | RuntimeException e) {
             if (fresh) {
                 parts.close();
@@ -204,27 +205,30 @@ final class AgentAssembly {
                 config.mesh().vxlanPort());
     }
 
-    private RunningAgent assemble(BridgeSetup setup, BridgeState bridge, UpcallClaim upcalls, Sizes sizes)
+    private RunningAgent assemble(BridgeSetup setup, BridgeState bridge, UpcallClaim upcalls, Sizes sizes, HttpApi api)
             throws IOException {
         Optional<AllocationStore> store = openStore();
-        List<String> targets = targets(store);
         StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + "state.json"));
-        FirstState begin = new FirstState(config.mesh(), self, random);
-        Optional<SavedState> saved = begin.read(file);
         Optional<RunningDatapath> datapath = datapath(bridge, upcalls);
-        List<Flow> flows = datapath.isPresent() ? datapath.get().found() : List.of();
-        ForwardingState initial =
-                begin.with(ports(bridge, upcalls), saved, datapath.flatMap(it -> it.earlierShortId(flows)));
+        Function<RouteNetlink, Attacher> attachers = attachers(datapath, upcalls);
+        Attacher attacher = attachers.apply(sizes.route());
+        Adoption adopted =
+                Adoption.read(self, file, store, datapath, encryption.read(parts, datapath.isPresent()), attacher);
+        ForwardingState initial = adopted.forwarding(self, ports(bridge, upcalls), config.mesh(), random);
+
         KernelProgrammer programmer = parts.add(programmer(datapath, sizes.route(), bridge));
+        adopted.ipsec().ifPresent(ipsec -> encryption.watch(programmer, parts));
         Optional<SleeveForwarder> sleeve = sleeve(bridge);
         OverlaySwitch overlay = overlay(bridge, sleeve);
-        EndpointGossip gossip = gossip(saved);
-        MoveCounter moves = new MoveCounter();
+        EndpointGossip gossip = new EndpointGossip(
+                self,
+                adopted.claims(),
+                Clock.systemUTC(),
+                claims -> queue.post(new AgentEvent.EndpointsChanged(claims)));
         StateKeeper keeper = parts.add(new StateKeeper(file, gossip, clock, programmer.problems()));
-        Mesh mesh =
-                parts.add(Mesh.create(meshConfig(initial.live().self()), NettyTransport.open(), overlay, this::onMesh));
+        Mesh mesh = parts.add(mesh(initial.live().self(), overlay));
         GossipChannel channel = mesh.channel(EndpointGossip.CHANNEL, gossip);
-        EffectRunner agent = new EffectRunner(
+        EffectRunner effects = new EffectRunner(
                 programmer,
                 new EffectRunner.Bridge(setup, bridge, config.datapath().mtu(), encryption.plainSenders()),
                 sizes.paths(),
@@ -233,41 +237,118 @@ final class AgentAssembly {
                 ours -> gossip.announce(channel, ours),
                 moves.andThen(keeper::keep).andThen(new ForwardingChanges()),
                 queue);
-        AgentLoop loop = parts.add(new AgentLoop(initial, queue, agent, clock));
-        Function<RouteNetlink, Attacher> attachers = attachers(datapath, upcalls);
-        Optional<AllocatorHost> addresses = store.map(journal -> allocator(journal, mesh));
-        Plugging.Host host = host(attached(datapath), attachers.apply(sizes.route()), addresses);
-        Plugging plugging = parts.add(new Plugging(kernel, attachers, host, containers, Plugging.afterPatience()));
-        RunningAgent running = new RunningAgent(
-                mesh,
-                parts.add(Questions.on(mesh, config.mesh(), gossip)),
+        AgentLoop loop = parts.add(new AgentLoop(initial, queue, effects, clock));
+        Optional<Addressing> addresses = store.map(journal -> addressing(journal, mesh));
+        Forwarder forwarder = new Forwarder(mesh, gossip, overlay, loop, programmer, datapath, sleeve);
+        Host host = new Host(
                 bridge,
                 devices(setup, bridge, sizes, mesh),
-                attachers.apply(sizes.route()),
-                new Attachments(config.datapath().bridge(), plugging, addresses.map(AddressControl.class::cast)),
-                plugging,
-                host,
-                programmer,
-                datapath,
-                sleeve,
-                sizes.mtu(),
-                queue,
-                loop::state,
-                loop::hang,
-                moves,
-                overlay::renewals,
-                clock,
-                addresses,
-                () -> leave(gossip, channel, keeper, programmer));
-        running.takeOver(flows);
-        start(running, loop, gossip, targets);
-        parts.add(new Upkeep(config, kernel, running, sizes.links(), ending)
-                .begin(store.flatMap(journal -> journal.loaded().content().snapshot())));
+                sizes,
+                attacher,
+                attached(datapath),
+                parts.add(Exposing.start(config, kernel, attacher, addresses.map(Addressing::host))),
+                addresses);
+        RunningAgent running = running(forwarder, host, attachers, api, () -> {
+            LOG.info("Leaving the network");
+            gossip.leave(channel);
+            keeper.forget();
+            programmer.later(FAREWELL, "farewell", () -> ending.accept(Controller.Ending.WANTED));
+        });
+        start(forwarder, host, adopted);
+        keepUp(forwarder, host);
         return running;
     }
 
-    private Plugging.Host host(AttachedList attached, Attacher attacher, Optional<AllocatorHost> addresses) {
-        return new Plugging.Host(attached, parts.add(Exposing.start(config, kernel, attacher, addresses)));
+    /** The parts that bring frames to other nodes. */
+    private record Forwarder(
+            Mesh mesh,
+            EndpointGossip gossip,
+            OverlaySwitch overlay,
+            AgentLoop loop,
+            KernelProgrammer programmer,
+            Optional<RunningDatapath> datapath,
+            Optional<SleeveForwarder> sleeve) {}
+
+    /**
+     * The parts that keep this host's bridge and what is on it.
+     *
+     * @param attacher used on the programmer's thread only
+     */
+    private record Host(
+            BridgeState bridge,
+            DeviceKeeper devices,
+            Sizes sizes,
+            Attacher attacher,
+            AttachedList attached,
+            Exposing exposing,
+            Optional<Addressing> addresses) {
+
+        /** Looks for all containers. */
+        void search() throws IOException {
+            attached.search(attacher::list);
+        }
+    }
+
+    private RunningAgent running(
+            Forwarder forwarder,
+            Host host,
+            Function<RouteNetlink, Attacher> attachers,
+            HttpApi api,
+            Runnable farewell) {
+        Mesh mesh = forwarder.mesh();
+        KernelProgrammer programmer = forwarder.programmer();
+        Supplier<ForwardingState> state = forwarder.loop()::state;
+        Optional<AllocatorHost> allocator = host.addresses().map(Addressing::host);
+        Plugging plugging = parts.add(new Plugging(
+                kernel,
+                attachers,
+                new Plugging.Host(host.attached(), host.exposing()),
+                containers,
+                Plugging.afterPatience()));
+        return new RunningAgent(
+                mesh,
+                parts.add(Questions.on(mesh, config.mesh(), forwarder.gossip())),
+                new Attachments(config.datapath().bridge(), plugging, allocator.map(AddressControl.class::cast)),
+                plugging,
+                host.exposing(),
+                new StatusView(
+                        mesh::status,
+                        state,
+                        clock,
+                        host.bridge(),
+                        host.devices(),
+                        forwarder.datapath(),
+                        forwarder.sleeve().isPresent(),
+                        host.sizes().mtu()::current,
+                        host.exposing(),
+                        allocator,
+                        programmer.problems()),
+                new CounterView(
+                        state,
+                        programmer.counters(),
+                        forwarder.datapath().map(RunningDatapath::upcalls),
+                        forwarder.sleeve(),
+                        queue,
+                        moves,
+                        forwarder.overlay()::renewals),
+                new HostOfPolicies(
+                        kernel,
+                        host.bridge().type(),
+                        host.attached(),
+                        work -> programmer.run("attached interfaces", () -> {
+                            host.search();
+                            work.run();
+                        }),
+                        host.exposing().keeper(),
+                        allocator,
+                        mesh,
+                        state,
+                        api),
+                forwarder.loop()::hang,
+                () -> {
+                    host.devices().stop();
+                    host.addresses().ifPresentOrElse(it -> it.handOver(farewell), farewell);
+                });
     }
 
     private Optional<RunningDatapath> datapath(BridgeState bridge, UpcallClaim upcalls) throws IOException {
@@ -294,7 +375,7 @@ final class AgentAssembly {
 
     private Optional<SleeveForwarder> sleeve(BridgeState bridge) throws IOException {
         int port = config.mesh().port();
-        Optional<InetAddress> host = host();
+        Optional<InetAddress> host = MeshSettings.host(config.mesh());
         UdpAddress local =
                 host.isPresent() ? UdpAddress.of(new InetSocketAddress(host.get(), port)) : new UdpAddress(0, port);
         try {
@@ -329,17 +410,12 @@ final class AgentAssembly {
         BridgeNeighbours neighbours = new BridgeNeighbours(route, bridge.bridge(), bridge.routerPort());
         Optional<DatapathFlows> flows =
                 datapath.map(it -> new DatapathFlows(it.odp(), it.state().index()));
-        KernelProgrammer programmer = new KernelProgrammer(flows, neighbours, queue);
-        encryption.handTo(programmer, parts, bridge.fastdp().isPresent());
-        return programmer;
+        return new KernelProgrammer(flows, neighbours, queue);
     }
 
-    private EndpointGossip gossip(Optional<SavedState> saved) {
-        return new EndpointGossip(
-                self,
-                saved.map(SavedState::endpointClaims).orElse(EndpointClaims.NONE),
-                Clock.systemUTC(),
-                claims -> queue.post(new AgentEvent.EndpointsChanged(claims)));
+    private Mesh mesh(ShortId shortId, OverlaySwitch overlay) throws IOException {
+        var identity = new MeshConfig.Identity(self, config.identity().nickName(), uid, Optional.of(shortId));
+        return Mesh.create(MeshSettings.of(config.mesh(), identity), NettyTransport.open(), overlay, this::onMesh);
     }
 
     /** Where addresses and the peer list are saved, if addresses are handed out at all. */
@@ -349,67 +425,88 @@ final class AgentAssembly {
                 : Optional.empty();
     }
 
-    private List<String> targets(Optional<AllocationStore> store) {
-        boolean resumes = config.mesh().targets().resume();
-        List<String> saved =
-                store.map(journal -> journal.loaded().content().targets()).orElse(List.of());
-        List<String> targets = resumes ? saved : config.mesh().targets().peers();
-        LOG.info(
-                "{} peer list: [{}]",
-                resumes ? "Restart/resume detected - using persisted" : "Launch detected - using supplied",
-                String.join(" ", targets));
-        if (resumes && store.isEmpty()) {
-            LOG.warn("--resume finds no peer list without --ipalloc-range: it is saved with the addresses");
-        }
-        return targets;
-    }
-
-    private AllocatorHost allocator(AllocationStore store, Mesh mesh) {
-        PeerId id = new PeerId(self, config.identity().nickName());
-        Addressing made = Addressing.of(config.ipam(), id, uid, store, mesh, random);
+    private Addressing addressing(AllocationStore store, Mesh mesh) {
+        Addressing made =
+                Addressing.of(config, new PeerId(self, config.identity().nickName()), uid, store, mesh, random);
         addressing.set(made);
-        return parts.add(made.host());
+        parts.add(made.host());
+        return made;
     }
 
-    private void leave(EndpointGossip gossip, GossipChannel channel, StateKeeper keeper, KernelProgrammer programmer) {
-        LOG.info("Leaving the network");
-        gossip.leave(channel);
-        keeper.forget();
-        programmer.later(FAREWELL, "farewell", () -> ending.accept(Controller.Ending.WANTED));
-    }
-
-    private void start(RunningAgent running, AgentLoop loop, EndpointGossip gossip, List<String> targets)
-            throws IOException {
-        Optional<Addressing> addresses = Optional.ofNullable(addressing.get());
-        if (addresses.isPresent()) {
-            AddressesInUse inUse = new AddressesInUse(
-                    config.datapath().bridge(),
-                    config.ipam().range().orElseThrow().prefixLength());
-            Attacher attacher = running.attacher();
-            addresses.get().begin(targets.size(), inUse.claims(attacher.bridgeAddresses(), attacher.list()));
+    private void start(Forwarder forwarder, Host host, Adoption adopted) throws IOException {
+        List<String> targets = adopted.targets(config.mesh());
+        forwarder.programmer().adopt(adopted.flows(), adopted.ipsec());
+        adopted.vports().ifPresent(queue::post);
+        if (host.addresses().isPresent()) {
+            host.addresses().get().begin(targets.size(), host.attacher().bridgeAddresses(), adopted.attached());
         }
-        KernelProgrammer programmer = running.programmer();
-        parts.add(running.watchBridge(kernel));
-        loop.start();
-        if (running.datapath().isPresent()) {
-            running.datapath().get().start();
+        BridgeState bridge = host.bridge();
+        parts.add(LocalEndpoints.start(kernel, bridge.bridge(), bridge.routerPort(), queue, host.devices()::alarm));
+        forwarder.loop().start();
+        if (forwarder.datapath().isPresent()) {
+            forwarder.datapath().get().start();
         }
-        running.sleeve().ifPresent(SleeveForwarder::start);
-        programmer.every(PodMtuKeeper.INTERVAL, "MTU of containers", () -> {
-            running.mtu().look(running.state().get(), gossip.claims());
-            running.mtu().own().ifPresent(gossip::announceMtu);
+        forwarder.sleeve().ifPresent(SleeveForwarder::start);
+        EndpointGossip gossip = forwarder.gossip();
+        PodMtuKeeper mtu = host.sizes().mtu();
+        forwarder.programmer().every(PodMtuKeeper.INTERVAL, "MTU of containers", () -> {
+            mtu.look(forwarder.loop().state(), gossip.claims());
+            mtu.own().ifPresent(gossip::announceMtu);
         });
+        LOG.info("Sniffing traffic on {}", bridge.sniffing());
+        forwarder.mesh().start();
+        forwarder
+                .mesh()
+                .connectWhenKnown(targets)
+                .thenAccept(errors -> errors.forEach(line -> {
+                    LOG.warn("{}", line);
+                    forwarder.programmer().problems().holds(line, line);
+                }));
+    }
+
+    /** Starts the regular work of the programmer's thread, and the relay of announced addresses. */
+    private void keepUp(Forwarder forwarder, Host host) throws NetlinkException {
+        KernelProgrammer programmer = forwarder.programmer();
+        AgentLoop loop = forwarder.loop();
+        EndpointGossip gossip = forwarder.gossip();
+        Mending ofAddresses = new Mending(clock);
+        Mending ofMtu = new Mending(clock);
+        Upkeep.mend(
+                programmer,
+                host.devices(),
+                List.of(
+                        new Repair("devices", host.devices()::look),
+                        new Repair(
+                                "the bridge's addresses", () -> host.exposing().keep(host.attacher(), ofAddresses)),
+                        new Repair("the bridge's MTU", () -> {
+                            host.sizes().mtu().restore(host.sizes().links().mtu(), ofMtu);
+                            return false;
+                        })));
+        programmer.every(LIST_INTERVAL, "attached interfaces", host::search);
+        programmer.every(WaitingWork.INTERVAL, "waiting work", new WaitingWork(queue, loop::hang));
         programmer.every(PRUNE_INTERVAL, "old announcements", () -> {
-            ForwardingState now = running.state().get();
-            gossip.prune(peer -> now.picture().peer(peer).isEmpty());
+            Picture now = loop.state().picture();
+            gossip.prune(peer -> now.peer(peer).isEmpty());
         });
-        LOG.info("Sniffing traffic on {}", running.sniffing());
-        addresses.ifPresent(each -> {
+        Supplier<List<String>> peers = () -> forwarder.mesh().status().targets();
+        BridgeState bridge = host.bridge();
+        if (bridge.awaitsOpenvswitch()) {
+            programmer.every(AwaitedModule.INTERVAL, "openvswitch", new AwaitedModule(kernel, peers, ending));
+        }
+        host.addresses().ifPresent(it -> {
             programmer.every(
-                    LIST_INTERVAL, "originals", () -> each.judge(running.mesh().view(), gossip.claims(), clock.get()));
+                    LIST_INTERVAL, "originals", () -> it.judge(forwarder.mesh().view(), gossip.claims(), clock.get()));
+            new BrokenAllocator(it.host()::isBroken, peers, ending).watch(programmer);
+            it.watchBridge(programmer, host.exposing(), host.attacher());
         });
-        running.mesh().start();
-        running.connect(targets);
+        if (bridge.routerPort().isPresent()) {
+            parts.add(NeighbourRelay.start(
+                    kernel,
+                    bridge.bridge(),
+                    config.datapath().bridge(),
+                    bridge.routerPort().get(),
+                    new AnnouncedAddresses(loop::state, programmer, host::search)));
+        }
     }
 
     private DeviceKeeper devices(BridgeSetup setup, BridgeState bridge, Sizes sizes, Mesh mesh) {
@@ -431,33 +528,6 @@ final class AgentAssembly {
                         config.mesh().port() + 1,
                         upcalls.socket().portId()))
                 .orElse(Ports.NONE);
-    }
-
-    private MeshConfig meshConfig(ShortId shortId) throws IOException {
-        MeshOptions options = config.mesh();
-        return MeshConfig.of(new MeshConfig.Identity(self, config.identity().nickName(), uid, Optional.of(shortId)))
-                .withEndpoint(host(), options.port())
-                .withSecurity(new MeshConfig.Security(
-                        options.password().map(Secret::reveal).map(Password::of),
-                        options.trustedSubnets().stream()
-                                .map(subnet -> new Subnet(
-                                        (int) Ipv4.toLong(subnet.address()), subnet.prefixLength(), subnet.toString()))
-                                .toList()))
-                .withConnectionLimit(options.targets().connectionLimit())
-                .withDiscovery(options.targets().discovery())
-                .withVersions(new ProtocolHeader(options.minProtocolVersion(), 2));
-    }
-
-    private Optional<InetAddress> host() throws IOException {
-        Optional<String> given = config.mesh().host();
-        if (given.isEmpty()) {
-            return Optional.empty();
-        }
-        InetAddress host = InetAddress.getByName(given.get());
-        if (!(host instanceof Inet4Address)) {
-            throw new IOException("--host " + given.get() + " is no IPv4 address, which all overlays need");
-        }
-        return Optional.of(host);
     }
 
     private long nonZero() {

@@ -1,7 +1,7 @@
 package io.fastdp.controller;
 
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.bridge.BridgeException;
 import io.fastdp.controller.bridge.CaptureOffloads;
 import io.fastdp.controller.bridge.HostParts;
@@ -183,9 +183,9 @@ public final class Controller {
         parts.add(this::prepareForNext);
         requireFreePort();
         try {
-            RunningAgent agent = new AgentAssembly(config, kernel, parts, ending::complete).assemble();
+            RunningAgent agent = new AgentAssembly(config, kernel, parts, ending::complete).assemble(api);
             running = Optional.of(agent);
-            companion.enforce(new HostOfPolicies(kernel, self(), agent, api)).ifPresent(policies -> {
+            companion.enforce(agent.policyHost()).ifPresent(policies -> {
                 board.enforcing(parts.add(policies));
                 agent.attachments().admitBy(policies::admit);
             });
@@ -239,7 +239,7 @@ public final class Controller {
         List<TestRun.Way> ways = new ArrayList<>();
         companion.service().ifPresent(address -> ways.add(new TestRun.Way("service " + text(address), address)));
         status.router().connections().stream()
-                .filter(connection -> connection.state() == ConnectionStatus.State.ESTABLISHED)
+                .filter(connection -> connection.state() == ConnectionLine.State.ESTABLISHED)
                 .map(connection -> connection.address().replaceAll(":\\d+$", ""))
                 .map(host -> new InetSocketAddress(host, config.mesh().port()))
                 .findFirst()
@@ -286,7 +286,7 @@ public final class Controller {
                     "Kubernetes would start this agent again: 'kubectl -n kube-system rollout undo daemonset/weave-net'"
                             + " hands back"));
         }
-        if (running.flatMap(RunningAgent::addresses).isEmpty()) {
+        if (running.flatMap(agent -> agent.attachments().addresses()).isEmpty()) {
             return CompletableFuture.failedFuture(new IllegalStateException(
                     "this agent hands out no addresses, so there are none to hand back: end it with SIGTERM"));
         }
@@ -317,7 +317,7 @@ public final class Controller {
     /** What takes longer than other nodes wait for heartbeats. */
     private void prepare(RunningAgent agent) {
         if (next == Next.ORIGINAL_BY_HAND) {
-            agent.host().exposing().close();
+            agent.exposing().close();
             try {
                 removed = RulesRemoval.removeAll(kernel, config.datapath().bridge());
             } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.fastdp.controller;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.forwarding.PlainSenders;
+import io.fastdp.controller.kernel.InstalledIpsec;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.PolicyKeeper;
 import io.fastdp.netlink.NetlinkException;
@@ -15,6 +16,7 @@ import io.fastdp.netlink.xfrm.XfrmNetlink;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,17 +88,14 @@ final class HostEncryption {
     }
 
     /**
-     * Hands over to the programmer. Also without a password: what an agent with one left would keep plain frames from passing.
+     * Reads the kernel's IPsec; empty if it has none. Also without a password: what an agent with one left would keep plain frames from
+     * passing.
      *
      * @param fastdp whether this node has a datapath
      */
-    void handTo(KernelProgrammer programmer, Closer parts, boolean fastdp) {
+    Optional<InstalledIpsec> read(Closer parts, boolean fastdp) {
         try {
-            programmer.encryptWith(parts.add(XfrmNetlink.open(kernel)));
-            if (mesh.password().isPresent()) {
-                watchPolicies(programmer, parts);
-                makeRoom();
-            }
+            return Optional.of(InstalledIpsec.read(parts.add(XfrmNetlink.open(kernel))));
         } catch (NetlinkException e) {
             if (mesh.password().isPresent() && fastdp) {
                 LOG.warn(
@@ -105,10 +104,16 @@ final class HostEncryption {
                         e.getMessage(),
                         mesh.vxlanPort());
             }
+            return Optional.empty();
         }
     }
 
-    private void watchPolicies(KernelProgrammer programmer, Closer parts) {
+    /** With a password, has the programmer restore policies that other programs remove. */
+    void watch(KernelProgrammer programmer, Closer parts) {
+        if (mesh.password().isEmpty()) {
+            return;
+        }
+        makeRoom();
         try {
             parts.add(PolicyKeeper.start(PolicyRemovals.open(kernel), programmer::repairEncryption));
         } catch (NetlinkException e) {

@@ -1,15 +1,19 @@
 package io.fastdp.controller;
 
+import io.fastdp.controller.bridge.AttachedList;
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.BridgeType;
 import io.fastdp.controller.bridge.Exposing;
 import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.EndpointTable;
+import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.http.HttpApi;
 import io.fastdp.controller.policy.PolicyHost;
 import io.fastdp.controller.rules.HostRulesKeeper;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.service.AllocatorHost;
+import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
@@ -23,46 +27,65 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** The node of a running agent, for network policies. */
-record HostOfPolicies(NetlinkKernel kernel, PeerName self, RunningAgent agent, HttpApi api) implements PolicyHost {
+/**
+ * The node of a running agent, for network policies.
+ *
+ * @param search looks for all containers, and runs its argument when the listeners of {@code attached} have heard of them
+ */
+record HostOfPolicies(
+        NetlinkKernel kernel,
+        BridgeType bridge,
+        AttachedList attached,
+        Consumer<Runnable> search,
+        Optional<HostRulesKeeper> rules,
+        Optional<AllocatorHost> addresses,
+        Mesh mesh,
+        Supplier<ForwardingState> state,
+        HttpApi api)
+        implements PolicyHost {
     @Override
     public Optional<String> whyUnfiltered() {
-        return agent.bridge().type() == BridgeType.FASTDP
+        return bridge == BridgeType.FASTDP
                 ? Optional.of("with --no-bridged-fastdp frames between pods do not pass the packet filter")
                 : Optional.empty();
     }
 
     @Override
     public CompletionStage<Boolean> follow(Consumer<List<Attachment>> listener) {
-        agent.host().attached().follow(listener::accept);
-        return agent.listed();
+        attached.follow(listener::accept);
+        CompletableFuture<Boolean> listed = new CompletableFuture<>();
+        search.accept(() -> listed.complete(true));
+        // The listener follows; that it hears of the containers late is no failure.
+        return listed.completeOnTimeout(true, 10, TimeUnit.SECONDS);
     }
 
     @Override
     public List<Cidr> ownNetworks() {
-        return agent.addresses()
-                .map(host -> Exposing.owned(host.status(), self))
+        return addresses
+                .map(host -> Exposing.owned(host.status(), state.get().self()))
                 .orElse(List.of());
     }
 
     @Override
     public Optional<Cidr> podNetwork() {
-        return agent.addresses().map(host -> host.status().range());
+        return addresses.map(host -> host.status().range());
     }
 
     /** The MAC address of a bridge is the name of its peer. */
     @Override
     public SortedMap<InetAddress, String> bridges() {
         SortedMap<InetAddress, String> bridges = new TreeMap<>(Comparator.comparing(InetAddress::getHostAddress));
-        EndpointTable endpoints = agent.state().get().endpoints();
+        EndpointTable endpoints = state.get().endpoints();
         for (PeerName peer : endpoints.announcing()) {
-            Endpoint bridge = endpoints.remote().get(MacAddress.of(peer.value()));
-            if (bridge != null && bridge.peer().equals(peer)) {
+            Endpoint other = endpoints.remote().get(MacAddress.of(peer.value()));
+            if (other != null && other.peer().equals(peer)) {
                 String node = nodeOf(peer);
-                bridge.addresses().forEach(address -> bridges.put(address, node));
+                other.addresses().forEach(address -> bridges.put(address, node));
             }
         }
         return bridges;
@@ -70,17 +93,15 @@ record HostOfPolicies(NetlinkKernel kernel, PeerName self, RunningAgent agent, H
 
     /** Its nickname; after a start the allocator knows it before the mesh does. */
     private String nodeOf(PeerName peer) {
-        return agent.mesh()
-                .view()
+        return mesh.view()
                 .topology()
                 .peer(peer)
                 .map(known -> known.summary().nickName())
                 .filter(name -> !name.isEmpty())
-                .or(() -> agent.addresses()
-                        .flatMap(host -> host.status().entries().stream()
-                                .filter(entry -> entry.peer().equals(peer))
-                                .map(AllocatorStatus.Entry::nickName)
-                                .findFirst()))
+                .or(() -> addresses.flatMap(host -> host.status().entries().stream()
+                        .filter(entry -> entry.peer().equals(peer))
+                        .map(AllocatorStatus.Entry::nickName)
+                        .findFirst()))
                 .orElse("");
     }
 
@@ -106,6 +127,6 @@ record HostOfPolicies(NetlinkKernel kernel, PeerName self, RunningAgent agent, H
 
     private CompletionStage<Boolean> withRules(
             Function<HostRulesKeeper, CompletionStage<Boolean>> work, boolean otherwise) {
-        return agent.host().exposing().keeper().map(work).orElseGet(() -> CompletableFuture.completedFuture(otherwise));
+        return rules.map(work).orElseGet(() -> CompletableFuture.completedFuture(otherwise));
     }
 }

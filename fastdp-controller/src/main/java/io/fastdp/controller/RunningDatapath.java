@@ -3,7 +3,6 @@ package io.fastdp.controller;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.DatapathStatus.FlowStatus;
 import io.fastdp.controller.agent.FlowPages;
@@ -13,11 +12,9 @@ import io.fastdp.controller.bridge.DatapathState;
 import io.fastdp.controller.forwarding.Access;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
-import io.fastdp.controller.forwarding.TunnelId;
 import io.fastdp.controller.kernel.DispatchKeeper;
 import io.fastdp.controller.kernel.UpcallClaim;
 import io.fastdp.controller.kernel.UpcallReader;
-import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -25,11 +22,9 @@ import io.fastdp.odp.Flow;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.OdpEvents;
 import io.fastdp.odp.VportNumber;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,31 +56,18 @@ record RunningDatapath(DatapathState state, OdpClient odp, UpcallReader upcalls,
         return state.access() instanceof Access.Direct;
     }
 
-    /** The flows that are there: those of an earlier agent or of the original's router, before this one changes any. */
-    List<Flow> found() throws NetlinkException {
+    List<Flow> dump() throws NetlinkException {
         return odp.flows().dump(state.index());
     }
 
-    /** The short id by which flows that were found send what containers say. */
-    Optional<ShortId> earlierShortId(List<Flow> found) {
-        return TunnelId.sender(found, state.vxlanVports().values());
-    }
-
-    /** If it is the bridge: which containers are behind which vports, as far as flows that were found tell. */
-    Optional<AgentEvent> remembered(List<Flow> found) throws NetlinkException {
-        if (!isBridge()) {
-            return Optional.empty();
-        }
-        Collection<VportNumber> vports =
-                DatapathState.containers(odp, state.index()).values();
-        Map<MacAddress, VportNumber> places = Access.Direct.stations(found);
-        return Optional.of(new AgentEvent.VportsListed(
-                ImmutableSet.copyOf(vports), ImmutableMap.copyOf(Maps.filterValues(places, vports::contains))));
+    /** The vports of containers by the names of their links. */
+    Map<String, VportNumber> containers() throws NetlinkException {
+        return DatapathState.containers(odp, state.index());
     }
 
     /** Which containers are behind which vports, if it is the bridge. */
     AgentEvent listed(List<Attachment> attached) throws NetlinkException {
-        Map<String, VportNumber> vports = DatapathState.containers(odp, state.index());
+        Map<String, VportNumber> vports = containers();
         ImmutableMap<MacAddress, VportNumber> places = attached.stream()
                 .filter(each -> vports.containsKey(each.hostLink()))
                 .collect(ImmutableMap.toImmutableMap(
@@ -112,7 +94,7 @@ record RunningDatapath(DatapathState state, OdpClient odp, UpcallReader upcalls,
 
     List<FlowStatus> flows() {
         try {
-            return Lists.transform(odp.flows().dump(state.index()), FlowPages::of);
+            return Lists.transform(dump(), FlowPages::of);
         } catch (NetlinkException e) {
             LOG.warn("Cannot list flows for a report: {}", e.getMessage());
             return List.of();

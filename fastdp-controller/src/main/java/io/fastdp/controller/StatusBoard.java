@@ -72,14 +72,13 @@ final class StatusBoard implements AgentControl {
 
     private AgentStatus status(RunningAgent running) {
         Optional<PolicyStatus> enforced = policies().map(PolicyControl::status);
-        AgentStatus plain = running.status(version);
+        AgentStatus plain = running.status().status(version);
         AgentStatus status = enforced.map(plain::with)
                 .orElse(plain)
                 .withProblems(Stream.concat(plain.problems().stream(), companion.problems(plain).stream())
                         .toList());
-        return running.devices()
+        return running.status()
                 .trouble()
-                .or(running.host().exposing()::trouble)
                 .or(() -> companion.obstacle(status))
                 .or(() -> enforced.flatMap(PolicyStatus::obstacle))
                 .map(status::notReady)
@@ -93,7 +92,7 @@ final class StatusBoard implements AgentControl {
 
     @Override
     public Optional<AddressControl> addresses() {
-        return agent().flatMap(running -> running.addresses().map(host -> host));
+        return agent().flatMap(running -> running.attachments().addresses());
     }
 
     @Override
@@ -114,7 +113,7 @@ final class StatusBoard implements AgentControl {
     @Override
     public AgentCounters counters() {
         Durations adds = Objects.requireNonNull(cniAdds.get());
-        return agent().map(running -> running.counters(adds)).orElse(AgentCounters.ZERO);
+        return agent().map(running -> running.counters().counters(adds)).orElse(AgentCounters.ZERO);
     }
 
     @Override
@@ -134,7 +133,7 @@ final class StatusBoard implements AgentControl {
 
     @Override
     public void leave() {
-        agent().ifPresent(RunningAgent::leave);
+        agent().ifPresent(running -> running.leave().run());
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.fastdp.controller;
 
 import com.google.common.collect.Lists;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus;
 import io.fastdp.controller.agent.HeldPeerStatus;
@@ -10,10 +10,12 @@ import io.fastdp.controller.agent.PeerStatus;
 import io.fastdp.controller.agent.RouterSettings;
 import io.fastdp.controller.agent.RouterStatus;
 import io.fastdp.controller.agent.VersionCheck;
+import io.fastdp.controller.bridge.BridgeState;
+import io.fastdp.controller.bridge.DeviceKeeper;
+import io.fastdp.controller.bridge.Exposing;
 import io.fastdp.controller.forwarding.ForwardingState;
-import io.fastdp.controller.forwarding.NeighbourConnection;
-import io.fastdp.controller.forwarding.NeighbourConnection.Carrier;
-import io.fastdp.controller.forwarding.PodMtu;
+import io.fastdp.controller.log.OpenProblems;
+import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.ipam.service.AllocatorHost;
 import io.fastdp.mesh.MeshStatus;
 import io.fastdp.mesh.peer.PeerName;
@@ -24,37 +26,51 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.Supplier;
 
-/** Puts together, when asked, what the status pages show. Used by the thread that asks. */
-final class StatusView {
-    private final RunningAgent agent;
-    private final MeshStatus mesh;
-    private final ForwardingState state;
-
-    StatusView(RunningAgent agent) {
-        this.agent = agent;
-        this.mesh = agent.mesh().status();
-        this.state = agent.state().get();
-    }
+/**
+ * Puts together what the status pages show, on the thread that asks.
+ *
+ * @param clock time since the start, that of the state
+ * @param open problems that last
+ */
+record StatusView(
+        Supplier<MeshStatus> meshStatus,
+        Supplier<ForwardingState> forwarding,
+        Supplier<Duration> clock,
+        BridgeState bridge,
+        DeviceKeeper devices,
+        Optional<RunningDatapath> datapath,
+        boolean hasSleeve,
+        Supplier<PodMtu> mtu,
+        Exposing exposing,
+        Optional<AllocatorHost> addresses,
+        OpenProblems open) {
 
     AgentStatus status(String version) {
-        AgentStatus plain =
-                new AgentStatus(version, true, VersionCheck.DISABLED, router(), datapath()).withProblems(problems());
-        AgentStatus status = agent.host().exposing().rules().map(plain::with).orElse(plain);
-        return agent.addresses().map(host -> status.with(host.status())).orElse(status);
+        MeshStatus mesh = meshStatus.get();
+        ForwardingState state = forwarding.get();
+        DatapathStatus shown = datapath(MacList.of(state, nickNames(mesh), clock.get(), Instant.now()));
+        AgentStatus plain = new AgentStatus(version, true, VersionCheck.DISABLED, router(mesh, state), shown)
+                .withProblems(problems(state));
+        AgentStatus status = exposing.rules().map(plain::with).orElse(plain);
+        return addresses.map(host -> status.with(host.status())).orElse(status);
     }
 
-    private List<String> problems() {
-        List<String> problems = new ArrayList<>(agent.programmer().problems().lines());
-        if (agent.sleeve().isEmpty()) {
+    /** Why this host is not to be used, if so. */
+    Optional<String> trouble() {
+        return devices.trouble().or(exposing::trouble);
+    }
+
+    private List<String> problems(ForwardingState state) {
+        List<String> problems = new ArrayList<>(open.lines());
+        if (!hasSleeve) {
             problems.add("sleeve is off, so that peers which VXLAN does not reach cannot be reached: the log says why");
         }
-        agent.addresses().flatMap(AllocatorHost::clockTrouble).ifPresent(problems::add);
-        Duration now = agent.clock().get();
+        addresses.flatMap(AllocatorHost::clockTrouble).ifPresent(problems::add);
+        Duration now = clock.get();
         state.links().connections().values().stream()
                 .filter(neighbour ->
                         neighbour.excluded().isEmpty() && neighbour.heartbeats().isUnheard(now))
@@ -70,7 +86,8 @@ final class StatusView {
         return problems;
     }
 
-    private RouterStatus router() {
+    private RouterStatus router(MeshStatus mesh, ForwardingState state) {
+        PodMtu pods = mtu.get();
         MeshStatus.Settings settings = mesh.settings();
         return new RouterStatus(
                 new RouterSettings(
@@ -90,21 +107,17 @@ final class StatusView {
                 mesh.broadcastRoutes().stream()
                         .map(r -> new RouterStatus.BroadcastRoute(r.source().toString(), names(r.via())))
                         .toList(),
-                mesh.connections().stream().map(this::connection).toList(),
+                mesh.connections().stream()
+                        .map(each -> ConnectionLine.of(each, state.links(), settings.encryption(), pods.mtu()))
+                        .toList(),
                 mesh.counters().terminations(),
                 mesh.targets(),
-                held(),
-                Optional.of(podMtu()));
+                held(state, nickNames(mesh)),
+                Optional.of(new RouterStatus.PodMtu(pods.mtu(), pods.why())));
     }
 
-    private RouterStatus.PodMtu podMtu() {
-        PodMtu now = agent.mtu().current();
-        return new RouterStatus.PodMtu(now.mtu(), now.why());
-    }
-
-    private List<HeldPeerStatus> held() {
-        Duration now = agent.clock().get();
-        Map<PeerName, String> nickNames = nickNames();
+    private List<HeldPeerStatus> held(ForwardingState state, Map<PeerName, String> nickNames) {
+        Duration now = clock.get();
         List<HeldPeerStatus> held = new ArrayList<>();
         state.held().byName().forEach((name, peer) -> {
             PeerName via = peer.entry().nextHop();
@@ -123,7 +136,7 @@ final class StatusView {
         return held;
     }
 
-    private Map<PeerName, String> nickNames() {
+    private static Map<PeerName, String> nickNames(MeshStatus mesh) {
         Map<PeerName, String> nickNames = new HashMap<>();
         mesh.peers().forEach(p -> nickNames.put(p.summary().name(), p.summary().nickName()));
         return nickNames;
@@ -151,73 +164,16 @@ final class StatusView {
                                 link.established())));
     }
 
-    private ConnectionStatus connection(MeshStatus.ConnectionStatus connection) {
-        ConnectionStatus.State shown =
-                ConnectionStatus.State.valueOf(connection.state().name().toUpperCase(Locale.ROOT));
-        if (connection.remote().isEmpty()) {
-            return new ConnectionStatus(
-                    connection.address(), connection.outbound(), shown, connection.info(), Map.of());
-        }
-        Optional<NeighbourConnection> neighbour = state.links()
-                .first(
-                        connection.remote().get().name(),
-                        n -> connection.connectionUid().equals(OptionalLong.of(n.connectionUid())));
-        Carrier carrier = neighbour.map(state.links()::carrier).orElse(Carrier.NONE);
-        boolean encrypted = neighbour.filter(NeighbourConnection::isEncrypted).isPresent();
-        String info = ConnectionStatus.liveInfo(
-                mesh.settings().encryption(),
-                encrypted,
-                carrier.text(),
-                connection.remote().get().toString());
-        return new ConnectionStatus(
-                connection.address(),
-                connection.outbound(),
-                shown,
-                info,
-                neighbour.map(n -> attributes(n, encrypted)).orElse(Map.of()));
-    }
-
-    private Map<String, Object> attributes(NeighbourConnection neighbour, boolean encrypted) {
-        Map<String, Object> attributes = new HashMap<>();
-        Carrier carrier = state.links().carrier(neighbour);
-        if (carrier != Carrier.NONE) {
-            attributes.put("name", carrier.text());
-            attributes.put(
-                    "mtu",
-                    carrier == Carrier.SLEEVE
-                            ? neighbour.sleeve().mtu()
-                            : neighbour.size().proved() > 0
-                                    ? neighbour.size().proved()
-                                    : agent.mtu().current().mtu());
-            if (encrypted) {
-                attributes.put("encrypted", true);
-            }
-        }
-        state.links().whyNotFastdp(neighbour).ifPresent(reason -> attributes.put("reason", reason.text()));
-        return attributes;
-    }
-
-    private DatapathStatus datapath() {
-        return agent.datapath()
-                .map(datapath -> new DatapathStatus(
+    private DatapathStatus datapath(List<MacStatus> macs) {
+        return datapath.map(it -> new DatapathStatus(
                         true,
                         "",
-                        agent.sniffing(),
-                        datapath.vports(),
-                        datapath::flows,
-                        datapath.upcalls().misses(),
-                        macs()))
+                        bridge.sniffing(),
+                        it.vports(),
+                        it::flows,
+                        it.upcalls().misses(),
+                        macs))
                 .orElseGet(() -> new DatapathStatus(
-                        false,
-                        agent.bridge().whyNotFastdp().orElse(""),
-                        agent.sniffing(),
-                        List.of(),
-                        List::of,
-                        0,
-                        macs()));
-    }
-
-    private List<MacStatus> macs() {
-        return MacList.of(state, nickNames(), agent.clock().get(), Instant.now());
+                        false, bridge.whyNotFastdp().orElse(""), bridge.sniffing(), List.of(), List::of, 0, macs));
     }
 }

@@ -1,20 +1,12 @@
 package io.fastdp.controller;
 
 import io.fastdp.controller.agent.EventQueue;
-import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.DeviceKeeper;
-import io.fastdp.controller.bridge.Mending;
-import io.fastdp.controller.bridge.NeighbourRelay;
-import io.fastdp.controller.bridge.PodLinks;
-import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.kernel.KernelProgrammer;
-import io.fastdp.ipam.AllocatorSnapshot;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.OdpUnavailableException;
-import java.io.Closeable;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,92 +14,41 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Keeps this host as the agent wants it: mends what other programs change, gives up what an earlier life of the host left, and hears who
- * announces an address. Begins once the agent runs.
- */
-record Upkeep(
-        LaunchConfig config,
-        NetlinkKernel kernel,
-        RunningAgent agent,
-        PodLinks links,
-        Consumer<Controller.Ending> ending) {
-    private static final Duration SELDOM = Duration.ofSeconds(10);
+/** Mends what other programs change on this host, and has the agent begin again where only a start helps. */
+final class Upkeep {
     /** {@code ip address flush} looks again after itself, and would remove again what was mended at once. */
     private static final Duration AFTER_ALARM = Duration.ofMillis(200);
 
-    /**
-     * Begins.
-     *
-     * @param saved what was known of addresses at the start
-     * @return ends what has a thread of its own
-     * @throws NetlinkException the kernel gives no socket
-     */
-    Closeable begin(Optional<AllocatorSnapshot> saved) throws NetlinkException {
-        KernelProgrammer programmer = agent.programmer();
-        Mending ofAddresses = new Mending(agent.clock());
-        Mending ofMtu = new Mending(agent.clock());
-        // Each apart, so that what the kernel refuses to one does not end the others.
-        List<Repair> repairs = List.of(
-                new Repair("devices", () -> agent.devices().look()),
-                new Repair(
-                        "the bridge's addresses", () -> agent.host().exposing().keep(agent.attacher(), ofAddresses)),
-                new Repair("the bridge's MTU", () -> {
-                    agent.mtu().restore(links.mtu(), ofMtu);
-                    return false;
-                }));
-        repairs.forEach(each -> programmer.every(DeviceKeeper.INTERVAL, each.what(), () -> each.run(agent)));
-        AtomicBoolean alarmed = new AtomicBoolean();
-        agent.devices().onAlarm(() -> {
-            if (!alarmed.getAndSet(true)) {
-                programmer.later(AFTER_ALARM, "alarm", () -> alarmed.set(false));
-                repairs.forEach(each -> programmer.later(AFTER_ALARM, each.what(), () -> each.run(agent)));
-            }
-        });
-        programmer.every(SELDOM, "attached interfaces", agent::listAttached);
-        programmer.every(WaitingWork.INTERVAL, "waiting work", new WaitingWork(agent.queue(), agent.hang()));
-        Supplier<List<String>> peers = () -> agent.mesh().status().targets();
-        if (agent.bridge().awaitsOpenvswitch()) {
-            programmer.every(AwaitedModule.INTERVAL, "openvswitch", new AwaitedModule(kernel, peers, ending));
-        }
-        agent.addresses().ifPresent(host -> {
-            new BrokenAllocator(host::isBroken, peers, ending).watch(programmer);
-            ClashingExposure.watch(host, programmer, agent.host().exposing(), agent.attacher());
-        });
-        config.ipam().range().ifPresent(range -> {
-            Path note = Path.of(config.identity().dbPrefix() + "former-range");
-            FormerRange former =
-                    new FormerRange(note, range, agent.attacher(), agent.host().exposing());
-            saved.ifPresent(snapshot -> former.saved(snapshot.ring().universe()));
-            programmer.every(SELDOM, "former range", former);
-        });
-        BridgeState bridge = agent.bridge();
-        return bridge.routerPort().isPresent()
-                ? NeighbourRelay.start(
-                        kernel,
-                        bridge.bridge(),
-                        config.datapath().bridge(),
-                        bridge.routerPort().get(),
-                        new AnnouncedAddresses(agent.state(), programmer, agent::listAttached))
-                : () -> {};
-    }
+    private Upkeep() {}
 
     /**
      * Gives the host back what other programs changed.
      *
      * @param work tells whether something was missing
      */
-    private record Repair(String what, Callable<Boolean> work) {
-        void run(RunningAgent agent) throws Exception {
-            if (!agent.devices().isStopped() && work.call()) {
+    record Repair(String what, Callable<Boolean> work) {}
+
+    /** Runs repairs regularly and after each alarm; each apart, so that what the kernel refuses to one does not end the others. */
+    static void mend(KernelProgrammer programmer, DeviceKeeper devices, List<Repair> repairs) {
+        Function<Repair, KernelProgrammer.KernelWork> run = repair -> () -> {
+            if (!devices.isStopped() && repair.work().call()) {
                 // The kernel drops a device's neighbours with its last address, or when it goes down.
-                agent.programmer().auditNeighbours();
+                programmer.auditNeighbours();
             }
-        }
+        };
+        repairs.forEach(each -> programmer.every(DeviceKeeper.INTERVAL, each.what(), run.apply(each)));
+        AtomicBoolean alarmed = new AtomicBoolean();
+        devices.onAlarm(() -> {
+            if (!alarmed.getAndSet(true)) {
+                programmer.later(AFTER_ALARM, "alarm", () -> alarmed.set(false));
+                repairs.forEach(each -> programmer.later(AFTER_ALARM, each.what(), run.apply(each)));
+            }
+        });
     }
 
     /**

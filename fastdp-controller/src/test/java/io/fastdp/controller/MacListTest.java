@@ -82,7 +82,7 @@ class MacListTest {
                         claim(OURS, "02:00:00:00:03:01"),
                         claim(SELF, "02:00:00:00:01:01")))
                 .claims();
-        ForwardingState state = ForwardingState.resumed(SELF, ports(), picture(), List.of(), claims);
+        ForwardingState state = ForwardingState.adopted(SELF, ports(), picture(), List.of(), claims);
 
         assertThat(MacList.of(state, nickNames, Duration.ofSeconds(130), NOON))
                 .containsExactly(
@@ -92,7 +92,7 @@ class MacListTest {
 
     /** A state to which the peer that announces nothing has sent one frame. */
     private static ForwardingState learnt(Duration when) {
-        ForwardingState before = ForwardingState.resumed(
+        ForwardingState before = ForwardingState.adopted(
                 SELF,
                 ports(),
                 picture(),

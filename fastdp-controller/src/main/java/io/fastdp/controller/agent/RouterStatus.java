@@ -21,7 +21,7 @@ public record RouterStatus(
         List<PeerStatus> peers,
         List<UnicastRoute> unicastRoutes,
         List<BroadcastRoute> broadcastRoutes,
-        List<ConnectionStatus> connections,
+        List<ConnectionLine> connections,
         long terminationCount,
         List<String> targets,
         List<HeldPeerStatus> held,

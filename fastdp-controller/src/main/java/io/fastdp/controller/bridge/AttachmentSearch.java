@@ -28,23 +28,23 @@ import java.util.stream.Collectors;
  * compared with that of each namespace of a process, or of a mount of {@code ip netns} or Docker. Confined to one
  * thread.
  */
-final class AttachmentSearch {
+public final class AttachmentSearch {
     private static final List<Path> MOUNTS = List.of(Path.of("/run/netns"), Path.of("/run/docker/netns"));
     private static final Path PROC = Path.of("/proc");
 
     private final RouteNetlink route;
 
-    AttachmentSearch(RouteNetlink route) {
+    public AttachmentSearch(RouteNetlink route) {
         this.route = route;
     }
 
     /** Work in a namespace that contains the other ends of these ports. */
-    interface NamespaceVisitor {
+    public interface NamespaceVisitor {
         void visit(NetworkNamespace namespace, List<Link> ports) throws IOException;
     }
 
     /** Work on a container's end, in its namespace. */
-    interface Visitor {
+    public interface Visitor {
         void visit(Link port, RouteNetlink inside, Link inner) throws IOException;
     }
 
@@ -59,7 +59,7 @@ final class AttachmentSearch {
     }
 
     /** The host ends of containers' interfaces on a bridge. */
-    List<Link> ports(Link bridge) throws NetlinkException {
+    public List<Link> ports(Link bridge) throws NetlinkException {
         return route.links().portsOf(bridge.index()).stream()
                 .filter(port -> port.name().startsWith(DeviceNames.PREFIX)
                         && !port.name().equals(DeviceNames.ROUTER_PORT)
@@ -96,7 +96,7 @@ final class AttachmentSearch {
      *
      * @return the ports whose other ends cannot be found
      */
-    Collection<List<Link>> visit(List<Link> ports, Visitor visitor) throws IOException {
+    public Collection<List<Link>> visit(List<Link> ports, Visitor visitor) throws IOException {
         return visitNamespaces(ports, (namespace, here) -> inside(namespace, here, visitor));
     }
 

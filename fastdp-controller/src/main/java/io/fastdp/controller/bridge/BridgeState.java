@@ -39,4 +39,9 @@ public record BridgeState(
     BridgeState awaitingOpenvswitch() {
         return new BridgeState(bridge, routerPort, capture, fastdp, whyNotFastdp, true);
     }
+
+    /** What frames are captured on, in Weave Net's words. */
+    public String sniffing() {
+        return fastdp.map(it -> it.name() + " (via ODP)").orElse(DeviceNames.CAPTURE + " (via pcap)");
+    }
 }

@@ -19,13 +19,13 @@ import org.slf4j.LoggerFactory;
  * skipped, and correct ones are not written again. Failures are only logged, as the network works without them:
  * {@code /proc/sys} may be read-only.
  */
-final class LinkSettings {
+public final class LinkSettings {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSettings.class);
 
     private LinkSettings() {}
 
     /** A link that must exist. */
-    static Link present(RouteNetlink route, String name) throws IOException {
+    public static Link present(RouteNetlink route, String name) throws IOException {
         return route.links()
                 .get(name)
                 .orElseThrow(() -> new BridgeException("interface \"" + name + "\" vanished while being set up"));
@@ -59,7 +59,7 @@ final class LinkSettings {
     }
 
     /** Router advertisements are meant for hosts, not for links inside the network. */
-    static void refuseRouterAdvertisements(String link) {
+    public static void refuseRouterAdvertisements(String link) {
         ensure("ipv6/conf/" + link + "/accept_ra", 0);
     }
 

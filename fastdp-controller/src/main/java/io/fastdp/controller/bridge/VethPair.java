@@ -12,9 +12,9 @@ import java.util.Optional;
  * @param outer name of the end towards the containers
  * @param inner name of the other end
  */
-record VethPair(String outer, String inner) {
+public record VethPair(String outer, String inner) {
     /** {@code ETH_MAX_MTU}: containers' interfaces limit the size of frames, so links on their path must not. */
-    static final int LARGEST_MTU = 65535;
+    public static final int LARGEST_MTU = 65535;
 
     /** Connects the Linux bridge to the datapath. */
     static final VethPair BRIDGE_TO_DATAPATH = new VethPair(DeviceNames.ROUTER_PORT, DeviceNames.DATAPATH_PORT);

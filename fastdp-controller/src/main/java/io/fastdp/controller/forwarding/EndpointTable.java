@@ -100,7 +100,7 @@ public record EndpointTable(
     }
 
     /** Our own endpoints as an earlier agent claimed them, until the bridge lists its addresses. */
-    EndpointTable resumed(PeerName self) {
+    EndpointTable adopted(PeerName self) {
         Map<MacAddress, LocalEndpoint> ours = new LinkedHashMap<>();
         claims.endpoints(claims.addressesOf(self)).forEach((mac, endpoint) -> {
             if (endpoint.peer().equals(self)) {

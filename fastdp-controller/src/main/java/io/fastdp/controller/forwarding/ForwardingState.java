@@ -39,7 +39,7 @@ public record ForwardingState(
      * @param paths its paths to neighbours
      * @param claims the endpoints it knew
      */
-    public static ForwardingState resumed(
+    public static ForwardingState adopted(
             PeerName self, Ports ports, Picture picture, Iterable<NeighbourPaths.Kept> paths, EndpointClaims claims) {
         NeighbourPaths links = NeighbourPaths.NONE;
         for (NeighbourPaths.Kept path : paths) {
@@ -51,7 +51,7 @@ public record ForwardingState(
                 ports,
                 new KnownMesh(Picture.alone(picture.self()), held),
                 links,
-                EndpointTable.EMPTY.withRemote(claims, self).resumed(self),
+                EndpointTable.EMPTY.withRemote(claims, self).adopted(self),
                 Learning.NOTHING);
     }
 

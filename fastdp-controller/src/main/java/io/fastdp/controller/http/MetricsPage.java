@@ -3,7 +3,7 @@ package io.fastdp.controller.http;
 import io.fastdp.controller.agent.AgentCounters;
 import io.fastdp.controller.agent.AgentCounters.Durations;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.policy.PolicyStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -78,7 +78,7 @@ final class MetricsPage {
     /** As in the original: two series, encrypted and not, for every state and type that occurs. */
     private void connections(AgentStatus status) {
         Map<String, long[]> counts = new TreeMap<>();
-        for (ConnectionStatus connection : status.router().connections()) {
+        for (ConnectionLine connection : status.router().connections()) {
             Object type = connection.attributes().getOrDefault("name", "unknown");
             boolean encrypted = Boolean.TRUE.equals(connection.attributes().get("encrypted"));
             counts.computeIfAbsent(connection.state().text() + " " + type, key -> new long[2])[encrypted ? 1 : 0]++;

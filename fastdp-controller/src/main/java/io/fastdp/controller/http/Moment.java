@@ -2,7 +2,7 @@ package io.fastdp.controller.http;
 
 import io.fastdp.controller.agent.AgentCounters;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.policy.PolicyStatus;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public record Moment(
         int broken = 0;
         Set<String> lines = new HashSet<>(Problems.of(status));
         status.obstacle().ifPresent(lines::add);
-        for (ConnectionStatus connection : status.router().connections()) {
+        for (ConnectionLine connection : status.router().connections()) {
             if (!isToOurself(connection)) {
                 switch (way(connection)) {
                     case "fastdp" -> fastdp++;
@@ -89,19 +89,19 @@ public record Moment(
     }
 
     /** An agent dials itself, too, until it knows that it is the one. */
-    static boolean isToOurself(ConnectionStatus connection) {
+    static boolean isToOurself(ConnectionLine connection) {
         return connection.info().startsWith("cannot connect to ourself");
     }
 
     /** By which overlay frames go; else the connection's state. */
-    static String way(ConnectionStatus connection) {
-        return connection.state() == ConnectionStatus.State.ESTABLISHED
+    static String way(ConnectionLine connection) {
+        return connection.state() == ConnectionLine.State.ESTABLISHED
                 ? String.valueOf(connection.attributes().getOrDefault("name", "none"))
                 : connection.state().text();
     }
 
     /** What is the same while a connection carries frames in the same way; attempts that fail one after another are one. */
-    static String standing(ConnectionStatus connection) {
+    static String standing(ConnectionLine connection) {
         boolean fails = !connection.info().isEmpty() && connection.attributes().isEmpty();
         return connection.address() + " " + (fails ? "fails" : way(connection));
     }

@@ -1,7 +1,7 @@
 package io.fastdp.controller.http;
 
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.RouterSettings;
 import io.fastdp.controller.doctor.Finding;
 import io.fastdp.controller.policy.PolicyStatus;
@@ -105,7 +105,7 @@ final class PageFields {
                 .toList();
     }
 
-    private Fields attempt(ConnectionStatus connection) {
+    private Fields attempt(ConnectionLine connection) {
         Fields fields = new Fields()
                 .with("address", connection.address())
                 .with("state", connection.state().text())

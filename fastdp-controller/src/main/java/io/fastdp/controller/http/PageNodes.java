@@ -1,7 +1,7 @@
 package io.fastdp.controller.http;
 
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.HeldPeerStatus;
 import io.fastdp.controller.agent.PeerStatus;
 import io.fastdp.controller.agent.RouterStatus;
@@ -111,7 +111,7 @@ final class PageNodes {
                 .toList();
     }
 
-    private Optional<ConnectionStatus> connection(String peer, String self) {
+    private Optional<ConnectionLine> connection(String peer, String self) {
         return Optional.ofNullable(peers.get(self)).stream()
                 .flatMap(ours -> ours.links().stream())
                 .filter(link -> link.name().equals(peer))
@@ -120,7 +120,7 @@ final class PageNodes {
                 .findFirst();
     }
 
-    private void direct(Fields fields, ConnectionStatus connection) {
+    private void direct(Fields fields, ConnectionLine connection) {
         Map<String, Object> attributes = connection.attributes();
         fields.with("way", Moment.way(connection)).with("address", connection.address());
         attributes.forEach((name, value) -> {

@@ -1,8 +1,8 @@
 package io.fastdp.controller.http;
 
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
-import io.fastdp.controller.agent.ConnectionStatus.State;
+import io.fastdp.controller.agent.ConnectionLine;
+import io.fastdp.controller.agent.ConnectionLine.State;
 import io.fastdp.ipam.AllocatorStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class Problems {
         return all;
     }
 
-    private static List<String> unconnected(List<ConnectionStatus> connections) {
+    private static List<String> unconnected(List<ConnectionLine> connections) {
         List<String> failed = connections.stream()
                 .filter(c -> c.state() == State.FAILED || c.state() == State.RETRYING)
                 .filter(c -> !c.info().startsWith("cannot connect to ourself"))
@@ -40,10 +40,10 @@ final class Problems {
         return some;
     }
 
-    private static void bySleeve(List<ConnectionStatus> connections, List<String> all) {
-        List<ConnectionStatus> live =
+    private static void bySleeve(List<ConnectionLine> connections, List<String> all) {
+        List<ConnectionLine> live =
                 connections.stream().filter(c -> c.state() == State.ESTABLISHED).toList();
-        List<ConnectionStatus> slow = live.stream()
+        List<ConnectionLine> slow = live.stream()
                 .filter(c -> "sleeve".equals(c.attributes().get("name")))
                 .filter(c -> c.attributes().containsKey("reason"))
                 .toList();

@@ -2,7 +2,7 @@ package io.fastdp.controller.http;
 
 import com.google.common.collect.Lists;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.DatapathStatus.FlowStatus;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus;
@@ -149,7 +149,7 @@ final class Report {
         return new Fields().with("Source", route.source()).withList("Via", route.via());
     }
 
-    private static Fields connection(ConnectionStatus connection) {
+    private static Fields connection(ConnectionLine connection) {
         Fields line = new Fields()
                 .with("Address", connection.address())
                 .with("Outbound", connection.outbound())

@@ -2,8 +2,8 @@ package io.fastdp.controller.http;
 
 import com.google.common.collect.Iterators;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
-import io.fastdp.controller.agent.ConnectionStatus.State;
+import io.fastdp.controller.agent.ConnectionLine;
+import io.fastdp.controller.agent.ConnectionLine.State;
 import io.fastdp.controller.agent.HeldPeerStatus;
 import io.fastdp.controller.agent.PeerStatus;
 import io.fastdp.controller.agent.RouterSettings;
@@ -99,7 +99,7 @@ final class StatusText {
     static String connections(AgentStatus status) {
         StringBuilder page = new StringBuilder();
         RouterStatus router = status.router();
-        for (ConnectionStatus connection : router.connections()) {
+        for (ConnectionLine connection : router.connections()) {
             page.append(arrow(connection.outbound()));
             padded(page, connection.address(), ADDRESS_WIDTH);
             padded(page, connection.state().text(), STATE_WIDTH);
@@ -167,7 +167,7 @@ final class StatusText {
         return min == max ? Integer.toString(min) : min + ".." + max;
     }
 
-    private static String connectionCounts(List<ConnectionStatus> connections) {
+    private static String connectionCounts(List<ConnectionLine> connections) {
         List<String> counts = new ArrayList<>();
         for (State state : State.values()) {
             long count = connections.stream().filter(c -> c.state() == state).count();

@@ -78,17 +78,17 @@ public final class DatapathFlows {
     }
 
     /**
-     * Takes over the flows found in the datapath. Flows without a UFID get one, so that they can be replaced without a
+     * Adopts the flows of the datapath. Flows without a UFID get one, so that they can be replaced without a
      * gap.
      */
-    void adopt(List<Flow> found) throws NetlinkException {
-        List<Flow> adopted = new ArrayList<>();
+    void adopt(List<Flow> flows) throws NetlinkException {
+        List<Flow> withUfid = new ArrayList<>();
         List<Flow> keyed = new ArrayList<>();
-        found.forEach(flow -> (flow.ufid().isPresent() ? adopted : keyed).add(flow));
+        flows.forEach(flow -> (flow.ufid().isPresent() ? withUfid : keyed).add(flow));
         if (!keyed.isEmpty()) {
-            adopted.addAll(identified(keyed));
+            withUfid.addAll(identified(keyed));
         }
-        table.adopt(adopted);
+        table.adopt(withUfid);
         counters.installed(table.size());
     }
 
@@ -206,11 +206,11 @@ public final class DatapathFlows {
     }
 
     /**
-     * Deletes the unwanted flows found at the start, of which one overlaps with a wanted flow, and tries the wanted
+     * Deletes the unwanted adopted flows, of which one overlaps with a wanted flow, and tries the wanted
      * ones again.
      */
     private void unblock() throws NetlinkException {
-        table.disinherit();
+        table.endAdoption();
         FlowTable.Difference rest = table.difference(current);
         delete(rest);
         for (FlowPut put : put(rest.puts())) {
@@ -219,15 +219,15 @@ public final class DatapathFlows {
         }
     }
 
-    /** Deletes the flows found at the start that are not in the plan. */
-    void disinherit() throws NetlinkException {
-        table.disinherit();
+    /** Deletes the adopted flows that are not in the plan. */
+    void endAdoption() throws NetlinkException {
+        table.endAdoption();
         converge();
     }
 
     /** Deletes the unplanned flows that an agent or Weave Net's router left when it ended. */
-    void disinheritReleased() throws NetlinkException {
-        table.disinherit(released);
+    void endAdoptionOfReleased() throws NetlinkException {
+        table.endAdoption(released);
         converge();
     }
 

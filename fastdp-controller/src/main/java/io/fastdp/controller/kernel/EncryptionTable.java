@@ -1,9 +1,7 @@
 package io.fastdp.controller.kernel;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.AgentEvent;
-import io.fastdp.controller.forwarding.Encryption;
 import io.fastdp.controller.forwarding.EncryptionPlan;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.Errno;
@@ -11,7 +9,6 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.xfrm.AeadKey;
 import io.fastdp.netlink.xfrm.Association;
 import io.fastdp.netlink.xfrm.Direction;
-import io.fastdp.netlink.xfrm.InstalledAssociation;
 import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.netlink.xfrm.XfrmNetlink;
 import java.net.Inet4Address;
@@ -71,38 +68,23 @@ final class EncryptionTable {
     private ImmutableSet<Association> told = ImmutableSet.of();
 
     /**
-     * A table of the associations and policies that an earlier agent left.
+     * Adopts the associations and policies that an earlier agent left.
      *
      * @param clock time that never jumps
-     * @throws NetlinkException the kernel does not list them
      */
-    static EncryptionTable adopt(XfrmNetlink ipsec, EventSink events, Supplier<Duration> clock)
-            throws NetlinkException {
-        EncryptionTable table = new EncryptionTable(ipsec, events, clock);
-        table.read();
-        return table;
-    }
-
-    private EncryptionTable(XfrmNetlink ipsec, EventSink events, Supplier<Duration> clock) {
-        this.ipsec = ipsec;
+    EncryptionTable(InstalledIpsec adopted, EventSink events, Supplier<Duration> clock) {
+        this.ipsec = adopted.socket();
         this.events = events;
         this.clock = clock;
+        know(adopted);
     }
 
-    private ImmutableMap<Association, InstalledAssociation> read() throws NetlinkException {
-        ImmutableMap<Association, InstalledAssociation> used = ipsec.associations().stream()
-                .filter(each -> each.association().reqId() == Encryption.REQ_ID)
-                .collect(ImmutableMap.toImmutableMap(InstalledAssociation::association, each -> each));
-        ImmutableSet<Policy> found = ipsec.policies().stream()
-                .filter(each -> each.reqId() == Encryption.REQ_ID)
-                .collect(ImmutableSet.toImmutableSet());
-        // After both requests succeeded, so that a failed one leaves the known state alone.
+    private void know(InstalledIpsec installed) {
         associations.clear();
-        associations.addAll(used.keySet());
+        associations.addAll(installed.associations().keySet());
         policies.clear();
-        policies.addAll(found);
+        policies.addAll(installed.policies());
         uncertain.clear();
-        return used;
     }
 
     /** How many associations and policies of ours the kernel has. */
@@ -122,10 +104,14 @@ final class EncryptionTable {
      */
     void audit() throws NetlinkException {
         int before = size();
-        if (!wanted || (before == 0 && current.equals(EncryptionPlan.NOTHING))) {
+        if (before == 0 && current.equals(EncryptionPlan.NOTHING)) {
             return; // Nothing is encrypted here, as on most nodes.
         }
-        ImmutableMap<Association, InstalledAssociation> used = read();
+        InstalledIpsec installed = InstalledIpsec.read(ipsec);
+        know(installed);
+        if (!wanted) {
+            return;
+        }
         if (size() < before) {
             LOG.warn(
                     "{} of our IPsec associations and policies were removed by others; making them again",
@@ -133,7 +119,7 @@ final class EncryptionTable {
         }
         if (!current.associations().isEmpty()) {
             // Before restored associations are reported as installed.
-            events.post(new AgentEvent.AssociationsUsed(used));
+            events.post(new AgentEvent.AssociationsUsed(installed.associations()));
         }
         converge();
     }

@@ -23,14 +23,14 @@ import java.util.function.Supplier;
  * The flows known to be in the kernel, and their difference to a plan. No I/O; confined to one thread.
  *
  * <p>A flow is identified by its match. Its UFID stays while its actions are replaced, so that the kernel replaces them
- * atomically. Flows found at the start keep their UFID.
+ * atomically. Adopted flows keep their UFID.
  */
 final class FlowTable {
     private final Supplier<Ufid> nextUfid;
     private final Map<FlowMatch, Installed> installed = new HashMap<>();
 
-    /** Matches found at the start that no plan has contained yet. */
-    private final Set<FlowMatch> inherited = new LinkedHashSet<>();
+    /** Adopted matches that no plan has contained yet. */
+    private final Set<FlowMatch> adopted = new LinkedHashSet<>();
 
     private record Installed(Ufid ufid, List<Action> actions) {}
 
@@ -51,7 +51,7 @@ final class FlowTable {
     }
 
     /**
-     * Takes over the dumped flows that have a UFID. They are kept until {@link #disinherit}, even if no plan contains
+     * Adopts the dumped flows that have a UFID. They are kept until {@link #endAdoption}, even if no plan contains
      * them.
      */
     void adopt(Collection<Flow> flows) {
@@ -59,19 +59,19 @@ final class FlowTable {
             flow.ufid().ifPresent(ufid -> {
                 FlowMatch match = flow.match().normalised();
                 installed.put(match, new Installed(ufid, flow.actions()));
-                inherited.add(match);
+                adopted.add(match);
             });
         }
     }
 
-    /** Lets unplanned flows that were found at the start be deleted like any other. */
-    void disinherit() {
-        inherited.clear();
+    /** Lets unplanned adopted flows be deleted like any other. */
+    void endAdoption() {
+        adopted.clear();
     }
 
     /** The same for these flows only. */
-    void disinherit(Set<Ufid> which) {
-        inherited.removeIf(match -> {
+    void endAdoption(Set<Ufid> which) {
+        adopted.removeIf(match -> {
             Installed there = installed.get(match);
             return there == null || which.contains(there.ufid());
         });
@@ -85,7 +85,7 @@ final class FlowTable {
         plan.forEach((match, planned) -> compare(match, planned.actions(), puts, kept));
         List<Ufid> deletes = new ArrayList<>();
         installed.forEach((match, there) -> {
-            if (!kept.contains(there) && !inherited.contains(match)) {
+            if (!kept.contains(there) && !adopted.contains(match)) {
                 deletes.add(there.ufid());
             }
         });
@@ -112,8 +112,8 @@ final class FlowTable {
     /** Adds a request to {@code puts} unless the kernel has this flow, and its flow of that match to {@code kept}. */
     private void compare(FlowMatch match, List<Action> actions, List<FlowPut> puts, Set<Installed> kept) {
         FlowMatch normal = match.normalised();
-        if (!inherited.isEmpty()) {
-            inherited.remove(normal);
+        if (!adopted.isEmpty()) {
+            adopted.remove(normal);
         }
         Installed there = installed.get(normal);
         if (there == null) {

@@ -14,7 +14,6 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Policy;
-import io.fastdp.netlink.xfrm.XfrmNetlink;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.Flow;
 import io.fastdp.odp.PacketOut;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * the kernel, and sends single frames. Thread-safe; all work happens on its own thread, {@code fastdp-kernel}, so that
  * decisions never wait for the kernel.
  *
- * <p>Of several waiting plans only the newest is applied. Flows found at the start are not deleted before
+ * <p>Of several waiting plans only the newest is applied. Adopted flows are not deleted before
  * {@link #ADOPTION_GRACE} has passed, unless they overlap with a wanted one.
  */
 public final class KernelProgrammer implements AutoCloseable {
@@ -98,15 +97,16 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     /**
-     * Takes over the kernel's flows and starts the audits.
+     * Adopts the kernel's flows and IPsec, and starts the audits.
      *
-     * @param found the flows of the datapath, if there is one
-     * @throws NetlinkException the flows cannot be taken over
+     * @param ipsec absent if the kernel has none
+     * @throws NetlinkException the flows cannot be adopted
      */
-    public void start(List<Flow> found) throws NetlinkException {
+    public void adopt(List<Flow> adopted, Optional<InstalledIpsec> ipsec) throws NetlinkException {
+        ipsec.ifPresent(it -> encryption = new EncryptionTable(it, events, () -> Duration.ofNanos(System.nanoTime())));
         if (flows.isPresent()) {
-            flows.get().adopt(found);
-            later(ADOPTION_GRACE, "end of adoption", this::disinherit);
+            flows.get().adopt(adopted);
+            later(ADOPTION_GRACE, "end of adoption", this::deleteAdopted);
         }
         every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
         every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
@@ -128,19 +128,9 @@ public final class KernelProgrammer implements AutoCloseable {
         };
     }
 
-    /**
-     * Takes over the IPsec state of an earlier agent and applies encryption plans to it. To be called before
-     * {@link #start}.
-     *
-     * @throws NetlinkException the kernel does not list its IPsec state
-     */
-    public void encryptWith(XfrmNetlink ipsec) throws NetlinkException {
-        encryption = EncryptionTable.adopt(ipsec, events, () -> Duration.ofNanos(System.nanoTime()));
-    }
-
-    /** Deletes unwanted flows found at the start, without waiting for the mesh any longer. */
+    /** Deletes unwanted adopted flows, without waiting for the mesh any longer. */
     public void endAdoption() {
-        run("end of adoption", this::disinherit);
+        run("end of adoption", this::deleteAdopted);
     }
 
     /**
@@ -151,7 +141,7 @@ public final class KernelProgrammer implements AutoCloseable {
     public void endAdoptionOfReleased() {
         run("flows left in order", () -> {
             if (flows.isPresent()) {
-                flows.get().disinheritReleased();
+                flows.get().endAdoptionOfReleased();
             }
         });
     }
@@ -343,9 +333,9 @@ public final class KernelProgrammer implements AutoCloseable {
         events.post(used);
     }
 
-    void disinherit() throws NetlinkException {
+    void deleteAdopted() throws NetlinkException {
         if (flows.isPresent()) {
-            flows.get().disinherit();
+            flows.get().endAdoption();
         }
     }
 

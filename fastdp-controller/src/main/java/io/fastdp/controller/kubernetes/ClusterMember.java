@@ -3,7 +3,7 @@ package io.fastdp.controller.kubernetes;
 import io.fastdp.controller.Companion;
 import io.fastdp.controller.agent.AgentControl;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.config.PolicyOptions;
 import io.fastdp.controller.forwarding.Step;
 import io.fastdp.controller.policy.PolicyAgent;
@@ -286,11 +286,11 @@ public final class ClusterMember implements KubernetesCluster {
             if (!exposed) {
                 return Optional.of("the bridge has no address yet");
             }
-            List<ConnectionStatus> connections = status.router().connections();
+            List<ConnectionLine> connections = status.router().connections();
             boolean alone = status.router().targets().isEmpty() && connections.isEmpty() && !unclear;
             // One connection suffices: it relays frames for other nodes, and a dead node must not make all others
             // unready.
-            boolean reaches = connections.stream().anyMatch(each -> each.state() == ConnectionStatus.State.ESTABLISHED);
+            boolean reaches = connections.stream().anyMatch(each -> each.state() == ConnectionLine.State.ESTABLISHED);
             return alone || reaches
                     ? Optional.empty()
                     : Optional.of(

@@ -130,7 +130,7 @@ class EncryptionTest {
         Scene before = Scene.in("1-2", 1);
         before.announce(1, new int[] {2, 1});
         NeighbourPaths.Kept plain = new NeighbourPaths.Kept(link, false);
-        scene.state = ForwardingState.resumed(
+        scene.state = ForwardingState.adopted(
                 scene.state.self(),
                 scene.state.ports(),
                 before.state.picture(),
@@ -147,7 +147,7 @@ class EncryptionTest {
     }
 
     private ForwardingState resumed(NeighbourPaths.Kept path) {
-        return ForwardingState.resumed(
+        return ForwardingState.adopted(
                 scene.state.self(), scene.state.ports(), scene.state.picture(), List.of(path), EndpointClaims.NONE);
     }
 

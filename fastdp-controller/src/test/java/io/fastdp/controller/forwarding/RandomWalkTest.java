@@ -402,7 +402,7 @@ class RandomWalkTest {
             }
             SavedState saved = SavedState.fromJson(
                     SavedState.of(state, EndpointClaims.NONE).toJson());
-            ForwardingState resumed = ForwardingState.resumed(
+            ForwardingState resumed = ForwardingState.adopted(
                     state.self(), state.ports(), saved.picture(), saved.paths(), saved.endpointClaims());
             ForwardingState same = resumed.withEndpoints(state.endpoints()).withLearning(state.learning());
 

@@ -40,7 +40,7 @@ class RestartTest {
         SavedState saved =
                 SavedState.fromJson(SavedState.of(before.state, claims).toJson());
         Scene after = Scene.of(before.self);
-        after.state = ForwardingState.resumed(
+        after.state = ForwardingState.adopted(
                 after.state.self(), before.state.ports(), saved.picture(), saved.paths(), saved.endpointClaims());
         return after;
     }

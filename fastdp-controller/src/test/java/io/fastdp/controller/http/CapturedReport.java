@@ -3,7 +3,7 @@ package io.fastdp.controller.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.DatapathStatus.FlowStatus;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus;
@@ -158,7 +158,7 @@ final class CapturedReport {
                                 link.get("Established").booleanValue())));
     }
 
-    private static ConnectionStatus connection(JsonNode connection) {
+    private static ConnectionLine connection(JsonNode connection) {
         Map<String, Object> attributes = new HashMap<>();
         connection
                 .get("Attrs")
@@ -168,10 +168,10 @@ final class CapturedReport {
                         entry.getValue().isNumber()
                                 ? entry.getValue().intValue()
                                 : entry.getValue().asText()));
-        return new ConnectionStatus(
+        return new ConnectionLine(
                 text(connection, "Address"),
                 connection.get("Outbound").booleanValue(),
-                ConnectionStatus.State.valueOf(text(connection, "State").toUpperCase(java.util.Locale.ROOT)),
+                ConnectionLine.State.valueOf(text(connection, "State").toUpperCase(java.util.Locale.ROOT)),
                 text(connection, "Info"),
                 attributes);
     }

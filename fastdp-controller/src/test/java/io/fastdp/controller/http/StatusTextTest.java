@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Joiner;
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
-import io.fastdp.controller.agent.ConnectionStatus.State;
+import io.fastdp.controller.agent.ConnectionLine;
+import io.fastdp.controller.agent.ConnectionLine.State;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.HeldPeerStatus;
 import io.fastdp.controller.agent.PeerStatus;
@@ -60,26 +60,26 @@ class StatusTextTest {
 
     @Test
     void everyConnectionStateHasItsLayout() {
-        List<ConnectionStatus> connections = List.of(
-                new ConnectionStatus(
+        List<ConnectionLine> connections = List.of(
+                new ConnectionLine(
                         "192.0.2.12:33866",
                         false,
                         State.ESTABLISHED,
-                        ConnectionStatus.liveInfo(false, false, "fastdp", "7e:21:4a:70:2f:45(node-b)"),
+                        ConnectionLine.liveInfo(false, false, "fastdp", "7e:21:4a:70:2f:45(node-b)"),
                         Map.of("name", "fastdp", "mtu", 1376)),
-                new ConnectionStatus(
+                new ConnectionLine(
                         "192.0.2.13:6783",
                         true,
                         State.ESTABLISHED,
-                        ConnectionStatus.liveInfo(true, true, "sleeve", "7e:ae:cd:d5:23:8d(node-c)"),
+                        ConnectionLine.liveInfo(true, true, "sleeve", "7e:ae:cd:d5:23:8d(node-c)"),
                         Map.of("name", "sleeve", "mtu", 1414, "encrypted", true)),
-                new ConnectionStatus(
+                new ConnectionLine(
                         "192.0.2.14:6783",
                         true,
                         State.PENDING,
-                        ConnectionStatus.liveInfo(true, false, "none", "66:c4:47:c6:65:bf(node-d)"),
+                        ConnectionLine.liveInfo(true, false, "none", "66:c4:47:c6:65:bf(node-d)"),
                         Map.of()),
-                new ConnectionStatus("192.0.2.17:6783", true, State.CONNECTING, "", Map.of()));
+                new ConnectionLine("192.0.2.17:6783", true, State.CONNECTING, "", Map.of()));
 
         String page = StatusText.connections(status(connections, List.of()));
 
@@ -115,10 +115,10 @@ class StatusTextTest {
 
     @Test
     void theOverviewBeginsWithWhatIsWrong() {
-        ConnectionStatus well = live("192.0.2.1:6783", Map.of("name", "fastdp"));
-        ConnectionStatus wanted = live("192.0.2.2:6783", Map.of("name", "sleeve"));
-        ConnectionStatus slow = live("192.0.2.3:6783", Map.of("name", "sleeve", "reason", "UDP 6784 is silent"));
-        List<ConnectionStatus> connections = new ArrayList<>(List.of(well, wanted, slow));
+        ConnectionLine well = live("192.0.2.1:6783", Map.of("name", "fastdp"));
+        ConnectionLine wanted = live("192.0.2.2:6783", Map.of("name", "sleeve"));
+        ConnectionLine slow = live("192.0.2.3:6783", Map.of("name", "sleeve", "reason", "UDP 6784 is silent"));
+        List<ConnectionLine> connections = new ArrayList<>(List.of(well, wanted, slow));
         connections.add(failed("192.0.2.9:6783", "cannot connect to ourself, retry: never"));
         for (int host = 10; host < 15; host++) {
             connections.add(failed("192.0.2." + host + ":6783", "connection refused"));
@@ -149,17 +149,17 @@ class StatusTextTest {
         assertThat(page).contains("HostRules: iptables (legacy)\n").doesNotContain("Problem");
     }
 
-    private static ConnectionStatus live(String address, Map<String, Object> attributes) {
-        return new ConnectionStatus(address, true, State.ESTABLISHED, "", attributes);
+    private static ConnectionLine live(String address, Map<String, Object> attributes) {
+        return new ConnectionLine(address, true, State.ESTABLISHED, "", attributes);
     }
 
-    private static ConnectionStatus failed(String address, String why) {
-        return new ConnectionStatus(address, true, State.FAILED, why, Map.of());
+    private static ConnectionLine failed(String address, String why) {
+        return new ConnectionLine(address, true, State.FAILED, why, Map.of());
     }
 
     @Test
     void peersThatAreHeldShowBesideTheConnectionThatFailed() {
-        List<ConnectionStatus> connections = List.of(new ConnectionStatus(
+        List<ConnectionLine> connections = List.of(new ConnectionLine(
                 "172.17.0.12:6783", true, State.FAILED, "connection refused, retry: in 2s", Map.of()));
 
         String page = StatusText.connections(status(connections, List.of(), List.of(NEIGHBOUR, BEHIND_IT)));
@@ -211,12 +211,12 @@ class StatusTextTest {
         return pages.overview(status).lines().findFirst().orElseThrow();
     }
 
-    private static AgentStatus status(List<ConnectionStatus> connections, List<PeerStatus> peers) {
+    private static AgentStatus status(List<ConnectionLine> connections, List<PeerStatus> peers) {
         return status(connections, peers, List.of());
     }
 
     private static AgentStatus status(
-            List<ConnectionStatus> connections, List<PeerStatus> peers, List<HeldPeerStatus> held) {
+            List<ConnectionLine> connections, List<PeerStatus> peers, List<HeldPeerStatus> held) {
         RouterSettings settings = new RouterSettings(
                 "00:00:00:00:00:01", "a", 6783, 2, 2, true, false, List.of("10.0.0.0/8", "172.16.0.0/12"));
         RouterStatus router = new RouterStatus(

@@ -46,7 +46,7 @@ class EncryptionTableTest {
     @BeforeEach
     void open() throws NetlinkException {
         ipsec = XfrmNetlink.open(kernel);
-        table = EncryptionTable.adopt(ipsec, events::add, () -> now);
+        table = new EncryptionTable(InstalledIpsec.read(ipsec), events::add, () -> now);
     }
 
     @AfterEach
@@ -137,7 +137,7 @@ class EncryptionTableTest {
         kernel.changes();
         events.clear();
 
-        EncryptionTable next = EncryptionTable.adopt(ipsec, events::add, () -> now);
+        EncryptionTable next = new EncryptionTable(InstalledIpsec.read(ipsec), events::add, () -> now);
         next.want(kept());
         now = EncryptionTable.GRACE;
         next.audit();
@@ -177,7 +177,7 @@ class EncryptionTableTest {
         assertThat(ipsec.policies()).hasSize(4);
         kernel.changes();
 
-        EncryptionTable next = EncryptionTable.adopt(ipsec, events::add, () -> now);
+        EncryptionTable next = new EncryptionTable(InstalledIpsec.read(ipsec), events::add, () -> now);
         next.audit();
         assertThat(kernel.changes()).as("before anything is wanted").isEmpty();
 
@@ -192,7 +192,7 @@ class EncryptionTableTest {
         ipsec.add(foreign, KEY);
         ipsec.put(foreignPolicy);
 
-        EncryptionTable next = EncryptionTable.adopt(ipsec, events::add, () -> now);
+        EncryptionTable next = new EncryptionTable(InstalledIpsec.read(ipsec), events::add, () -> now);
         next.want(EncryptionPlan.NOTHING);
         now = EncryptionTable.GRACE.multipliedBy(2);
         next.audit();

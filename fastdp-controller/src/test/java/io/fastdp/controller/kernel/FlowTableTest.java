@@ -66,7 +66,7 @@ class FlowTableTest {
         table.adopt(List.of(flow(1, 1, Optional.of(OLD))));
 
         assertThat(table.difference(FlowPlan.EMPTY).isEmpty()).isTrue();
-        table.disinherit();
+        table.endAdoption();
         Difference after = table.difference(FlowPlan.EMPTY);
 
         assertThat(after.deletes()).containsExactly(OLD);
@@ -79,7 +79,7 @@ class FlowTableTest {
         Ufid released = new Ufid(9, 8);
         table.adopt(List.of(flow(1, 1, Optional.of(OLD)), flow(2, 1, Optional.of(released))));
 
-        table.disinherit(Set.of(released));
+        table.endAdoption(Set.of(released));
 
         assertThat(table.difference(FlowPlan.EMPTY).deletes()).containsExactly(released);
     }

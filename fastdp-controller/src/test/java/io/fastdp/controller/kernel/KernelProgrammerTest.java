@@ -102,7 +102,7 @@ class KernelProgrammerTest {
 
         KernelProgrammer second = started();
         want(second, plan(to(2, OUT), to(1, OUT)));
-        run(second, second::disinherit);
+        run(second, second::deleteAdopted);
 
         assertThat(kernel.flows(datapath)).isEqualTo(before);
         assertThat(second.counters().programmed()).isZero();
@@ -144,7 +144,7 @@ class KernelProgrammerTest {
         run(programmer, programmer::audit);
         assertThat(kernel.flows(datapath)).hasSize(3);
 
-        run(programmer, programmer::disinherit);
+        run(programmer, programmer::deleteAdopted);
         assertThat(table()).isEqualTo("in_port(1),eth(dst=02:00:00:00:00:01) -> 2");
     }
 
@@ -282,7 +282,7 @@ class KernelProgrammerTest {
     @Test
     void anAuditReplacesAnOverlappingForeignFlow() throws Exception {
         KernelProgrammer programmer = started();
-        run(programmer, programmer::disinherit);
+        run(programmer, programmer::deleteAdopted);
         install(FlowPut.of(anyFromBridge(), List.of()));
         want(programmer, plan(to(1, OUT)));
         assertThat(table()).isEqualTo("in_port(1) -> drop");
@@ -298,7 +298,7 @@ class KernelProgrammerTest {
         KernelProgrammer programmer = started();
 
         run(programmer, programmer::audit);
-        run(programmer, programmer::disinherit);
+        run(programmer, programmer::deleteAdopted);
 
         assertThat(kernel.flows(datapath)).isEmpty();
         assertThat(programmer.counters().foreign()).isZero();
@@ -502,7 +502,7 @@ class KernelProgrammerTest {
 
         programmer.send(new byte[60], List.of(OUT));
         want(programmer, FlowPlan.EMPTY);
-        run(programmer, programmer::disinherit);
+        run(programmer, programmer::deleteAdopted);
 
         assertThat(kernel.takeExecutions()).isEmpty();
         assertThat(events.poll(30, TimeUnit.SECONDS))
@@ -525,7 +525,7 @@ class KernelProgrammerTest {
         KernelProgrammer programmer = new KernelProgrammer(
                 flows, new BridgeNeighbours(route, new LinkIndex(1), Optional.of(new LinkIndex(2))), events::add);
         open.add(0, programmer);
-        programmer.start(client().flows().dump(datapath));
+        programmer.adopt(client().flows().dump(datapath), Optional.empty());
         return programmer;
     }
 

@@ -218,7 +218,7 @@ class KeyRenewalWalkTest {
             this.ipsec = XfrmNetlink.open(kernel);
             this.overlay = overlay();
             this.state = ForwardingState.alone(name(number), Ports.NONE, Picture.alone(ShortId.of(number)));
-            this.table = EncryptionTable.adopt(ipsec, events::add, () -> now);
+            this.table = new EncryptionTable(InstalledIpsec.read(ipsec), events::add, () -> now);
         }
 
         private static PeerName name(int number) {
@@ -315,14 +315,14 @@ class KeyRenewalWalkTest {
             settled = false;
             events.clear();
             VxlanPath link = new VxlanPath(name(other()), address(number), address(other()), 6784);
-            state = ForwardingState.resumed(
+            state = ForwardingState.adopted(
                     name(number),
                     Ports.NONE,
                     state.picture(),
                     List.of(new NeighbourPaths.Kept(link, true)),
                     EndpointClaims.NONE);
             overlay = overlay();
-            table = EncryptionTable.adopt(ipsec, events::add, () -> now);
+            table = new EncryptionTable(InstalledIpsec.read(ipsec), events::add, () -> now);
             table.want(EncryptionPlan.of(state));
         }
 

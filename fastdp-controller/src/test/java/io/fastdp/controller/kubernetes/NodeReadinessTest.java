@@ -3,7 +3,7 @@ package io.fastdp.controller.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
+import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.RouterStatus;
 import io.fastdp.controller.agent.VersionCheck;
@@ -65,20 +65,20 @@ class NodeReadinessTest {
     @Test
     void aNodeThatReachesNoOtherIsNotReady() {
         assertThat(ClusterMember.NodeReadiness.obstacle(
-                        status(true, List.of(ConnectionStatus.State.RETRYING)), true, false))
+                        status(true, List.of(ConnectionLine.State.RETRYING)), true, false))
                 .contains("no other node can be reached: 1 connections, none established");
     }
 
     @Test
     void nodeThatReachesOneOtherIsReady() {
         assertThat(ClusterMember.NodeReadiness.obstacle(
-                        status(true, List.of(ConnectionStatus.State.FAILED, ConnectionStatus.State.ESTABLISHED)),
+                        status(true, List.of(ConnectionLine.State.FAILED, ConnectionLine.State.ESTABLISHED)),
                         true,
                         false))
                 .isEmpty();
     }
 
-    private static AgentStatus status(boolean ring, List<ConnectionStatus.State> connections) {
+    private static AgentStatus status(boolean ring, List<ConnectionLine.State> connections) {
         AllocatorStatus ipam = ipam(
                 ring ? "ready" : "awaiting consensus",
                 ring ? List.of(entry(true)) : List.of(),
@@ -89,7 +89,7 @@ class NodeReadinessTest {
                 List.of(),
                 List.of(),
                 connections.stream()
-                        .map(state -> new ConnectionStatus("192.0.2.12:6783", true, state, "", Map.of()))
+                        .map(state -> new ConnectionLine("192.0.2.12:6783", true, state, "", Map.of()))
                         .toList(),
                 0,
                 List.of(),

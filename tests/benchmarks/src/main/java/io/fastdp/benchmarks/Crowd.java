@@ -78,7 +78,7 @@ final class Crowd {
                 ImmutableMap.of(6784, new VportNumber(2)),
                 6784,
                 4711);
-        return ForwardingState.resumed(
+        return ForwardingState.adopted(
                 SELF,
                 ports,
                 picture,

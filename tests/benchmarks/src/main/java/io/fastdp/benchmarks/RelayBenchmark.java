@@ -58,7 +58,7 @@ public class RelayBenchmark {
             4711);
     private final List<NeighbourPaths.Kept> links = links();
     private final Picture picture = picture();
-    private final ForwardingState resumed = ForwardingState.resumed(self, ports, picture, links, EndpointClaims.NONE);
+    private final ForwardingState resumed = ForwardingState.adopted(self, ports, picture, links, EndpointClaims.NONE);
     private final AgentEvent missed = new AgentEvent.FrameMissed(
             MissedFrame.of(FlowKeys.of(new FlowKey.InPort(new VportNumber(1))), new byte[1400])
                     .orElseThrow());
@@ -66,7 +66,7 @@ public class RelayBenchmark {
     /** All peers are held; what to forward by follows from that. */
     @Benchmark
     public Picture resume() {
-        return ForwardingState.resumed(self, ports, picture, links, EndpointClaims.NONE)
+        return ForwardingState.adopted(self, ports, picture, links, EndpointClaims.NONE)
                 .picture();
     }
 

@@ -1,8 +1,8 @@
 package io.fastdp.tests.page;
 
 import io.fastdp.controller.agent.AgentStatus;
-import io.fastdp.controller.agent.ConnectionStatus;
-import io.fastdp.controller.agent.ConnectionStatus.State;
+import io.fastdp.controller.agent.ConnectionLine;
+import io.fastdp.controller.agent.ConnectionLine.State;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.HeldPeerStatus;
 import io.fastdp.controller.agent.PeerStatus;
@@ -119,7 +119,7 @@ public final class ClusterOnPage implements QuietAgent {
     }
 
     private AgentStatus make() {
-        List<ConnectionStatus> connections = new ArrayList<>();
+        List<ConnectionLine> connections = new ArrayList<>();
         List<PeerStatus> peers = new ArrayList<>();
         for (int node = 1; node <= size(); node++) {
             if (node != AWAY) {
@@ -130,7 +130,7 @@ public final class ClusterOnPage implements QuietAgent {
             }
         }
         if (size() >= AWAY) {
-            connections.add(new ConnectionStatus(
+            connections.add(new ConnectionLine(
                     address(AWAY),
                     true,
                     State.FAILED,
@@ -164,7 +164,7 @@ public final class ClusterOnPage implements QuietAgent {
                 .with(enforced());
     }
 
-    private ConnectionStatus connection(int node) {
+    private ConnectionLine connection(int node) {
         String peer = name(node) + "(" + nickName(node) + ")";
         boolean slow = node == SLOW;
         Map<String, Object> attributes = node == BLOCKED
@@ -182,11 +182,11 @@ public final class ClusterOnPage implements QuietAgent {
                                         + " smaller than ours?)")
                         : Map.of("name", "fastdp", "mtu", 1410, "encrypted", true);
         String overlay = node == BLOCKED ? "none" : slow ? "sleeve" : "fastdp";
-        return new ConnectionStatus(
+        return new ConnectionLine(
                 address(node),
                 true,
                 node == BLOCKED ? State.PENDING : State.ESTABLISHED,
-                ConnectionStatus.liveInfo(true, node != BLOCKED, overlay, peer),
+                ConnectionLine.liveInfo(true, node != BLOCKED, overlay, peer),
                 attributes);
     }
 

@@ -1,9 +1,7 @@
-package io.fastdp.controller;
+package io.fastdp.controller.mtu;
 
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
-import io.fastdp.controller.forwarding.PodMtu;
-import io.fastdp.controller.kernel.PathMtu;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.packet.InetSocketName;
 import java.net.Inet4Address;
@@ -12,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The MTU of containers that are attached before any peer has answered. Used on one thread. */
-final class FirstMtu {
+public final class FirstMtu {
     private static final Pattern IPV4 = Pattern.compile("(\\d{1,3}(?:\\.\\d{1,3}){3})(?::\\d+)?");
 
     /** What loopback's MTU leaves, and no route to others: the way to ourselves says nothing. */
@@ -25,7 +23,7 @@ final class FirstMtu {
     private final OptionalInt fixed;
     private final PathMtu paths;
 
-    FirstMtu(LaunchConfig config, PathMtu paths) {
+    public FirstMtu(LaunchConfig config, PathMtu paths) {
         this.mesh = config.mesh();
         this.fixed = config.datapath().mtu();
         this.paths = paths;
@@ -36,7 +34,7 @@ final class FirstMtu {
      *
      * @param existing that of an earlier agent, whose containers have it; not exceeded before the peers have answered
      */
-    PodMtu of(OptionalInt existing) {
+    public PodMtu of(OptionalInt existing) {
         if (fixed.isPresent()) {
             return new PodMtu(fixed.getAsInt(), "--mtu");
         }

@@ -1,4 +1,4 @@
-package io.fastdp.controller;
+package io.fastdp.controller.addressing;
 
 import io.fastdp.controller.bridge.Attacher;
 import io.fastdp.controller.bridge.Attachments;

@@ -1,12 +1,10 @@
-package io.fastdp.controller;
+package io.fastdp.controller.mtu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.controller.bridge.PodMtuKeeper;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.AgentEvent;
-import io.fastdp.controller.forwarding.PodMtu;
 import io.fastdp.controller.forwarding.Scene;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.gossip.GossipChannel;

@@ -1,4 +1,4 @@
-package io.fastdp.controller;
+package io.fastdp.controller.mtu;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.net.InetAddresses;

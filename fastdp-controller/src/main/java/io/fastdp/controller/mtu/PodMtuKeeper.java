@@ -1,8 +1,8 @@
-package io.fastdp.controller.bridge;
+package io.fastdp.controller.mtu;
 
+import io.fastdp.controller.bridge.Mending;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.ForwardingState;
-import io.fastdp.controller.forwarding.PodMtu;
 import io.fastdp.ipam.service.OriginalPeers;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;

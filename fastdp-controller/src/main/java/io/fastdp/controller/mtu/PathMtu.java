@@ -1,4 +1,4 @@
-package io.fastdp.controller.kernel;
+package io.fastdp.controller.mtu;
 
 import io.fastdp.controller.forwarding.Encapsulation;
 import io.fastdp.netlink.NetlinkException;

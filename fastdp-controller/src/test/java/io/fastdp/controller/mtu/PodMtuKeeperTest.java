@@ -1,12 +1,10 @@
-package io.fastdp.controller.bridge;
+package io.fastdp.controller.mtu;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.controller.PathsOfNode;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.Obstacle;
-import io.fastdp.controller.forwarding.PodMtu;
 import io.fastdp.controller.forwarding.Sleeve;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;

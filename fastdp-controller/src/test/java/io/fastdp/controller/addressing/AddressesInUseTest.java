@@ -1,4 +1,4 @@
-package io.fastdp.controller;
+package io.fastdp.controller.addressing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

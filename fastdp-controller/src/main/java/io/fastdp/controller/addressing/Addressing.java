@@ -1,11 +1,16 @@
-package io.fastdp.controller;
+package io.fastdp.controller.addressing;
 
+import io.fastdp.controller.bridge.Attacher;
+import io.fastdp.controller.bridge.Attachment;
+import io.fastdp.controller.bridge.Exposing;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.endpoints.EndpointClaims;
+import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.ipam.Allocator;
 import io.fastdp.ipam.AllocatorConfig;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.SeedMode;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.ipam.service.AllocatorHost;
 import io.fastdp.ipam.service.OriginalPeers;
@@ -16,11 +21,14 @@ import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.topology.PeerDescription;
+import io.fastdp.netlink.route.IpPrefix;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -28,14 +36,21 @@ import java.util.stream.Collectors;
 /**
  * The allocator as a part of the agent: tells it what the mesh and the bridge know. Each method is called by one thread.
  */
-final class Addressing {
+public final class Addressing {
+    /** Time for handing our address space to another peer; a node that leaves does so without it if it takes longer. */
+    private static final Duration HAND_OVER = Duration.ofSeconds(2);
+
+    private static final Duration FORMER_RANGE_INTERVAL = Duration.ofSeconds(10);
+
+    private final LaunchConfig config;
     private final AllocatorHost host;
     private final AllocatorEvent.Start first;
     private final OriginalPeers originals;
     private final News reachable = new News(AllocatorEvent.PeersReachable::new);
     private final News original = new News(AllocatorEvent.OriginalPeers::new);
 
-    private Addressing(AllocatorHost host, AllocatorEvent.Start first, OriginalPeers originals) {
+    private Addressing(LaunchConfig config, AllocatorHost host, AllocatorEvent.Start first, OriginalPeers originals) {
+        this.config = config;
         this.host = host;
         this.first = first;
         this.originals = originals;
@@ -44,18 +59,14 @@ final class Addressing {
     /**
      * Opens the channel; nothing happens before {@link #begin}.
      *
-     * @param options with a range
+     * @param config with a range
      * @param self this peer
      * @param uid this run of it
      * @param store what it begins with and what it saves
      */
-    static Addressing of(
-            LaunchConfig.Ipam options,
-            PeerId self,
-            PeerUid uid,
-            AllocationStore store,
-            Mesh mesh,
-            RandomGenerator random) {
+    public static Addressing of(
+            LaunchConfig config, PeerId self, PeerUid uid, AllocationStore store, Mesh mesh, RandomGenerator random) {
+        LaunchConfig.Ipam options = config.ipam();
         Allocator allocator = Allocator.open(
                 AllocatorConfig.of(
                         self, uid, options.range().orElseThrow(), options.defaultSubnet(), SeedMode.of(options.init())),
@@ -63,12 +74,13 @@ final class Addressing {
         AllocatorHost host = AllocatorHost.of(allocator, store, mesh::channel, Clock.systemUTC());
         var loaded = store.loaded();
         return new Addressing(
+                config,
                 host,
                 new AllocatorEvent.Start(loaded.content().snapshot(), loaded.ringMayBeStale()),
                 new OriginalPeers(self.name()));
     }
 
-    AllocatorHost host() {
+    public AllocatorHost host() {
         return host;
     }
 
@@ -76,25 +88,47 @@ final class Addressing {
      * Begins, before the mesh does.
      *
      * @param targets how many peers the operator named
-     * @param inUse what was found on the bridge and in containers: claimed before anybody can ask for an address
+     * @param onBridge claimed, like the addresses of containers, before a caller can ask for one
      */
-    void begin(int targets, Collection<AllocatorEvent.Claim> inUse) {
+    public void begin(int targets, Collection<IpPrefix> onBridge, Collection<Attachment> containers) {
         host.start(first);
         host.post(new AllocatorEvent.PeersExpected(1 + targets));
-        inUse.forEach(host::post);
+        new AddressesInUse(config.datapath().bridge(), range().prefixLength())
+                .claims(onBridge, containers)
+                .forEach(host::post);
     }
 
-    void onView(MeshView view) {
+    /** Begins to take addresses from the bridge that belong to another node or to a former range. */
+    public void watchBridge(KernelProgrammer programmer, Exposing exposing, Attacher attacher) {
+        ClashingExposure.watch(host, programmer, exposing, attacher);
+        Path note = Path.of(config.identity().dbPrefix() + "former-range");
+        FormerRange former = new FormerRange(note, range(), attacher, exposing);
+        first.saved().ifPresent(saved -> former.saved(saved.ring().universe()));
+        programmer.every(FORMER_RANGE_INTERVAL, "former range", former);
+    }
+
+    private Cidr range() {
+        return config.ipam().range().orElseThrow();
+    }
+
+    /** Hands this node's addresses to another peer, and then runs the action, also after a failure. */
+    public void handOver(Runnable then) {
+        var unused = host.ask(AllocatorEvent.HandOver::new)
+                .orTimeout(HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete((reply, failure) -> then.run());
+    }
+
+    public void onView(MeshView view) {
         reachable.of(names(view)).ifPresent(host::post);
     }
 
-    void onTargets(MeshEvent.TargetsChanged event) {
+    public void onTargets(MeshEvent.TargetsChanged event) {
         host.post(new AllocatorEvent.PeersExpected(1 + event.promising()));
         host.saveTargets(event.targets());
     }
 
     /** Looks who runs the original program, now and then. */
-    void judge(MeshView view, EndpointClaims claims, Duration now) {
+    public void judge(MeshView view, EndpointClaims claims, Duration now) {
         original.of(originals.look(names(view), claims.heard(), now)).ifPresent(host::post);
     }
 

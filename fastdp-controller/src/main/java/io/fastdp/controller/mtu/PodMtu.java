@@ -1,7 +1,11 @@
-package io.fastdp.controller.forwarding;
+package io.fastdp.controller.mtu;
 
 import io.fastdp.controller.endpoints.EndpointClaims;
+import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.NeighbourConnection;
 import io.fastdp.controller.forwarding.NeighbourConnection.Carrier;
+import io.fastdp.controller.forwarding.Obstacle;
+import io.fastdp.controller.forwarding.PathSize;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.fastdp.controller;
+package io.fastdp.controller.addressing;
 
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.Attachments;

@@ -1,0 +1,124 @@
+package io.fastdp.controller.agent;
+
+import io.fastdp.controller.forwarding.NeighbourConnection;
+import io.fastdp.controller.forwarding.NeighbourConnection.Carrier;
+import io.fastdp.controller.forwarding.NeighbourPaths;
+import io.fastdp.mesh.MeshStatus;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * A line of {@code status connections}: one connection of this agent, or an attempt to make one. Immutable.
+ *
+ * @param address {@code host:port} of the other end
+ * @param outbound whether we opened it
+ * @param state how far it got
+ * @param info what the status page says behind the state: overlay and peer of a live one (see {@link #liveInfo}), reason
+ *     and next attempt of a failed one
+ * @param attributes details of the overlay, sorted by key: {@code name}, {@code mtu}, {@code encrypted}; empty if none
+ */
+public record ConnectionLine(
+        String address, boolean outbound, State state, String info, Map<String, Object> attributes) {
+
+    private static final int ENCRYPTION_WIDTH = 11;
+    private static final int OVERLAY_WIDTH = 6;
+
+    /** Sorts and copies the attributes. */
+    public ConnectionLine {
+        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+    }
+
+    /** How far a connection got; the order is that of the counts on the status page. */
+    public enum State {
+        /** The data path works. */
+        ESTABLISHED("established"),
+        /** Connected, the data path is not confirmed. */
+        PENDING("pending"),
+        /** Being attempted again after a failure. */
+        RETRYING("retrying"),
+        /** Waiting for the next attempt. */
+        FAILED("failed"),
+        /** First attempt. */
+        CONNECTING("connecting");
+
+        private final String text;
+
+        State(String text) {
+            this.text = text;
+        }
+
+        /** The word the pages and metrics use. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * Decides what is shown of a connection of the mesh.
+     *
+     * @param podMtu shown until the path has proved a size
+     */
+    public static ConnectionLine of(
+            MeshStatus.ConnectionStatus connection, NeighbourPaths links, boolean passwordSet, int podMtu) {
+        State shown = State.valueOf(connection.state().name().toUpperCase(Locale.ROOT));
+        if (connection.remote().isEmpty()) {
+            return new ConnectionLine(connection.address(), connection.outbound(), shown, connection.info(), Map.of());
+        }
+        Optional<NeighbourConnection> neighbour = links.first(
+                connection.remote().get().name(),
+                n -> connection.connectionUid().equals(OptionalLong.of(n.connectionUid())));
+        Carrier carrier = neighbour.map(links::carrier).orElse(Carrier.NONE);
+        boolean encrypted = neighbour.filter(NeighbourConnection::isEncrypted).isPresent();
+        String info = liveInfo(
+                passwordSet,
+                encrypted,
+                carrier.text(),
+                connection.remote().get().toString());
+        return new ConnectionLine(
+                connection.address(),
+                connection.outbound(),
+                shown,
+                info,
+                neighbour.map(n -> attributes(n, links, podMtu)).orElse(Map.of()));
+    }
+
+    private static Map<String, Object> attributes(NeighbourConnection neighbour, NeighbourPaths links, int podMtu) {
+        Map<String, Object> attributes = new HashMap<>();
+        Carrier carrier = links.carrier(neighbour);
+        if (carrier != Carrier.NONE) {
+            attributes.put("name", carrier.text());
+            attributes.put(
+                    "mtu",
+                    carrier == Carrier.SLEEVE
+                            ? neighbour.sleeve().mtu()
+                            : neighbour.size().proved() > 0 ? neighbour.size().proved() : podMtu);
+            if (neighbour.isEncrypted()) {
+                attributes.put("encrypted", true);
+            }
+        }
+        links.whyNotFastdp(neighbour).ifPresent(reason -> attributes.put("reason", reason.text()));
+        return attributes;
+    }
+
+    /**
+     * The info text of a live connection.
+     *
+     * @param passwordSet whether this agent has a password; only then the page tells about encryption
+     * @param encrypted whether this connection is encrypted
+     * @param overlay {@code fastdp}, {@code sleeve} or {@code none}
+     * @param peer {@code name(nick)}
+     */
+    public static String liveInfo(boolean passwordSet, boolean encrypted, String overlay, String peer) {
+        String encryption = passwordSet ? pad(encrypted ? "encrypted" : "unencrypted", ENCRYPTION_WIDTH) + " " : "";
+        return encryption + pad(overlay, OVERLAY_WIDTH) + " " + peer;
+    }
+
+    private static String pad(String text, int width) {
+        return text + " ".repeat(Math.max(0, width - text.length()));
+    }
+}

@@ -1,0 +1,33 @@
+package io.fastdp.controller.kernel;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.Encryption;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.xfrm.Association;
+import io.fastdp.netlink.xfrm.InstalledAssociation;
+import io.fastdp.netlink.xfrm.Policy;
+import io.fastdp.netlink.xfrm.XfrmNetlink;
+
+/**
+ * The associations and policies of agents in the kernel, at one moment.
+ *
+ * @param socket by which they were read; stays the caller's
+ */
+public record InstalledIpsec(
+        XfrmNetlink socket,
+        ImmutableMap<Association, InstalledAssociation> associations,
+        ImmutableSet<Policy> policies) {
+
+    /** Reads them, without those of other programs. */
+    public static InstalledIpsec read(XfrmNetlink socket) throws NetlinkException {
+        return new InstalledIpsec(
+                socket,
+                socket.associations().stream()
+                        .filter(each -> each.association().reqId() == Encryption.REQ_ID)
+                        .collect(ImmutableMap.toImmutableMap(InstalledAssociation::association, each -> each)),
+                socket.policies().stream()
+                        .filter(each -> each.reqId() == Encryption.REQ_ID)
+                        .collect(ImmutableSet.toImmutableSet()));
+    }
+}
