@@ -55,34 +55,32 @@ public final class Attacher {
         return new Attacher(route, bridge, new Plug.Datapath(odp, datapath, owner));
     }
 
-    /** Attaches one address for a caller that waits without a limit. */
+    /** Attaches for a caller that waits without a limit. */
     public Attachment attach(InterfaceRequest request) throws BridgeException {
-        return attach(List.of(request), () -> true).attachment();
+        return attach(request, () -> true).attachment();
     }
 
     /**
      * Gives the namespace an interface on the bridge with these addresses. An existing interface gets them as further
      * addresses.
      *
-     * @param wanted the same interface once for each address; the last one's settings and routes count
      * @param awaited asked when all is done: if the caller has left, all that this call added is removed again
      * @throws BridgeException with the line for the operator; nothing that this call added is left
      */
-    Plugged attach(List<InterfaceRequest> wanted, BooleanSupplier awaited) throws BridgeException {
-        InterfaceRequest first = wanted.get(0);
-        return in("attach", first.namespace(), namespace -> {
+    Plugged attach(InterfaceRequest wanted, BooleanSupplier awaited) throws BridgeException {
+        return in("attach", wanted.namespace(), namespace -> {
             Link master = bridge();
-            Host host = hostEnd(first, master, namespace);
-            List<InterfaceRequest> added = new ArrayList<>();
+            Host host = hostEnd(wanted, master, namespace);
+            List<Cidr> added = new ArrayList<>();
             try {
                 Attachment made = complete(wanted, LinkSettings.present(route, host.name()), master, namespace, added);
                 if (!awaited.getAsBoolean()) {
                     throw new BridgeException(host.name() + " was ready too late: its caller has left");
                 }
-                return new Plugged(made, host.isNew(), List.copyOf(added));
+                return new Plugged(made, host.isNew(), wanted.with(added, Optional.empty()));
             } catch (IOException | RuntimeException e) {
                 try {
-                    undo(host.name(), host.isNew(), added);
+                    undo(host.name(), host.isNew(), wanted.with(added, Optional.empty()));
                 } catch (BridgeException failure) {
                     e.addSuppressed(failure);
                 }
@@ -96,12 +94,8 @@ public final class Attacher {
         return undo(made.attachment().hostLink(), made.isNew(), made.added());
     }
 
-    private boolean undo(String hostLink, boolean isNew, List<InterfaceRequest> added) throws BridgeException {
-        boolean was = isNew && unplug(hostLink);
-        for (InterfaceRequest each : isNew ? List.<InterfaceRequest>of() : added) {
-            was |= detach(each);
-        }
-        return was;
+    private boolean undo(String hostLink, boolean isNew, InterfaceRequest added) throws BridgeException {
+        return isNew ? unplug(hostLink) : !added.addresses().isEmpty() && detach(added);
     }
 
     /** Work in a container's namespace. */
@@ -181,7 +175,7 @@ public final class Attacher {
     private boolean create(String name, InterfaceRequest request, Link master, NetworkNamespace namespace)
             throws NetlinkException {
         LinkSpec inner = LinkSpec.peer(request.interfaceName())
-                .withMac(Attachment.macOf(request.address().address()))
+                .withMac(Attachment.macOf(request.addresses().get(0).address()))
                 .withMtu(request.options().mtu().orElse(master.mtu()))
                 .inNamespace(namespace);
         LinkSpec outer =
@@ -197,51 +191,41 @@ public final class Attacher {
         }
     }
 
-    /** @param added gets the requests whose addresses are new */
+    /** @param added gets the addresses that are new */
     private Attachment complete(
-            List<InterfaceRequest> wanted,
-            Link hostEnd,
-            Link master,
-            NetworkNamespace namespace,
-            List<InterfaceRequest> added)
+            InterfaceRequest wanted, Link hostEnd, Link master, NetworkNamespace namespace, List<Cidr> added)
             throws IOException {
-        InterfaceRequest last = wanted.get(wanted.size() - 1);
         LinkSettings.refuseRouterAdvertisements(hostEnd.name());
-        boolean hairpin = last.options().hairpin();
+        boolean hairpin = wanted.options().hairpin();
         plug.in(hostEnd, master, hairpin);
         if (!hostEnd.isUp()) {
             route.links().setUp(hostEnd.index());
         }
         Optional<String> alias =
-                last.identifier().flatMap(id -> Attachment.alias(id, last.network(), hairpin, last.pod()));
+                wanted.identifier().flatMap(id -> Attachment.alias(id, wanted.network(), hairpin, wanted.pod()));
         if (alias.isPresent()) {
             route.links().setAlias(hostEnd.index(), alias.get());
         }
-        return inside(namespace, last.interfaceName(), (inside, inner) -> {
+        return inside(namespace, wanted.interfaceName(), (inside, inner) -> {
                     plug.behind(hostEnd, inner.mac());
-                    InnerEnd end = new InnerEnd(inside, inner);
-                    for (InterfaceRequest each : wanted) {
-                        if (end.configure(each.address(), each.options(), () -> plug.isForwarding(hostEnd))) {
-                            added.add(each);
-                        }
-                    }
+                    new InnerEnd(inside, inner).configure(wanted, () -> plug.isForwarding(hostEnd), added);
                     return new Attachment(
                             hostEnd.name(),
                             hostEnd.index(),
                             inner.mac(),
                             InnerEnd.addresses(inside, inner),
                             Optional.empty(),
-                            last.identifier(),
-                            last.network(),
-                            last.pod());
+                            wanted.identifier(),
+                            wanted.network(),
+                            wanted.pod());
                 })
-                .orElseThrow(() -> new BridgeException(last.interfaceName() + " vanished while being set up"));
+                .orElseThrow(() -> new BridgeException(wanted.interfaceName() + " vanished while being set up"));
     }
 
     /**
-     * Removes the address from the namespace, and the interface with its last IPv4 address.
+     * Removes the addresses from the namespace, and the interface with its last IPv4 address.
      *
-     * @return whether the namespace had the address
+     * @return whether the namespace had one of them
      * @throws BridgeException with the line for the operator
      */
     public boolean detach(InterfaceRequest request) throws BridgeException {
@@ -258,7 +242,10 @@ public final class Attacher {
         if (hostEnd.isEmpty()) {
             return false;
         }
-        boolean removed = InnerEnd.removeAddress(inside, inner, request.address());
+        boolean removed = false;
+        for (Cidr each : request.addresses()) {
+            removed |= InnerEnd.removeAddress(inside, inner, each);
+        }
         if (removed && !InnerEnd.hasIpv4(inside, inner)) {
             route.links().delete(hostEnd.get().index());
         }

@@ -97,7 +97,7 @@ public final class Attachments {
         Attempt<Attached> attempt = new Attempt<>();
         return attempt.endWith(assign(attempt, request.identifier(), request.addresses())
                 .thenCompose(addresses -> gateway(request.routed(), addresses)
-                        .thenCompose(gateway -> plug(attempt, request.plan().of(addresses, gateway))
+                        .thenCompose(gateway -> plug(attempt, request.link().with(addresses, gateway))
                                 .thenApply(made -> new Attached(addresses, gateway, made)))));
     }
 
@@ -255,7 +255,7 @@ public final class Attachments {
         return inAnother ? Optional.of(container.network()) : Optional.empty();
     }
 
-    private CompletionStage<Attachment> plug(Attempt<?> attempt, List<InterfaceRequest> wanted) {
+    private CompletionStage<Attachment> plug(Attempt<?> attempt, InterfaceRequest wanted) {
         later.execute(() -> attempt.answer().completeExceptionally(Plugging.tooSlow()));
         return ports.plug(wanted, attempt::isAwaited).thenCompose(plugged -> {
             attempt.undoBy(() -> ports.undo(plugged));

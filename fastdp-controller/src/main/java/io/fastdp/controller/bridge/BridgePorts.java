@@ -11,17 +11,16 @@ import java.util.function.BooleanSupplier;
 /** The interfaces and addresses on the bridge. Thread-safe; no method blocks. A stage that fails has a line for the operator. */
 public interface BridgePorts {
     /**
-     * Gives a container an interface with these addresses, or nothing.
+     * Gives a container an interface with all its addresses, or nothing.
      *
-     * @param wanted the same interface once for each address
      * @param awaited asked before the kernel is changed and after: if the caller has left, all is undone
      */
-    CompletionStage<Plugged> plug(List<InterfaceRequest> wanted, BooleanSupplier awaited);
+    CompletionStage<Plugged> plug(InterfaceRequest wanted, BooleanSupplier awaited);
 
     /** Removes what a call of {@link #plug} added; false if nothing of it is left. */
     CompletionStage<Boolean> undo(Plugged made);
 
-    /** Removes an address from a container, and the interface with its last IPv4 address; false if there was none. */
+    /** Removes addresses from a container, and the interface with its last IPv4 address; false if there was none. */
     CompletionStage<Boolean> detach(InterfaceRequest request);
 
     /** Removes an interface from a namespace, with all its addresses; false if this container has none. */
@@ -57,7 +56,7 @@ public interface BridgePorts {
      *
      * @param attachment the interface
      * @param isNew whether the interface was created
-     * @param added the requests whose addresses were new on it
+     * @param added the request with only the addresses that were new on it
      */
-    record Plugged(Attachment attachment, boolean isNew, List<InterfaceRequest> added) {}
+    record Plugged(Attachment attachment, boolean isNew, InterfaceRequest added) {}
 }

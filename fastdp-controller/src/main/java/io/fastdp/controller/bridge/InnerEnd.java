@@ -9,9 +9,13 @@ import io.fastdp.netlink.route.Route;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The end of an interface that is inside a container. Confined to one thread, which is inside the namespace, too. */
 final class InnerEnd {
@@ -32,11 +36,12 @@ final class InnerEnd {
     }
 
     /**
-     * Applies settings, adds the address, sets the link up, announces the address, and adds routes last.
+     * Applies settings, adds the addresses, sets the link up, announces them, and adds routes last.
      *
-     * @return whether the address is new
+     * @param added gets the addresses that are new, also if a later step fails
      */
-    boolean configure(Cidr address, InterfaceOptions options, Readiness port) throws IOException {
+    void configure(InterfaceRequest request, Readiness port, List<Cidr> added) throws IOException {
+        InterfaceOptions options = request.options();
         LinkSettings.tuneArp(link.name());
         LinkSettings.refuseRouterAdvertisements(link.name());
         LinkSettings.announceAddresses(link.name());
@@ -44,11 +49,15 @@ final class InnerEnd {
         if (options.mtu().isPresent() && options.mtu().getAsInt() != link.mtu()) {
             inside.links().setMtu(link.index(), options.mtu().getAsInt());
         }
-        boolean added = addAddress(inside, link, address);
+        for (Cidr each : request.addresses()) {
+            if (addAddress(inside, link, each)) {
+                added.add(each);
+            }
+        }
         if (!link.isUp()) {
             inside.links().setUp(link.index());
         }
-        if (added) {
+        if (!added.isEmpty()) {
             announce(port);
         }
         if (!options.ipv6().isEmpty()) {
@@ -57,13 +66,23 @@ final class InnerEnd {
         for (IpPrefix each : options.ipv6()) {
             inside.addresses().add(new InterfaceAddress(link.index(), each));
         }
-        for (InterfaceOptions.Path each : options.routes()) {
+        for (PodRoute each : options.routes()) {
+            // A gateway outside the container's networks gets a route of its own.
+            Optional<InetAddress> outside = each.gateway().filter(via -> !isOnLink(via, request));
+            if (outside.isPresent()) {
+                add(new PodRoute(IpPrefix.host(outside.get()), Optional.empty()));
+            }
             add(each);
         }
-        return added;
     }
 
-    private void add(InterfaceOptions.Path wanted) throws BridgeException {
+    private static boolean isOnLink(InetAddress other, InterfaceRequest request) {
+        return Stream.concat(request.addresses().stream().map(Cidr::prefix), request.options().ipv6().stream())
+                .filter(own -> own.address().getClass() == other.getClass())
+                .anyMatch(own -> new IpPrefix(other, own.length()).network().equals(own.network()));
+    }
+
+    private void add(PodRoute wanted) throws BridgeException {
         IpPrefix destination = wanted.destination();
         try {
             inside.routes()

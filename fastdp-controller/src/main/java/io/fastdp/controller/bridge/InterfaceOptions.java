@@ -1,23 +1,25 @@
 package io.fastdp.controller.bridge;
 
+import com.google.common.collect.Lists;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
-import java.net.InetAddress;
+import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What a container's interface may have beyond an address. Immutable.
+ * What a container's interface may have beyond its addresses of IPv4. Immutable.
  *
  * @param hairpin whether what the container sends to itself comes back to it
  * @param mtu absent: that of the network
  * @param ipv6 further addresses
  * @param routes of the container's namespace, in an order in which each can be added
  */
-public record InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<Path> routes) {
+public record InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<PodRoute> routes) {
     /** To all groups. Programs that wait for their interface take it as the sign that it is ready, so it comes last. */
-    private static final Path MULTICAST = new Path(new IpPrefix(Cidr.parseAddress("224.0.0.0"), 4), Optional.empty());
+    private static final PodRoute MULTICAST =
+            new PodRoute(Cidr.parse("224.0.0.0/4").prefix(), Optional.empty());
 
     /** Those of an interface for which none were given. */
     public static final InterfaceOptions DEFAULT =
@@ -33,17 +35,12 @@ public record InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> 
         routes = List.copyOf(routes);
     }
 
-    /**
-     * One route.
-     *
-     * @param destination where to
-     * @param gateway absent: the destination is on the link
-     */
-    public record Path(IpPrefix destination, Optional<InetAddress> gateway) {
-        @Override
-        public String toString() {
-            return destination
-                    + gateway.map(via -> " via " + via.getHostAddress()).orElse("");
-        }
+    /** The same with a gateway for its routes of IPv4 that have none. */
+    InterfaceOptions via(Inet4Address gateway) {
+        return new InterfaceOptions(
+                hairpin,
+                mtu,
+                ipv6,
+                Lists.transform(routes, route -> route.isIpv6() ? route : route.via(Optional.of(gateway))));
     }
 }

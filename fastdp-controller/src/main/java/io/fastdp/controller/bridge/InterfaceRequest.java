@@ -1,6 +1,8 @@
 package io.fastdp.controller.bridge;
 
 import io.fastdp.ipam.address.Cidr;
+import java.net.Inet4Address;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -10,9 +12,9 @@ import java.util.Optional;
  * @param container name of the container, from which the host device's name is made; for a bare namespace its path or
  *     process id as text
  * @param namespace which network namespace
- * @param address address and prefix length of the interface
+ * @param addresses of IPv4, with their prefix lengths; the interface's MAC address is made of the first
  * @param interfaceName name of the interface inside the namespace, {@code ethwe} by default
- * @param identifier under which the address is filed, if it is
+ * @param identifier under which the addresses are filed, if they are
  * @param network of the container runtime that it is for, if it is for one
  * @param options what else the interface has
  * @param pod that the container belongs to, if its runtime says so
@@ -20,7 +22,7 @@ import java.util.Optional;
 public record InterfaceRequest(
         String container,
         NamespaceRef namespace,
-        Cidr address,
+        List<Cidr> addresses,
         String interfaceName,
         Optional<String> identifier,
         Optional<String> network,
@@ -32,37 +34,35 @@ public record InterfaceRequest(
     /** IFNAMSIZ of linux/if.h less the terminating NUL. */
     private static final int MAX_INTERFACE_NAME = 15;
 
-    /** For an address that is not filed under an identifier. */
-    public InterfaceRequest(String container, NamespaceRef namespace, Cidr address, String interfaceName) {
-        this(container, namespace, address, interfaceName, Optional.empty());
-    }
-
     /** For no container runtime. */
-    public InterfaceRequest(
-            String container, NamespaceRef namespace, Cidr address, String interfaceName, Optional<String> identifier) {
-        this(container, namespace, address, interfaceName, identifier, Optional.empty(), InterfaceOptions.DEFAULT);
-    }
-
-    /** For a container of no pod. */
     public InterfaceRequest(
             String container,
             NamespaceRef namespace,
-            Cidr address,
+            List<Cidr> addresses,
             String interfaceName,
             Optional<String> identifier,
-            Optional<String> network,
             InterfaceOptions options) {
-        this(container, namespace, address, interfaceName, identifier, network, options, Optional.empty());
+        this(container, namespace, addresses, interfaceName, identifier, Optional.empty(), options, Optional.empty());
     }
 
     /** Checks the interface's name. */
     public InterfaceRequest {
         Objects.requireNonNull(namespace, "namespace");
-        Objects.requireNonNull(address, "address");
+        addresses = List.copyOf(addresses);
         if (!isInterfaceName(interfaceName)) {
             throw new IllegalArgumentException(
                     "invalid interface name \"" + interfaceName + "\": 1 to 15 visible characters");
         }
+    }
+
+    /**
+     * The same interface with these addresses.
+     *
+     * @param gateway for its routes of IPv4 that have none
+     */
+    InterfaceRequest with(List<Cidr> others, Optional<Inet4Address> gateway) {
+        InterfaceOptions routed = gateway.map(options::via).orElse(options);
+        return new InterfaceRequest(container, namespace, others, interfaceName, identifier, network, routed, pod);
     }
 
     /** Whether the kernel takes it. */

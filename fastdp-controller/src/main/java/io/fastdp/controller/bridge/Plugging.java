@@ -112,7 +112,7 @@ public final class Plugging implements BridgePorts, Closeable {
     }
 
     @Override
-    public CompletionStage<Plugged> plug(List<InterfaceRequest> wanted, BooleanSupplier awaited) {
+    public CompletionStage<Plugged> plug(InterfaceRequest wanted, BooleanSupplier awaited) {
         return whenFree(awaited, attacher -> {
             Plugged made = attacher.attach(wanted, awaited);
             host.attached().plugged(made.attachment());

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.bridge.PodRoute;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
@@ -79,12 +80,17 @@ record CniResult(
         boolean isIpv6() {
             return address.address() instanceof Inet6Address;
         }
+    }
 
-        /** Whether another address is in the same network. */
-        boolean reaches(InetAddress other) {
-            return other.getAddress().length == address.address().getAddress().length
-                    && new IpPrefix(other, address.length()).network().equals(address.network());
+    static ImmutableList<PodRoute> routes(JsonNode routes) {
+        ImmutableList.Builder<PodRoute> read = ImmutableList.builder();
+        for (JsonNode route : routes) {
+            String destination = NetworkConfig.text(route, "dst")
+                    .orElseThrow(() -> new IllegalArgumentException("a route without dst"));
+            read.add(new PodRoute(
+                    Ip.prefix(destination), NetworkConfig.text(route, "gw").map(Ip::address)));
         }
+        return read.build();
     }
 
     /** Reads a result of any version. */
@@ -94,11 +100,11 @@ record CniResult(
         for (JsonNode ip : result.path("ips")) {
             ips.add(ip(ip, "address"));
         }
-        routes.addAll(PodRoute.read(result.path("routes")));
+        routes.addAll(routes(result.path("routes")));
         for (String old : List.of("ip4", "ip6")) {
             if (result.path(old).isObject()) {
                 ips.add(ip(result.path(old), "ip"));
-                routes.addAll(PodRoute.read(result.path(old).path("routes")));
+                routes.addAll(routes(result.path(old).path("routes")));
             }
         }
         ImmutableList.Builder<Interface> interfaces = ImmutableList.builder();

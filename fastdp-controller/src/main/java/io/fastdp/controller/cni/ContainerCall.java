@@ -10,13 +10,13 @@ import io.fastdp.controller.bridge.Attempt;
 import io.fastdp.controller.bridge.InterfaceOptions;
 import io.fastdp.controller.bridge.InterfaceRequest;
 import io.fastdp.controller.bridge.NamespaceRef;
+import io.fastdp.controller.bridge.PodRoute;
 import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.controller.cni.CniException.Code;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -107,16 +108,14 @@ final class ContainerCall {
                             ? CniAnswer.of(given(address, configured).toJson(config.version()))
                             : CniAnswer.failed(config.version(), Waiting.reason(failure)));
         }
-        Function<Optional<Inet4Address>, Optional<Inet4Address>> gateway = own -> configured.or(() -> own);
-        Pod pod = pod();
-        AttachRequest attach = new AttachRequest(
-                identifier,
-                List.of(wanted),
-                configured.isEmpty(),
-                (all, own) -> interfaces(pod, given(all.get(0), gateway.apply(own))));
-        return begin(network.attach(attach))
+        List<PodRoute> routes = config.ipam().routes().orElse(ImmutableList.of(PodRoute.DEFAULT)).stream()
+                .filter(route -> !route.isIpv6())
+                .map(route -> route.via(configured))
+                .toList();
+        InterfaceRequest link = link(List.of(), routes);
+        return begin(network.attach(new AttachRequest(identifier, List.of(wanted), configured.isEmpty(), link)))
                 .handle((made, failure) -> failure == null
-                        ? CniAnswer.of(result(pod, made, given(made.addresses().get(0), gateway.apply(made.gateway()))))
+                        ? CniAnswer.of(result(link, made, given(made.addresses().get(0), configured.or(made::gateway))))
                         : CniAnswer.failed(config.version(), Waiting.reason(failure)));
     }
 
@@ -140,11 +139,10 @@ final class ContainerCall {
         List<WantedAddress> addresses = given.ipv4().stream()
                 .<WantedAddress>map(WantedAddress.Given::new)
                 .toList();
-        Pod pod = pod();
-        return begin(network.attach(
-                        new AttachRequest(identifier, addresses, false, (all, own) -> interfaces(pod, given))))
+        InterfaceRequest link = link(given.ipv6(), routes(given));
+        return begin(network.attach(new AttachRequest(identifier, addresses, false, link)))
                 .handle((made, failure) -> failure == null
-                        ? CompletableFuture.completedFuture(CniAnswer.of(result(pod, made, given)))
+                        ? CompletableFuture.completedFuture(CniAnswer.of(result(link, made, given)))
                         : end.thenCompose(ended -> removal())
                                 .handle((removed, trouble) -> CniAnswer.failed(
                                                 config.version(), Waiting.reason(failure))
@@ -152,11 +150,16 @@ final class ContainerCall {
                 .thenCompose(Function.identity());
     }
 
-    /** Where an interface is added. */
-    private record Pod(String container, NamespaceRef namespace, String interfaceName) {}
-
-    private Pod pod() throws CniException {
-        return new Pod(request.container(), request.requiredNamespace(), request.interfaceName());
+    private InterfaceRequest link(List<IpPrefix> ipv6, List<PodRoute> routes) throws CniException {
+        return new InterfaceRequest(
+                request.container(),
+                request.requiredNamespace(),
+                List.of(),
+                request.interfaceName(),
+                Optional.of(identifier),
+                Optional.of(config.name()),
+                new InterfaceOptions(config.hairpin(), config.mtu(), ipv6, routes),
+                request.pod());
     }
 
     private <T> CompletableFuture<T> begin(Attempt<T> attempt) {
@@ -197,25 +200,7 @@ final class ContainerCall {
                 config.dns());
     }
 
-    private List<InterfaceRequest> interfaces(Pod pod, CniResult given) {
-        List<InterfaceRequest> all = new ArrayList<>();
-        for (Cidr address : given.ipv4()) {
-            // Routes are added with the last address, as they may need any of them.
-            boolean last = all.size() + 1 == given.ipv4().size();
-            all.add(new InterfaceRequest(
-                    pod.container(),
-                    pod.namespace(),
-                    address,
-                    pod.interfaceName(),
-                    Optional.of(identifier),
-                    Optional.of(config.name()),
-                    new InterfaceOptions(config.hairpin(), config.mtu(), given.ipv6(), last ? paths(given) : List.of()),
-                    request.pod()));
-        }
-        return all;
-    }
-
-    private ObjectNode result(Pod pod, Attached made, CniResult given) {
+    private ObjectNode result(InterfaceRequest pod, Attached made, CniResult given) {
         Attachment link = made.attachment();
         return new CniResult(
                         ImmutableList.of(
@@ -230,32 +215,17 @@ final class ContainerCall {
                 .toJson(config.version());
     }
 
+    /** The routes for addresses of another plugin: the configured ones, else its own, else default routes by its gateways. */
     private List<PodRoute> routes(CniResult given) {
-        boolean hasIpv6 = !given.ipv6().isEmpty();
-        Optional<ImmutableList<PodRoute>> configured = config.ipam().routes();
-        if (configured.isPresent()) {
-            return configured.get().stream()
-                    .filter(route -> hasIpv6 || !route.isIpv6())
-                    .toList();
+        Stream<PodRoute> routes = given.routes().stream();
+        if (config.ipam().routes().isPresent()) {
+            routes = config.ipam().routes().get().stream()
+                    .filter(route -> !route.isIpv6() || !given.ipv6().isEmpty());
+        } else if (given.routes().isEmpty()) {
+            routes = Stream.of(PodRoute.DEFAULT, PodRoute.DEFAULT_IPV6)
+                    .filter(route -> given.gateway(route).isPresent());
         }
-        return given.routes().isEmpty()
-                ? PodRoute.DEFAULTS.stream()
-                        .filter(route -> given.gateway(route).isPresent())
-                        .toList()
-                : given.routes();
-    }
-
-    /** A gateway outside the pod's networks gets a route of its own. */
-    private List<InterfaceOptions.Path> paths(CniResult given) {
-        List<InterfaceOptions.Path> paths = new ArrayList<>();
-        for (PodRoute wanted : routes(given)) {
-            Optional<InetAddress> via = given.gateway(wanted);
-            if (via.isPresent() && given.ips().stream().noneMatch(ip -> ip.reaches(via.get()))) {
-                paths.add(new InterfaceOptions.Path(IpPrefix.host(via.get()), Optional.empty()));
-            }
-            paths.add(new InterfaceOptions.Path(wanted.destination(), via));
-        }
-        return paths;
+        return routes.map(route -> route.via(given.gateway(route))).toList();
     }
 
     /** Removes the results of an ADD whose caller has left without an answer. */

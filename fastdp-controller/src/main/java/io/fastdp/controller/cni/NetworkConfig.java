@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.bridge.PodRoute;
 import io.fastdp.controller.cni.CniException.Code;
 import io.fastdp.ipam.address.Cidr;
 import java.net.Inet4Address;
@@ -194,7 +195,7 @@ record NetworkConfig(
                 type,
                 text(ipam, "subnet").map(Cidr::parse),
                 text(ipam, "gateway").map(Cidr::parseAddress),
-                routes.isArray() ? Optional.of(PodRoute.read(routes)) : Optional.empty());
+                routes.isArray() ? Optional.of(CniResult.routes(routes)) : Optional.empty());
     }
 
     private static OptionalInt mtu(JsonNode root) {

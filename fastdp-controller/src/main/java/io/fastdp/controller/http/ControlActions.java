@@ -12,7 +12,6 @@ import io.fastdp.controller.bridge.NamespaceRef;
 import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.ipam.address.Cidr;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -202,12 +201,12 @@ final class ControlActions {
         return given(
                 () -> {
                     required(request, "container");
-                    return interfaceRequest(request, Cidr.parse(required(request, "cidr")));
+                    return interfaceRequest(request, List.of(Cidr.parse(required(request, "cidr"))));
                 },
                 "",
                 wanted -> onBridge(ports -> ports.detach(wanted))
-                        .thenApply(was ->
-                                ApiResponse.ok((was ? wanted.address().address().getHostAddress() : "") + "\n"))
+                        .thenApply(was -> ApiResponse.ok(
+                                (was ? wanted.addresses().get(0).address().getHostAddress() : "") + "\n"))
                         .exceptionally(ControlActions::failed));
     }
 
@@ -216,15 +215,8 @@ final class ControlActions {
         List<WantedAddress> wanted = request.all("address").isEmpty()
                 ? List.of(new WantedAddress.Given(Cidr.parse(required(request, "cidr"))))
                 : wanted(request);
-        interfaceRequest(
-                request, Cidr.parse("0.0.0.0/0")); // refuses what is wrong with it before an address is assigned
         return new AttachRequest(
-                request.first("identifier").orElse(container),
-                wanted,
-                false,
-                (addresses, gateway) -> addresses.stream()
-                        .map(address -> interfaceRequest(request, address))
-                        .toList());
+                request.first("identifier").orElse(container), wanted, false, interfaceRequest(request, List.of()));
     }
 
     private static List<WantedAddress> wanted(ApiRequest request) {
@@ -235,15 +227,14 @@ final class ControlActions {
      * {@code container} names a namespace (path, name or process id); {@code id} its container, {@code identifier} the one
      * under which the address is assigned; {@code multicast=false} leaves that route out.
      */
-    private static InterfaceRequest interfaceRequest(ApiRequest request, Cidr address) {
+    private static InterfaceRequest interfaceRequest(ApiRequest request, List<Cidr> addresses) {
         String container = required(request, "container");
         return new InterfaceRequest(
                 request.first("id").orElse(container),
                 NamespaceRef.parse(container),
-                address,
+                addresses,
                 request.first("ifname").orElse(InterfaceRequest.DEFAULT_INTERFACE),
                 request.first("identifier"),
-                Optional.empty(),
                 request.first("multicast").filter("false"::equals).isPresent()
                         ? InterfaceOptions.WITHOUT_ROUTES
                         : InterfaceOptions.DEFAULT);

@@ -6,6 +6,7 @@ import io.fastdp.controller.bridge.Gateway;
 import io.fastdp.controller.bridge.InterfaceOptions;
 import io.fastdp.controller.bridge.InterfaceRequest;
 import io.fastdp.controller.bridge.NamespaceRef;
+import io.fastdp.controller.bridge.PodRoute;
 import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.AllocatorEvent;
@@ -13,7 +14,6 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
@@ -25,12 +25,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,22 +88,20 @@ final class TestEndpoint implements Closeable {
         List<Closeable> opened = new ArrayList<>(List.<Closeable>of(namespace));
         boolean done = false;
         try {
-            Set<IpPrefix> onBridge = answer(network.ports().bridgeAddresses());
-            Cidr range = addresses.status().range();
-            Function<Cidr, Optional<InetAddress>> gateway =
-                    given -> Gateway.of(given, onBridge, Optional.of(range)).map(InetAddress.class::cast);
-            AttachRequest wanted = new AttachRequest(
-                    IDENTIFIER,
-                    List.of(WantedAddress.ANY),
-                    false,
-                    (given, own) -> List.of(request(namespace, given.get(0), gateway.apply(given.get(0)))));
-            Cidr address = answer(network.attach(wanted).answer()).addresses().get(0);
+            Cidr address = answer(network.assign(IDENTIFIER, WantedAddress.ANY).answer());
             opened.add(0, () -> release(addresses));
+            Optional<InetAddress> gateway = Gateway.of(
+                            address,
+                            answer(network.ports().bridgeAddresses()),
+                            Optional.of(addresses.status().range()))
+                    .map(InetAddress.class::cast);
+            List<WantedAddress> given = List.of(new WantedAddress.Given(address));
+            answer(network.attach(new AttachRequest(IDENTIFIER, given, false, link(namespace, gateway)))
+                    .answer());
             EchoSocket echo = namespace.call(() -> EchoSocket.open(run));
             opened.add(0, echo);
             LoadSocket load = LoadSocket.open(namespace, run);
-            TestEndpoint endpoint =
-                    new TestEndpoint(network, namespace, address, gateway.apply(address), mtu(namespace), echo, load);
+            TestEndpoint endpoint = new TestEndpoint(network, namespace, address, gateway, mtu(namespace), echo, load);
             endpoint.start();
             done = true;
             return endpoint;
@@ -125,18 +121,14 @@ final class TestEndpoint implements Closeable {
         }
     }
 
-    private static InterfaceRequest request(NetworkNamespace namespace, Cidr address, Optional<InetAddress> gateway) {
-        List<InterfaceOptions.Path> routes = gateway.map(via ->
-                        new InterfaceOptions.Path(new IpPrefix(Cidr.parseAddress("0.0.0.0"), 0), Optional.of(via)))
-                .map(List::of)
-                .orElse(List.of());
+    private static InterfaceRequest link(NetworkNamespace namespace, Optional<InetAddress> gateway) {
+        List<PodRoute> routes = gateway.isPresent() ? List.of(PodRoute.DEFAULT.via(gateway)) : List.of();
         return new InterfaceRequest(
                 IDENTIFIER,
                 new NamespaceRef.OfPath(Path.of("/proc/self/fd/" + namespace.fd())),
-                address,
+                List.of(),
                 InterfaceRequest.DEFAULT_INTERFACE,
                 Optional.of(IDENTIFIER),
-                Optional.empty(),
                 new InterfaceOptions(true, OptionalInt.empty(), List.of(), routes));
     }
 

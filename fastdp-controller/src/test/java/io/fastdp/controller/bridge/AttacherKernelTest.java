@@ -166,12 +166,12 @@ class AttacherKernelTest {
     @Test
     void anInterfaceOfACallerThatLeftIsRemovedIfItIsNew() throws IOException {
         InterfaceRequest request = TestNode.request(container, "10.32.0.5/12");
-        assertThatThrownBy(() -> node.namespace.call(() -> node.attacher().attach(List.of(request), () -> false)))
+        assertThatThrownBy(() -> node.namespace.call(() -> node.attacher().attach(request, () -> false)))
                 .hasMessageContaining("was ready too late");
         assertThat(ports()).containsExactly(DeviceNames.ROUTER_PORT);
 
         Attachment made = attach(request);
-        assertThatThrownBy(() -> node.namespace.call(() -> node.attacher().attach(List.of(request), () -> false)))
+        assertThatThrownBy(() -> node.namespace.call(() -> node.attacher().attach(request, () -> false)))
                 .hasMessageContaining("was ready too late");
 
         assertThat(ports()).contains(made.hostLink());
@@ -183,9 +183,10 @@ class AttacherKernelTest {
         String other = attach(new InterfaceRequest(
                         "other",
                         new NamespaceRef.OfProcess(container),
-                        Cidr.parse("10.32.0.6/12"),
+                        List.of(Cidr.parse("10.32.0.6/12")),
                         "net1",
-                        Optional.of("one:net1")))
+                        Optional.of("one:net1"),
+                        InterfaceOptions.DEFAULT))
                 .hostLink();
 
         assertThat(node.namespace.call(() -> node.attacher().unplugAll("one"))).hasSize(1);
@@ -273,7 +274,7 @@ class AttacherKernelTest {
 
     @Test
     void aContainerIdNamesTheHostEnd() throws IOException {
-        InterfaceRequest request = new InterfaceRequest(
+        InterfaceRequest request = TestNode.request(
                 "deadbeefcafe", new NamespaceRef.OfProcess(container), Cidr.parse("10.32.0.5/12"), "eth0");
 
         assertThat(attach(request).hostLink()).isEqualTo("vethwepldeadbee");
@@ -282,11 +283,11 @@ class AttacherKernelTest {
     @Test
     void idsThatStartAlikeGetDifferentHostEnds() throws IOException {
         long other = node.container();
-        String first = attach(new InterfaceRequest(
+        String first = attach(TestNode.request(
                         "deadbeefcafe", new NamespaceRef.OfProcess(container), Cidr.parse("10.32.0.5/12"), "eth0"))
                 .hostLink();
 
-        String second = attach(new InterfaceRequest(
+        String second = attach(TestNode.request(
                         "deadbeef0000", new NamespaceRef.OfProcess(other), Cidr.parse("10.32.0.6/12"), "eth0"))
                 .hostLink();
 
@@ -298,7 +299,7 @@ class AttacherKernelTest {
         ExecutorService callers = Executors.newFixedThreadPool(4);
         List<Future<Attachment>> made = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            InterfaceRequest request = new InterfaceRequest(
+            InterfaceRequest request = TestNode.request(
                     "deadbeef000" + i,
                     new NamespaceRef.OfProcess(node.container()),
                     Cidr.parse("10.32.0." + (5 + i) + "/12"),
@@ -343,7 +344,7 @@ class AttacherKernelTest {
         InterfaceRequest request = new InterfaceRequest(
                 plain.container(),
                 plain.namespace(),
-                plain.address(),
+                plain.addresses(),
                 plain.interfaceName(),
                 Optional.of("one"),
                 Optional.of("net"),
@@ -351,9 +352,7 @@ class AttacherKernelTest {
                         false,
                         OptionalInt.of(1300),
                         List.of(),
-                        List.of(
-                                new InterfaceOptions.Path(IpPrefix.host(gateway), Optional.empty()),
-                                new InterfaceOptions.Path(everywhere, Optional.of(gateway)))),
+                        List.of(new PodRoute(everywhere, Optional.of(gateway)))),
                 Optional.of(new PodRef("", "", "2c3d")));
 
         Attachment made = attach(request);
@@ -408,7 +407,12 @@ class AttacherKernelTest {
     private InterfaceRequest filed(String identifier) {
         InterfaceRequest plain = TestNode.request(container, "10.32.0.5/12");
         return new InterfaceRequest(
-                plain.container(), plain.namespace(), plain.address(), plain.interfaceName(), Optional.of(identifier));
+                plain.container(),
+                plain.namespace(),
+                plain.addresses(),
+                plain.interfaceName(),
+                Optional.of(identifier),
+                plain.options());
     }
 
     @Test
@@ -454,7 +458,7 @@ class AttacherKernelTest {
 
     @Test
     void anAbsentNamespaceIsNamed() {
-        InterfaceRequest request = new InterfaceRequest(
+        InterfaceRequest request = TestNode.request(
                 "pod", new NamespaceRef.OfPath(Path.of("/run/netns/nosuch")), Cidr.parse("10.32.0.5/12"), "ethwe");
 
         assertThatThrownBy(() -> attach(request))

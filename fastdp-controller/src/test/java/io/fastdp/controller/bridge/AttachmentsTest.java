@@ -45,7 +45,7 @@ class AttachmentsTest {
                 .join();
 
         assertThat(made.addresses()).first().isEqualTo(FIXED);
-        assertThat(bridge.requests).extracting(InterfaceRequest::address).isEqualTo(made.addresses());
+        assertThat(bridge.requests).extracting(InterfaceRequest::addresses).containsExactly(made.addresses());
     }
 
     @Test
@@ -156,10 +156,13 @@ class AttachmentsTest {
                         "c1",
                         List.of(wanted),
                         routed,
-                        (addresses, gateway) -> addresses.stream()
-                                .map(address -> new InterfaceRequest(
-                                        "c1", NamespaceRef.parse("pod1"), address, "ethwe", Optional.of("c1")))
-                                .toList()));
+                        new InterfaceRequest(
+                                "c1",
+                                NamespaceRef.parse("pod1"),
+                                List.of(),
+                                "ethwe",
+                                Optional.of("c1"),
+                                InterfaceOptions.DEFAULT)));
     }
 
     private static Throwable failure(Attempt<?> attempt) {

@@ -166,17 +166,16 @@ public final class FakeBridge implements BridgePorts, AddressControl {
     }
 
     @Override
-    public CompletionStage<Plugged> plug(List<InterfaceRequest> wanted, BooleanSupplier awaited) {
-        requests.addAll(wanted);
-        InterfaceRequest first = wanted.get(0);
-        String identifier = first.identifier().orElse(first.container());
+    public CompletionStage<Plugged> plug(InterfaceRequest wanted, BooleanSupplier awaited) {
+        requests.add(wanted);
+        String identifier = wanted.identifier().orElse(wanted.container());
         return kernel.thenCompose(ready -> unlessInTrouble(() -> {
             if (!awaited.getAsBoolean()) {
                 throw new IllegalStateException("its caller has left");
             }
             boolean isNew = !links.containsKey("vethwepl-" + identifier);
             return new Plugged(
-                    plug("vethwepl-" + identifier, identifier, first.network().orElse("")), isNew, wanted);
+                    plug("vethwepl-" + identifier, identifier, wanted.network().orElse("")), isNew, wanted);
         }));
     }
 
@@ -187,7 +186,7 @@ public final class FakeBridge implements BridgePorts, AddressControl {
 
     @Override
     public CompletionStage<Boolean> detach(InterfaceRequest request) {
-        return unlessInTrouble(() -> requests.removeIf(each -> each.address().equals(request.address())));
+        return unlessInTrouble(() -> requests.removeIf(each -> each.addresses().equals(request.addresses())));
     }
 
     @Override

@@ -80,11 +80,16 @@ final class TestNode implements Closeable {
     }
 
     static InterfaceRequest request(long process, String cidr) {
-        return new InterfaceRequest(
+        return request(
                 Long.toString(process),
                 new NamespaceRef.OfProcess(process),
                 Cidr.parse(cidr),
                 InterfaceRequest.DEFAULT_INTERFACE);
+    }
+
+    static InterfaceRequest request(String container, NamespaceRef namespace, Cidr address, String name) {
+        return new InterfaceRequest(
+                container, namespace, List.of(address), name, Optional.empty(), InterfaceOptions.DEFAULT);
     }
 
     @Override

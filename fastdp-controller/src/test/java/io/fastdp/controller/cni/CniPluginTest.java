@@ -466,7 +466,7 @@ class CniPluginTest {
         String[] ip = address.split(" ", -1);
         assertThat(options.hairpin() + " " + options.mtu().orElse(0)).isEqualTo(settings);
         assertThat(options.routes()).hasToString("[" + routes + "]");
-        assertThat(made.address()).hasToString(ip[0]);
+        assertThat(made.addresses().get(0)).hasToString(ip[0]);
         assertThat(result.toString())
                 .isEqualTo(json("{'cniVersion':'1.0.0','interfaces':[{'name':'vethwepl-c1'},"
                         + "{'name':'eth0','mac':'00:00:00:00:00:02','sandbox':'/run/netns/pod'}],"

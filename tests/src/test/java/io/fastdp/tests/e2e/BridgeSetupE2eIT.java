@@ -12,6 +12,7 @@ import io.fastdp.controller.bridge.BridgeType;
 import io.fastdp.controller.bridge.DatapathOwner;
 import io.fastdp.controller.bridge.DatapathState;
 import io.fastdp.controller.bridge.DeviceNames;
+import io.fastdp.controller.bridge.InterfaceOptions;
 import io.fastdp.controller.bridge.InterfaceRequest;
 import io.fastdp.controller.bridge.NamespaceRef;
 import io.fastdp.controller.bridge.Reset;
@@ -106,7 +107,12 @@ class BridgeSetupE2eIT {
     /** The host's end of a pod that was plugged in. */
     private Link attach(long pod) throws IOException {
         InterfaceRequest request = new InterfaceRequest(
-                Long.toString(pod), new NamespaceRef.OfProcess(pod), Cidr.parse("10.32.0.5/12"), "ethwe");
+                Long.toString(pod),
+                new NamespaceRef.OfProcess(pod),
+                List.of(Cidr.parse("10.32.0.5/12")),
+                "ethwe",
+                Optional.empty(),
+                InterfaceOptions.DEFAULT);
         if (link("weave").isOfKind("bridge")) {
             return attach(new Attacher(route, "weave"), request);
         }
