@@ -31,17 +31,22 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Runs in a network namespace of its own, without packets. */
-class KernelTablesKernelTest {
+public class KernelTablesKernelTest {
     private NetworkNamespace namespace;
     private KernelTables kernel;
 
-    @BeforeEach
-    void open() throws IOException {
+    /** Skips the test without root, or fails where kernels are required. */
+    public static void requireRoot() throws IOException {
         boolean root = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0;
         if (!root && "1".equals(System.getenv("FASTDP_REQUIRE_KERNEL"))) {
             Assertions.fail("needs root");
         }
         Assumptions.assumeTrue(root, "needs root: a network namespace is made");
+    }
+
+    @BeforeEach
+    void open() throws IOException {
+        requireRoot();
         namespace = NetworkNamespace.create();
         kernel = KernelTables.open(namespace.kernel());
     }

@@ -5,14 +5,14 @@ import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.policy.PolicyState.Desired;
 import io.fastdp.policy.model.AddressText;
-import io.fastdp.policy.table.Difference;
-import io.fastdp.policy.table.FakeNftables;
 import io.fastdp.policy.table.Field;
 import io.fastdp.policy.table.PacketFilter;
 import io.fastdp.policy.table.PacketFilter.Packet;
+import io.fastdp.policy.table.Table;
 import io.fastdp.policy.testing.SimulatedCluster;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -29,13 +29,14 @@ final class Nodes {
     private static final int RTN_LOCAL = 2;
     private static final int RTN_UNICAST = 1;
 
-    private record Node(PolicyState state, FakeNftables kernel) {}
+    /** @param tables as last compiled */
+    private record Node(PolicyState state, List<Table> tables) {}
 
     private final Map<String, Node> nodes = new LinkedHashMap<>();
 
     Nodes(Collection<String> names) {
         for (String name : names) {
-            nodes.put(name, new Node(new PolicyState(Settings.of(name)), new FakeNftables()));
+            nodes.put(name, new Node(new PolicyState(Settings.of(name)), new ArrayList<>()));
         }
     }
 
@@ -57,8 +58,8 @@ final class Nodes {
         return nodes.get(node).state();
     }
 
-    FakeNftables kernel(String node) {
-        return nodes.get(node).kernel();
+    List<Table> tables(String node) {
+        return List.copyOf(nodes.get(node).tables());
     }
 
     /** Lets each node write its changes; returns the released addresses. */
@@ -66,7 +67,8 @@ final class Nodes {
         Set<InetAddress> released = new HashSet<>();
         for (Node node : nodes.values()) {
             Desired desired = node.state().compile();
-            node.kernel().apply(Difference.between(node.kernel().tables(), desired.tables()));
+            node.tables().clear();
+            node.tables().addAll(desired.tables());
             released.addAll(desired.released());
         }
         return released;
@@ -125,7 +127,7 @@ final class Nodes {
     }
 
     private Optional<String> pass(String node, NftHook hook, Packet packet) {
-        return new PacketFilter(kernel(node).tables()).refusal(NftFamily.INET, hook, packet);
+        return new PacketFilter(tables(node)).refusal(NftFamily.INET, hook, packet);
     }
 
     static Packet packet(AttemptedConnection flow) {

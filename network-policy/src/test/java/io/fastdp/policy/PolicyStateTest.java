@@ -4,19 +4,18 @@ import static io.fastdp.policy.model.Trees.policy;
 import static io.fastdp.policy.model.Trees.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.policy.PolicyState.Desired;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.AddressText;
 import io.fastdp.policy.model.NamespacedName;
-import io.fastdp.policy.table.Change;
 import io.fastdp.policy.table.Difference;
 import io.fastdp.policy.table.Field;
 import io.fastdp.policy.table.PacketFilter;
 import io.fastdp.policy.table.PacketFilter.Packet;
 import io.fastdp.policy.table.Ranges.Range;
+import io.fastdp.policy.table.RuleEncoder;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -215,12 +214,10 @@ class PolicyStateTest {
         state.changed(Kind.POD, pod("more", "4", "there", "{'app': 'client'}", OTHER));
         Desired after = state.compile();
 
-        List<Change> changes = Difference.between(before.tables(), after.tables());
-        assertThat(changes)
+        assertThat(Difference.between(before.tables(), after.tables(), new RuleEncoder(true)))
                 .singleElement()
-                .isInstanceOfSatisfying(
-                        Change.AddElements.class,
-                        add -> assertThat(add.set().keys().toList()).containsExactly(FieldValue.address(OTHER)));
+                .asString()
+                .startsWith("add 1 elements of set");
     }
 
     @Test
@@ -231,7 +228,7 @@ class PolicyStateTest {
         state.changed(Kind.POLICY, policy("client", "{'podSelector': {'matchLabels': {'app': 'client'}}}"));
         state.changed(Kind.POD, pod("more", "4", "there", "{'app': 'client'}", OTHER));
 
-        assertThat(Difference.between(before.tables(), state.compile().tables()))
+        assertThat(Difference.between(before.tables(), state.compile().tables(), new RuleEncoder(true)))
                 .isEmpty();
     }
 

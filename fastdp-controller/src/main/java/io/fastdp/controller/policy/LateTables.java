@@ -1,31 +1,30 @@
 package io.fastdp.controller.policy;
 
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.policy.kernel.KernelTables;
 import io.fastdp.policy.table.Table;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables of a kernel that may not support them yet: a module can be loaded later, and memory can be short when the
  * agent begins. Until then nothing is written. Confined to one thread; blocks on the kernel.
  */
 final class LateTables implements PolicyTables {
-    /** Opens the tables of a kernel that supports them. */
-    interface Opener {
-        PolicyTables open() throws NetlinkException;
-    }
-
-    private final Opener opener;
+    private final NetlinkKernel kernel;
     private final LongSupplier nanoClock;
     private final Retry retry = new Retry(Duration.ofSeconds(10), Duration.ofMinutes(5));
     private Optional<String> lack = Optional.empty();
-    private PolicyTables tables = NONE;
+    private @Nullable KernelTables tables;
 
-    LateTables(Opener opener, LongSupplier nanoClock) {
-        this.opener = opener;
+    LateTables(NetlinkKernel kernel, LongSupplier nanoClock) {
+        this.kernel = kernel;
         this.nanoClock = nanoClock;
         open();
     }
@@ -33,7 +32,8 @@ final class LateTables implements PolicyTables {
     private void open() {
         retry.attempted(nanoClock.getAsLong());
         try {
-            tables = opener.open();
+            PolicyTables.tryOut(kernel, NftFamily.INET);
+            tables = KernelTables.open(kernel);
             lack = Optional.empty();
         } catch (NetlinkException e) {
             lack = Optional.of(
@@ -51,31 +51,37 @@ final class LateTables implements PolicyTables {
 
     @Override
     public void write(List<Table> wanted) throws NetlinkException {
-        tables.write(wanted);
+        if (tables != null) {
+            tables.write(wanted);
+        }
     }
 
     @Override
     public boolean repair() throws NetlinkException {
-        return tables.repair();
+        return tables != null && tables.repair();
     }
 
     @Override
     public Map<String, Long> refusals() throws NetlinkException {
-        return tables.refusals();
+        return tables == null ? Map.of() : tables.refusals();
     }
 
     @Override
     public void delete() throws NetlinkException {
-        tables.delete();
+        if (tables != null) {
+            tables.delete();
+        }
     }
 
     @Override
     public int portId() {
-        return tables.portId();
+        return tables == null ? 0 : tables.portId();
     }
 
     @Override
     public void close() {
-        tables.close();
+        if (tables != null) {
+            tables.close();
+        }
     }
 }

@@ -66,12 +66,7 @@ public final class PolicyAgent implements PolicyControl {
             String node, PolicyOptions options, PolicyHost host, ClusterWatch watch, ApiServer api) {
         NetlinkKernel kernel = host.kernel();
         Inbox inbox = Inbox.open(kernel);
-        PolicyTables tables = new LateTables(
-                () -> {
-                    PolicyTables.tryOut(kernel, NftFamily.INET);
-                    return PolicyTables.open(kernel);
-                },
-                System::nanoTime);
+        PolicyTables tables = new LateTables(kernel, System::nanoTime);
         Enforcer enforcer = new Enforcer(new Enforcer.Parts(
                 node,
                 host,

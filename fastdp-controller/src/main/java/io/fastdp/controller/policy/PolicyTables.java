@@ -38,69 +38,6 @@ interface PolicyTables extends Closeable {
     @Override
     void close();
 
-    /** For a kernel without nftables. */
-    PolicyTables NONE = new PolicyTables() {
-        @Override
-        public void write(List<Table> wanted) {}
-
-        @Override
-        public boolean repair() {
-            return false;
-        }
-
-        @Override
-        public Map<String, Long> refusals() {
-            return Map.of();
-        }
-
-        @Override
-        public void delete() {}
-
-        @Override
-        public int portId() {
-            return 0;
-        }
-
-        @Override
-        public void close() {}
-    };
-
-    /** Opens the tables of a real kernel. */
-    static PolicyTables open(NetlinkKernel kernel) throws NetlinkException {
-        KernelTables tables = KernelTables.open(kernel);
-        return new PolicyTables() {
-            @Override
-            public void write(List<Table> wanted) throws NetlinkException {
-                tables.write(wanted);
-            }
-
-            @Override
-            public boolean repair() throws NetlinkException {
-                return tables.repair();
-            }
-
-            @Override
-            public Map<String, Long> refusals() throws NetlinkException {
-                return tables.refusals();
-            }
-
-            @Override
-            public void delete() throws NetlinkException {
-                tables.delete();
-            }
-
-            @Override
-            public int portId() {
-                return tables.portId();
-            }
-
-            @Override
-            public void close() {
-                tables.close();
-            }
-        };
-    }
-
     /** Tests whether a kernel supports tables of a family, by creating and deleting one in a single transaction. */
     static void tryOut(NetlinkKernel kernel, NftFamily family) throws NetlinkException {
         TableChanges table = new TableChanges(new TableName(family, "fastdp-trial"));

@@ -3,14 +3,15 @@ package io.fastdp.controller.rules;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.nft.ForwardChain;
-import io.fastdp.netlink.nft.InstalledTable;
-import io.fastdp.netlink.nft.NftExpression;
+import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.TableName;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 
 /**
  * Tables of nftables that neither the agent nor iptables created. Packets that they drop stay dropped, even if other
@@ -20,8 +21,6 @@ final class ForeignTables {
     /** The table and chain of iptables-nft, which are read by its own programs. */
     private static final String IPTABLES = "ip filter FORWARD";
 
-    private static final int NFPROTO_IPV4 = 2;
-
     private ForeignTables() {}
 
     /**
@@ -30,36 +29,39 @@ final class ForeignTables {
      */
     static List<String> refusals(NftNetlink nft, String bridge) throws NetlinkException {
         List<String> names = new ArrayList<>();
-        for (ForwardChain chain : nft.forwardChains()) {
-            String table = family(chain) + " " + chain.table();
-            if (!chain.table().equals(NftablesText.TABLE)
-                    && !(table + " " + chain.name()).equals(IPTABLES)
-                    && !names.contains(table)) {
-                InstalledTable content = nft.tableOf(chain);
-                if (refuses(chain, content) && !names(content, bridge)) {
-                    names.add(table);
+        for (Map.Entry<TableName, List<NftChain>> each : nft.chains().entrySet()) {
+            TableName table = each.getKey();
+            List<NftChain> entered = each.getValue().stream()
+                    .filter(chain -> chain.forwardsIpv4(table) && !(table + " " + chain.name()).equals(IPTABLES))
+                    .toList();
+            if (!entered.isEmpty() && !table.name().equals(NftablesText.TABLE.name())) {
+                Map<String, List<NftRule>> rules = nft.rules(table);
+                if (entered.stream().anyMatch(chain -> refuses(chain, rules)) && !names(nft, table, rules, bridge)) {
+                    names.add(table.toString());
                 }
             }
         }
         return names;
     }
 
-    private static String family(ForwardChain chain) {
-        return chain.family() == NFPROTO_IPV4 ? "ip" : "inet";
-    }
-
-    private static boolean refuses(ForwardChain chain, InstalledTable content) {
-        return chain.drops()
-                || content.rules().stream().anyMatch(rule -> rule.chain().equals(chain.name()) && rule.refusesAll());
+    private static boolean refuses(NftChain chain, Map<String, List<NftRule>> rules) {
+        return chain.base().orElseThrow().drops()
+                || rules.getOrDefault(chain.name(), List.of()).stream().anyMatch(NftRule::refusesAll);
     }
 
     /** Whether a rule or set contains the device's name. */
-    private static boolean names(InstalledTable content, String device) {
-        Stream<ByteBuffer> inRules = content.rules().stream()
+    private static boolean names(NftNetlink nft, TableName table, Map<String, List<NftRule>> rules, String device)
+            throws NetlinkException {
+        List<ByteBuffer> content = new ArrayList<>();
+        rules.values().stream()
+                .flatMap(List::stream)
                 .flatMap(rule -> rule.expressions().stream())
-                .map(NftExpression::attributes);
-        return Stream.concat(inRules, content.elements().stream())
-                .anyMatch(octets ->
-                        ISO_8859_1.decode(octets.duplicate()).toString().contains(device));
+                .forEach(each -> content.add(each.attributes().duplicate()));
+        for (NftSet set : nft.sets(table)) {
+            nft.elements(table, set)
+                    .forEach(each -> content.add(ByteBuffer.wrap(each.first().octets())));
+        }
+        return content.stream()
+                .anyMatch(octets -> ISO_8859_1.decode(octets).toString().contains(device));
     }
 }

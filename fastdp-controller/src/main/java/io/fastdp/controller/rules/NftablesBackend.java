@@ -1,10 +1,12 @@
 package io.fastdp.controller.rules;
 
-import io.fastdp.netlink.nft.InstalledTable;
+import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftRule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,13 @@ final class NftablesBackend implements RuleBackend {
 
     private final NftNetlink nft;
     private @Nullable HostRules last;
-    private InstalledTable installed = new InstalledTable(List.of(), List.of());
+    private Content installed = Content.NONE;
     private int generation;
+
+    /** The table as the kernel has it; two readings are equal if no program has changed it in between. */
+    private record Content(Map<String, List<NftRule>> rules, List<NftElement> owned) {
+        static final Content NONE = new Content(Map.of(), List.of());
+    }
 
     /** @param nft owned by the back end */
     NftablesBackend(NftNetlink nft) {
@@ -38,29 +45,29 @@ final class NftablesBackend implements RuleBackend {
         }
         Outcome outcome = Outcome.CHANGED;
         if (!isNew) {
-            InstalledTable found = read(wanted);
+            Content found = read();
             if (found.equals(installed)) {
                 generation = now;
                 return Outcome.SAME;
             }
-            outcome = found.isEmpty() ? Outcome.FLUSHED : Outcome.CHANGED;
+            outcome = found.equals(Content.NONE) ? Outcome.FLUSHED : Outcome.CHANGED;
         }
         last = null; // null until all is written
-        nft.replace(NftablesText.table(wanted));
-        installed = read(wanted);
+        nft.commit(NftablesText.table(wanted));
+        installed = read();
         generation = now;
         last = wanted;
         return outcome;
     }
 
-    private InstalledTable read(HostRules wanted) throws IOException {
-        return nft.read(NftablesText.TABLE, wanted.owned().isPresent() ? List.of(HostRules.OWNED) : List.of());
+    private Content read() throws IOException {
+        return new Content(nft.rules(NftablesText.TABLE), nft.elements(NftablesText.TABLE, NftablesText.OWNED));
     }
 
     @Override
     public boolean remove() throws IOException {
         last = null;
-        return nft.delete(NftablesText.TABLE);
+        return nft.delete(NftablesText.TABLE.name());
     }
 
     @Override

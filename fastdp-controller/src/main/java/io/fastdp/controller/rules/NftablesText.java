@@ -5,21 +5,27 @@ import io.fastdp.controller.rules.FilterMatch.Protocol;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
-import io.fastdp.netlink.nft.NftTable;
-import io.fastdp.netlink.nft.NftTable.Chain;
-import io.fastdp.netlink.nft.NftTable.Hook;
-import io.fastdp.netlink.nft.NftTable.Range;
-import io.fastdp.netlink.nft.NftTable.Ranges;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.nft.TableName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /** Converts the rules to a table of nftables. Pure. */
 final class NftablesText implements FilterMatch.Handler {
-    /** The table's name. */
-    static final String TABLE = "fastdp";
+    static final TableName TABLE = new TableName(NftFamily.IP, "fastdp");
+    static final NftSet OWNED =
+            NftSet.of(HostRules.OWNED, FieldType.IPV4_ADDRESS).ofRanges();
+    private static final TableChanges MAKE = new TableChanges(TABLE);
 
     private static final int IPPROTO_TCP = 6;
     private static final int IPPROTO_UDP = 17;
@@ -28,33 +34,34 @@ final class NftablesText implements FilterMatch.Handler {
 
     private NftablesText() {}
 
-    static NftTable table(HostRules wanted) {
-        List<Chain> chains = new ArrayList<>();
-        wanted.expose().ifPresent(rules -> chains.add(chain(HostRules.EXPOSE, Optional.empty(), rules)));
-        chains.add(chain("input", Optional.of(Hook.INPUT), wanted.input()));
-        chains.add(chain("forward", Optional.of(Hook.FORWARD), wanted.forward()));
-        chains.add(chain("postrouting", Optional.of(Hook.SOURCE_NAT), wanted.nat()));
-        List<Ranges> sets = wanted.owned()
-                .map(owned -> List.of(new Ranges(HostRules.OWNED, ranges(owned))))
-                .orElse(List.of());
-        return new NftTable(TABLE, sets, chains);
+    /** Replaces whatever table has the name. */
+    static List<NftChange> table(HostRules wanted) {
+        List<NftChange> changes = new ArrayList<>(MAKE.emptyTable());
+        wanted.owned().ifPresent(owned -> {
+            changes.add(MAKE.addSet(OWNED));
+            changes.add(MAKE.addElements(OWNED, ranges(owned)));
+        });
+        wanted.expose().ifPresent(rules -> add(changes, NftChain.of(HostRules.EXPOSE), rules));
+        add(changes, NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
+        add(changes, NftChain.at(NftHook.FORWARD, 0, false, "forward"), wanted.forward());
+        add(changes, NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), wanted.nat());
+        return changes;
     }
 
-    private static List<Range> ranges(Collection<Cidr> networks) {
+    private static void add(List<NftChange> changes, NftChain chain, List<FilterRule> rules) {
+        boolean nat =
+                chain.base().filter(base -> base.hook() == NftHook.POSTROUTING).isPresent();
+        changes.add(nat ? MAKE.addNatChain(chain) : MAKE.addChain(chain));
+        rules.forEach(each -> changes.add(MAKE.appendRule(chain.name(), rule(each))));
+    }
+
+    private static List<NftElement> ranges(Collection<Cidr> networks) {
         return Spans.join(networks.stream().map(Span::of).toList()).stream()
-                .map(NftablesText::range)
+                .map(Span::cidrs)
+                .map(parts -> NftElement.range(
+                        FieldValue.address(parts.get(0).range().first()),
+                        FieldValue.address(parts.get(parts.size() - 1).range().last())))
                 .toList();
-    }
-
-    private static Range range(Span span) {
-        List<Cidr> parts = span.cidrs();
-        return new Range(
-                parts.get(0).range().first(),
-                parts.get(parts.size() - 1).range().last());
-    }
-
-    private static Chain chain(String name, Optional<Hook> hook, List<FilterRule> rules) {
-        return new Chain(name, hook, rules.stream().map(NftablesText::rule).toList());
     }
 
     private static NftRule rule(FilterRule rule) {

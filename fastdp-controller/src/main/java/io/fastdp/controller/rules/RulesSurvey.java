@@ -51,8 +51,7 @@ public record RulesSurvey(List<String> places, String flaw) {
 
     private static boolean hasTable(NetlinkKernel kernel) throws IOException {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
-            return nft.read(NftablesText.TABLE, List.of()).rules().stream()
-                    .anyMatch(rule -> rule.chain().equals("forward"));
+            return nft.rules(NftablesText.TABLE).containsKey("forward");
         }
     }
 

@@ -9,9 +9,10 @@ import io.fastdp.controller.rules.RuleBackend.Outcome;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.netlink.nft.InstalledTable;
+import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
-import io.fastdp.netlink.nft.NftTable;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -44,10 +45,7 @@ class NftablesBackendKernelTest {
                 NftNetlink nft = NftNetlink.open(own.kernel());
                 NftablesBackend backend = new NftablesBackend(nft)) {
             try {
-                nft.replace(new NftTable(
-                        "probe",
-                        List.of(),
-                        NftablesText.table(wanted()).chains().subList(0, 1)));
+                nft.commit(new TableChanges(new TableName(NftFamily.IP, "probe")).emptyTable());
                 nft.delete("probe");
             } catch (NetlinkException e) {
                 Assumptions.abort("needs a kernel with nftables for IPv4: " + e.getMessage());
@@ -76,10 +74,10 @@ class NftablesBackendKernelTest {
         inside((backend, kernel) -> {
             backend.converge(wanted());
             try (NftNetlink other = NftNetlink.open(kernel)) {
-                other.replace(new NftTable("other", List.of(), List.of()));
+                other.commit(new TableChanges(new TableName(NftFamily.IP, "other")).emptyTable());
                 assertThat(backend.converge(wanted())).isEqualTo(Outcome.SAME);
 
-                other.delete(NftablesText.TABLE);
+                other.delete(NftablesText.TABLE.name());
                 assertThat(backend.converge(wanted())).isEqualTo(Outcome.FLUSHED);
                 assertThat(backend.converge(wanted())).isEqualTo(Outcome.SAME);
                 assertThat(other.delete("other")).isTrue();
@@ -92,12 +90,15 @@ class NftablesBackendKernelTest {
         inside((backend, kernel) -> {
             backend.converge(wanted());
             try (NftNetlink other = NftNetlink.open(kernel)) {
-                InstalledTable before = other.read(NftablesText.TABLE, List.of(HostRules.OWNED));
-                other.delete(NftablesText.TABLE);
+                var before = List.of(
+                        other.rules(NftablesText.TABLE), other.elements(NftablesText.TABLE, NftablesText.OWNED));
+                other.delete(NftablesText.TABLE.name());
 
                 backend.converge(wanted());
 
-                assertThat(other.read(NftablesText.TABLE, List.of(HostRules.OWNED)))
+                assertThat(List.of(
+                                other.rules(NftablesText.TABLE),
+                                other.elements(NftablesText.TABLE, NftablesText.OWNED)))
                         .isEqualTo(before);
             }
         });

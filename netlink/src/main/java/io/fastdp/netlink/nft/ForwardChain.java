@@ -1,7 +1,8 @@
 package io.fastdp.netlink.nft;
 
 /**
- * A chain of any table that forwarded IPv4 packets pass. Immutable.
+ * A chain of any table that forwarded IPv4 packets pass, for programs written against the first release. Others use
+ * {@link NftNetlink#chains()}. Immutable.
  *
  * @param family of the table, {@code NFPROTO_}
  * @param table its table

@@ -9,6 +9,9 @@ import java.util.Optional;
  * @param base where packets enter it; absent = by jumps only
  */
 public record NftChain(String name, Optional<Base> base) {
+    /** The usual priority of chains that translate sources ({@code NF_IP_PRI_NAT_SRC}). */
+    public static final int SOURCE_NAT = 100;
+
     /**
      * Where packets enter.
      *
@@ -25,5 +28,11 @@ public record NftChain(String name, Optional<Base> base) {
     /** A chain of type {@code filter} that packets enter at a hook. */
     public static NftChain at(NftHook hook, int priority, boolean drops, String name) {
         return new NftChain(name, Optional.of(new Base(hook, priority, drops)));
+    }
+
+    /** Whether forwarded packets of IPv4 enter it, in this table. */
+    public boolean forwardsIpv4(TableName table) {
+        return (table.family() == NftFamily.IP || table.family() == NftFamily.INET)
+                && base.filter(at -> at.hook() == NftHook.FORWARD).isPresent();
     }
 }

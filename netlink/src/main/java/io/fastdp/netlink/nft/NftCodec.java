@@ -49,34 +49,6 @@ final class NftCodec {
                 .get(0);
     }
 
-    /** Replaces whatever table has the name. */
-    static List<NetlinkMessage> replace(NftTable table) {
-        TableChanges make = new TableChanges(new TableName(NftFamily.IP, table.name()));
-        List<NftChange> changes = new ArrayList<>();
-        changes.add(make.addTable()); // otherwise the deletion fails if there is none
-        changes.add(make.deleteTable());
-        changes.add(make.addTable());
-        for (NftTable.Ranges ranges : table.sets()) {
-            NftSet set = NftSet.of(ranges.name(), FieldType.IPV4_ADDRESS).ofRanges();
-            changes.add(make.addSet(set));
-            changes.add(make.addElements(
-                    set,
-                    ranges.ranges().stream()
-                            .map(each ->
-                                    NftElement.range(FieldValue.address(each.first()), FieldValue.address(each.last())))
-                            .toList()));
-        }
-        table.chains()
-                .forEach(chain -> changes.add(make.addChain(
-                        chain.name(),
-                        to -> chain.hook()
-                                .ifPresent(
-                                        hook -> TableChanges.enter(to, hook.type(), hook.number(), hook.priority())))));
-        table.chains()
-                .forEach(chain -> chain.rules().forEach(rule -> changes.add(make.appendRule(chain.name(), rule))));
-        return NftChange.messages(changes);
-    }
-
     static AttributeWriter elements(int family, String table, String set) {
         return ofFamily(family).string(Nft.NFTA_SET_ELEM_LIST_TABLE, table).string(Nft.NFTA_SET_ELEM_LIST_SET, set);
     }
@@ -165,17 +137,6 @@ final class NftCodec {
         }
         NftChain.Base base = hook.isPresent() ? new NftChain.Base(hook.get(), priority, drops) : null;
         return new ReadChain(NetfilterMessage.family(payload), table, new NftChain(name, Optional.ofNullable(base)));
-    }
-
-    /** Empty if it is no such chain. */
-    static Optional<ForwardChain> readForwardChain(ByteBuffer payload) {
-        ReadChain read = readChain(payload);
-        boolean ipv4 = read.family() == Nft.NFPROTO_IPV4 || read.family() == Nft.NFPROTO_INET;
-        return read.chain()
-                .base()
-                .filter(base -> ipv4 && base.hook() == NftHook.FORWARD)
-                .map(base -> new ForwardChain(
-                        read.family(), read.table(), read.chain().name(), base.drops()));
     }
 
     static NftSet readSet(ByteBuffer payload) {

@@ -13,6 +13,7 @@ import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,6 +124,24 @@ public final class NftNetlink implements Closeable {
         }
     }
 
+    /** The chains of all tables, of whatever program. */
+    public Map<TableName, List<NftChain>> chains() throws NetlinkException {
+        String operation = "list the chains of nftables";
+        Map<TableName, List<NftChain>> chains = new LinkedHashMap<>();
+        try {
+            for (NetlinkMessage reply : dump(operation, Nft.NFT_MSG_GETCHAIN, NftCodec.ofFamily(Nft.NFPROTO_UNSPEC))) {
+                NftCodec.ReadChain read = NftCodec.readChain(reply.payload());
+                NftFamily.of(read.family())
+                        .ifPresent(family -> chains.computeIfAbsent(
+                                        new TableName(family, read.table()), table -> new ArrayList<>())
+                                .add(read.chain()));
+            }
+        } catch (MalformedMessageException e) {
+            throw new NetlinkException(operation, Errno.EPROTO, e);
+        }
+        return chains;
+    }
+
     /** The chains of a table. Like the methods below, returns nothing if there is no such table. */
     public List<NftChain> chains(TableName table) throws NetlinkException {
         return read("chains", table, Nft.NFT_MSG_GETCHAIN, Nft.NFTA_CHAIN_TABLE, payload -> {
@@ -211,7 +230,9 @@ public final class NftNetlink implements Closeable {
      *     feature that the rules use. Nothing has changed then
      */
     public void replace(NftTable table) throws NetlinkException {
-        socket.transaction("put table " + table.name() + " of nftables", NftCodec.transaction(NftCodec.replace(table)));
+        socket.transaction(
+                "put table " + table.name() + " of nftables",
+                NftCodec.transaction(NftChange.messages(table.changes())));
     }
 
     /**
@@ -261,16 +282,15 @@ public final class NftNetlink implements Closeable {
 
     /** The chains that forwarded packets pass, in the tables of all programs. */
     public List<ForwardChain> forwardChains() throws NetlinkException {
-        String operation = "list the chains of nftables";
-        try {
-            List<ForwardChain> chains = new ArrayList<>();
-            for (NetlinkMessage reply : dump(operation, Nft.NFT_MSG_GETCHAIN, NftCodec.ofFamily(Nft.NFPROTO_UNSPEC))) {
-                NftCodec.readForwardChain(reply.payload()).ifPresent(chains::add);
-            }
-            return chains;
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
-        }
+        List<ForwardChain> found = new ArrayList<>();
+        chains().forEach((table, chains) -> chains.stream()
+                .filter(chain -> chain.forwardsIpv4(table))
+                .forEach(chain -> found.add(new ForwardChain(
+                        table.family().number(),
+                        table.name(),
+                        chain.name(),
+                        chain.base().orElseThrow().drops()))));
+        return found;
     }
 
     /** The table of a chain, with the elements of all its sets. */

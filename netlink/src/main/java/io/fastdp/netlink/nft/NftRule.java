@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An action on packets that match all conditions. Immutable.
@@ -20,8 +21,19 @@ import java.util.Optional;
  * @param comment shown by the program nft; blank = none
  */
 public record NftRule(List<NftExpression> expressions, String comment) {
+    /** Expressions that pass every packet on to the next one. */
+    private static final Set<String> EVERY_PACKET = Set.of("counter", "log");
+
     public NftRule {
         expressions = List.copyOf(expressions);
+    }
+
+    /** Whether no packet gets past it. */
+    public boolean refusesAll() {
+        int last = expressions.size() - 1;
+        return last >= 0
+                && expressions.get(last).refuses()
+                && expressions.subList(0, last).stream().allMatch(each -> EVERY_PACKET.contains(each.name()));
     }
 
     /** What it decides, if that does not depend on a map. */

@@ -1,11 +1,12 @@
 package io.fastdp.netlink.nft;
 
 import java.net.Inet4Address;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * A table of IPv4 rules. Immutable.
+ * A table of IPv4 rules, for programs written against the first release. Others use {@link TableChanges}. Immutable.
  *
  * @param name that no other program uses
  * @param sets that the rules name
@@ -30,36 +31,43 @@ public record NftTable(String name, List<Ranges> sets, List<Chain> chains) {
         }
     }
 
-    /** Where packets enter; what no rule drops goes on. {@code enum nf_inet_hooks} and {@code nf_ip_hook_priorities}. */
+    /** Where packets enter; what no rule drops goes on. */
     public enum Hook {
         /** To this host. */
-        INPUT("filter", 1, 0),
+        INPUT,
         /** Through this host. */
-        FORWARD("filter", 2, 0),
+        FORWARD,
         /** Leaving this host, where its source may be changed. */
-        SOURCE_NAT("nat", 4, 100);
+        SOURCE_NAT
+    }
 
-        private final String type;
-        private final int number;
-        private final int priority;
-
-        Hook(String type, int number, int priority) {
-            this.type = type;
-            this.number = number;
-            this.priority = priority;
+    /** Replaces whatever table has the name. */
+    List<NftChange> changes() {
+        TableChanges make = new TableChanges(new TableName(NftFamily.IP, name));
+        List<NftChange> changes = new ArrayList<>(make.emptyTable());
+        for (Ranges each : sets) {
+            NftSet set = NftSet.of(each.name(), FieldType.IPV4_ADDRESS).ofRanges();
+            changes.add(make.addSet(set));
+            changes.add(make.addElements(
+                    set,
+                    each.ranges().stream()
+                            .map(range -> NftElement.range(
+                                    FieldValue.address(range.first()), FieldValue.address(range.last())))
+                            .toList()));
         }
+        chains.forEach(chain -> changes.add(chain.hook()
+                .map(hook -> add(make, chain.name(), hook))
+                .orElseGet(() -> make.addChain(NftChain.of(chain.name())))));
+        chains.forEach(chain -> chain.rules().forEach(rule -> changes.add(make.appendRule(chain.name(), rule))));
+        return changes;
+    }
 
-        String type() {
-            return type;
-        }
-
-        int number() {
-            return number;
-        }
-
-        int priority() {
-            return priority;
-        }
+    private static NftChange add(TableChanges make, String chain, Hook hook) {
+        return switch (hook) {
+            case INPUT -> make.addChain(NftChain.at(NftHook.INPUT, 0, false, chain));
+            case FORWARD -> make.addChain(NftChain.at(NftHook.FORWARD, 0, false, chain));
+            case SOURCE_NAT -> make.addNatChain(NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, chain));
+        };
     }
 
     /**

@@ -35,6 +35,12 @@ public final class TableChanges {
         return change("add", Nft.NFT_MSG_NEWTABLE, to -> to.string(Nft.NFTA_TABLE_NAME, table.name()));
     }
 
+    /** Makes the table anew, without content, whether it exists or not. */
+    public List<NftChange> emptyTable() {
+        // The deletion fails if there is none.
+        return List.of(addTable(), deleteTable(), addTable());
+    }
+
     /** Deletes the table with its content. */
     public NftChange deleteTable() {
         return change("delete", Nft.NFT_MSG_DELTABLE, to -> to.string(Nft.NFTA_TABLE_NAME, table.name()));
@@ -42,26 +48,27 @@ public final class TableChanges {
 
     /** Adds a chain, or changes the policy of an existing one. */
     public NftChange addChain(NftChain chain) {
-        return addChain(
-                chain.name(),
-                to -> chain.base().ifPresent(base -> {
-                    enter(to, "filter", base.hook().number(), base.priority());
-                    to.be32(Nft.NFTA_CHAIN_POLICY, base.drops() ? Nft.NF_DROP : Nft.NF_ACCEPT);
-                }));
+        return addChain(chain, "filter");
     }
 
-    NftChange addChain(String name, Consumer<AttributeWriter> details) {
-        return change("add chain " + name + " to", Nft.NFT_MSG_NEWCHAIN, to -> {
-            to.string(Nft.NFTA_CHAIN_TABLE, table.name()).string(Nft.NFTA_CHAIN_NAME, name);
-            details.accept(to);
+    /** The same for a chain that packets enter to have their addresses translated. */
+    public NftChange addNatChain(NftChain chain) {
+        return addChain(chain, "nat");
+    }
+
+    private NftChange addChain(NftChain chain, String type) {
+        return change("add chain " + chain.name() + " to", Nft.NFT_MSG_NEWCHAIN, to -> {
+            to.string(Nft.NFTA_CHAIN_TABLE, table.name()).string(Nft.NFTA_CHAIN_NAME, chain.name());
+            chain.base()
+                    .ifPresent(base -> to.nestFlagged(
+                                    Nft.NFTA_CHAIN_HOOK,
+                                    at -> at.be32(
+                                                    Nft.NFTA_HOOK_HOOKNUM,
+                                                    base.hook().number())
+                                            .be32(Nft.NFTA_HOOK_PRIORITY, base.priority()))
+                            .string(Nft.NFTA_CHAIN_TYPE, type)
+                            .be32(Nft.NFTA_CHAIN_POLICY, base.drops() ? Nft.NF_DROP : Nft.NF_ACCEPT));
         });
-    }
-
-    static void enter(AttributeWriter chain, String type, int hook, int priority) {
-        chain.nestFlagged(
-                        Nft.NFTA_CHAIN_HOOK,
-                        at -> at.be32(Nft.NFTA_HOOK_HOOKNUM, hook).be32(Nft.NFTA_HOOK_PRIORITY, priority))
-                .string(Nft.NFTA_CHAIN_TYPE, type);
     }
 
     /** Deletes a chain with its rules; refused while a rule or map jumps to it. */

@@ -28,10 +28,11 @@ class NftCodecTest {
                 .destinationIn("set")
                 .comment("why")
                 .masquerade();
-        return NftCodec.replace(new NftTable(
-                "one",
-                List.of(new Ranges("set", List.of(new Range(network, network)))),
-                List.of(new Chain("out", Optional.of(Hook.SOURCE_NAT), List.of(rule)))));
+        return NftChange.messages(new NftTable(
+                        "one",
+                        List.of(new Ranges("set", List.of(new Range(network, network)))),
+                        List.of(new Chain("out", Optional.of(Hook.SOURCE_NAT), List.of(rule))))
+                .changes());
     }
 
     private static ByteBuffer payload(int message) throws IOException {
@@ -82,7 +83,7 @@ class NftCodecTest {
     private static void read(ByteBuffer bytes) {
         try {
             NftCodec.readRule("one", bytes.duplicate()).ifPresent(InstalledTable.Rule::refusesAll);
-            NftCodec.readForwardChain(bytes.duplicate());
+            NftCodec.readChain(bytes.duplicate());
             NftCodec.readSet(bytes.duplicate());
             NftCodec.readElements(bytes.duplicate());
             NftCodec.readGeneration(bytes.duplicate());

@@ -22,6 +22,7 @@ import io.fastdp.policy.table.Field;
 import io.fastdp.policy.table.Keys;
 import io.fastdp.policy.table.Rule;
 import io.fastdp.policy.table.RuleAction;
+import io.fastdp.policy.table.RuleEncoder;
 import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.Table;
 import java.io.Closeable;
@@ -63,7 +64,7 @@ public final class KernelTables implements Closeable {
     private void tryResets() {
         TableChanges trial = new TableChanges(new TableName(NftFamily.INET, "fastdp-trial"));
         NftRule reset =
-                new ChangeEncoder(true).encode(NftFamily.INET, Rule.of(new RuleAction.Reset(Field.IPV4_DESTINATION)));
+                new RuleEncoder(true).encode(NftFamily.INET, Rule.of(new RuleAction.Reset(Field.IPV4_DESTINATION)));
         try {
             nft.commit(List.of(
                     trial.addTable(),
@@ -107,7 +108,7 @@ public final class KernelTables implements Closeable {
 
     private void change(List<Table> from, List<Table> to) throws NetlinkException {
         try {
-            nft.commit(new ChangeEncoder(canReset).encode(Difference.between(from, to)));
+            nft.commit(Difference.between(from, to, new RuleEncoder(canReset)));
             isKnown = true;
         } catch (RefusedChangeException e) {
             throw e;
@@ -129,7 +130,8 @@ public final class KernelTables implements Closeable {
             return false;
         }
         List<Table> found = read(written.get());
-        boolean differs = !Difference.between(found, written.get()).isEmpty();
+        boolean differs = !Difference.between(found, written.get(), new RuleEncoder(canReset))
+                .isEmpty();
         if (differs) {
             change(found, written.get());
         }
@@ -192,9 +194,9 @@ public final class KernelTables implements Closeable {
             return false;
         }
         for (int i = 0; i < found.size(); i++) {
-            if (!found.get(i).comment().equals(ChangeEncoder.comment(wanted.get(i)))
+            if (!found.get(i).comment().equals(RuleEncoder.comment(wanted.get(i)))
                     || !kinds(found.get(i))
-                            .equals(kinds(new ChangeEncoder(canReset).encode(table.family(), wanted.get(i))))) {
+                            .equals(kinds(new RuleEncoder(canReset).encode(table.family(), wanted.get(i))))) {
                 return false;
             }
         }

@@ -1,13 +1,21 @@
 package io.fastdp.policy.table;
 
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -17,17 +25,26 @@ import java.util.stream.Stream;
  * to one thread.
  */
 public final class Difference {
-    private final TableName id;
-    private final List<Change> first = new ArrayList<>();
-    private final List<Change> rules = new ArrayList<>();
-    private final List<Change> maps = new ArrayList<>();
-    private final List<Change> unusedRules = new ArrayList<>();
-    private final List<Change> unusedSets = new ArrayList<>();
-    private final List<Change> unusedChains = new ArrayList<>();
-    private final List<Change> unusedCounters = new ArrayList<>();
+    private final TableChanges make;
+    private final Function<Rule, NftRule> encoder;
 
-    private Difference(TableName id) {
-        this.id = id;
+    /** Most rules occur in several chains. */
+    private final Map<Rule, NftRule> encoded = new HashMap<>();
+
+    private final List<NftChange> first = new ArrayList<>();
+    private final List<NftChange> rules = new ArrayList<>();
+    private final List<NftChange> maps = new ArrayList<>();
+    private final List<NftChange> unusedRules = new ArrayList<>();
+    private final List<NftChange> unusedSets = new ArrayList<>();
+    private final List<NftChange> unusedChains = new ArrayList<>();
+    private final List<NftChange> unusedCounters = new ArrayList<>();
+
+    /** Elements beyond the first of each change: with the changes, a measure of the kernel's work. */
+    private int moreElements;
+
+    private Difference(TableName table, RuleEncoder rules) {
+        this.make = new TableChanges(table);
+        this.encoder = rule -> rules.encode(table.family(), rule);
     }
 
     /**
@@ -36,30 +53,30 @@ public final class Difference {
      * @param have as the kernel has them
      * @return the steps in order; empty if the tables are equal
      */
-    public static List<Change> between(Collection<Table> have, Collection<Table> want) {
+    public static List<NftChange> between(Collection<Table> have, Collection<Table> want, RuleEncoder rules) {
         Map<TableName, Table> old = have.stream().collect(Collectors.toMap(Table::name, Function.identity()));
-        List<Change> changes = new ArrayList<>();
+        List<NftChange> changes = new ArrayList<>();
         for (Table table : want) {
             Table before = old.remove(table.name());
-            changes.addAll(before == null ? replacement(table) : between(before, table));
+            changes.addAll(before == null ? replacement(table, rules) : between(before, table, rules));
         }
-        old.keySet().forEach(id -> changes.add(new Change.DeleteTable(id)));
+        old.keySet().forEach(id -> changes.add(new TableChanges(id).deleteTable()));
         return changes;
     }
 
-    private static List<Change> between(Table have, Table want) {
+    private static List<NftChange> between(Table have, Table want, RuleEncoder rules) {
         if (have.equals(want)) {
             return List.of();
         }
         if (!isLike(have, want)) {
-            return replacement(want);
+            return replacement(want, rules);
         }
-        Difference difference = new Difference(want.name());
+        Difference difference = new Difference(want.name(), rules);
         difference.counters(have.counters(), want.counters());
         difference.sets(have.sets(), want.sets());
         difference.chains(have.chains(), want.chains());
-        List<Change> changes = difference.inOrder();
-        return changes.stream().mapToInt(Change::size).sum() > want.size() ? replacement(want) : changes;
+        List<NftChange> changes = difference.inOrder();
+        return changes.size() + difference.moreElements > want.size() ? replacement(want, rules) : changes;
     }
 
     /** Whether parts with the same name have the same type. */
@@ -79,20 +96,16 @@ public final class Difference {
         return true;
     }
 
-    private static List<Change> replacement(Table table) {
-        List<Change> changes = new ArrayList<>();
-        changes.add(new Change.AddTable(table.name())); // otherwise the deletion fails if there is none
-        changes.add(new Change.DeleteTable(table.name()));
-        changes.add(new Change.AddTable(table.name()));
-        Difference all = new Difference(table.name());
+    private static List<NftChange> replacement(Table table, RuleEncoder rules) {
+        Difference all = new Difference(table.name(), rules);
+        all.first.addAll(all.make.emptyTable());
         all.counters(Set.of(), table.counters());
         all.sets(Map.of(), table.sets());
         all.chains(Map.of(), table.chains());
-        changes.addAll(all.inOrder());
-        return changes;
+        return all.inOrder();
     }
 
-    private List<Change> inOrder() {
+    private List<NftChange> inOrder() {
         // Rules refer to sets, and the elements of maps to chains.
         return Stream.of(first, rules, maps, unusedRules, unusedSets, unusedChains, unusedCounters)
                 .flatMap(List::stream)
@@ -100,34 +113,32 @@ public final class Difference {
     }
 
     private void counters(Set<String> have, Set<String> want) {
-        want.stream().filter(name -> !have.contains(name)).forEach(name -> first.add(new Change.AddCounter(id, name)));
+        want.stream().filter(name -> !have.contains(name)).forEach(name -> first.add(make.addCounter(name)));
         have.stream()
                 .filter(name -> !want.contains(name))
-                .forEach(name -> unusedCounters.add(new Change.DeleteCounter(id, name)));
+                .forEach(name -> unusedCounters.add(make.deleteCounter(name)));
     }
 
     private void sets(Map<String, SetSpec> have, Map<String, SetSpec> want) {
         for (SetSpec set : want.values()) {
             SetSpec before = have.get(set.name());
             if (before == null) {
-                first.add(new Change.AddSet(id, set.set()));
-                if (set.keys().size() > 0) {
-                    (set.set().verdicts() ? maps : first).add(new Change.AddElements(id, set));
-                }
+                first.add(make.addSet(set.set()));
+                change(set, IntStream.range(0, set.keys().size()), make::addElements);
             } else if (!before.equals(set)) {
                 elements(before, set);
             }
         }
         for (String name : have.keySet()) {
             if (!want.containsKey(name)) {
-                unusedSets.add(new Change.DeleteSet(id, name));
+                unusedSets.add(make.deleteSet(name));
             }
         }
     }
 
     private void elements(SetSpec before, SetSpec after) {
-        List<Integer> removed = new ArrayList<>();
-        List<Integer> added = new ArrayList<>();
+        IntStream.Builder removed = IntStream.builder();
+        IntStream.Builder added = IntStream.builder();
         Keys.compare(before.keys(), after.keys(), new Keys.Comparison() {
             @Override
             public void onlyBefore(int place) {
@@ -149,12 +160,15 @@ public final class Difference {
             }
         });
         // Deletions first: the kernel refuses an existing element with another verdict, and overlapping ranges.
-        List<Change> to = before.set().verdicts() ? maps : first;
-        if (!removed.isEmpty()) {
-            to.add(new Change.DeleteElements(id, before.only(removed)));
-        }
-        if (!added.isEmpty()) {
-            to.add(new Change.AddElements(id, after.only(added)));
+        change(before, removed.build(), make::deleteElements);
+        change(after, added.build(), make::addElements);
+    }
+
+    private void change(SetSpec set, IntStream places, BiFunction<NftSet, List<NftElement>, NftChange> how) {
+        List<NftElement> elements = set.elements(places);
+        if (!elements.isEmpty()) {
+            (set.set().verdicts() ? maps : first).add(how.apply(set.set(), elements));
+            moreElements += elements.size() - 1;
         }
     }
 
@@ -162,20 +176,19 @@ public final class Difference {
         for (Chain chain : want.values()) {
             Chain before = have.get(chain.name());
             if (before == null) {
-                first.add(new Change.AddChain(id, chain.chain()));
+                first.add(make.addChain(chain.chain()));
             } else if (before.equals(chain)) {
                 continue;
             } else {
-                rules.add(new Change.DeleteRules(id, chain.name()));
+                rules.add(make.flushChain(chain.name()));
             }
-            if (!chain.rules().isEmpty()) {
-                rules.add(new Change.AddRules(id, chain));
-            }
+            chain.rules()
+                    .forEach(rule -> rules.add(make.appendRule(chain.name(), encoded.computeIfAbsent(rule, encoder))));
         }
         for (String name : have.keySet()) {
             if (!want.containsKey(name)) {
-                unusedRules.add(new Change.DeleteRules(id, name));
-                unusedChains.add(new Change.DeleteChain(id, name));
+                unusedRules.add(make.flushChain(name));
+                unusedChains.add(make.deleteChain(name));
             }
         }
     }

@@ -2,13 +2,14 @@ package io.fastdp.policy.table;
 
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.table.Ranges.Range;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.IntStream;
 
 /**
  * A set with its elements. Immutable.
@@ -53,17 +54,18 @@ public record SetSpec(NftSet set, Keys keys, List<NftVerdict> verdicts) {
         return new SetSpec(set, others, List.of());
     }
 
-    /** This set with only these of its elements. */
-    SetSpec only(Collection<Integer> places) {
-        List<FieldValue> some = new ArrayList<>();
-        List<NftVerdict> theirs = new ArrayList<>();
-        for (int place : places) {
-            some.add(keys.get(place));
-            if (set.verdicts()) {
-                theirs.add(verdicts.get(place));
-            }
+    /** The elements at these places in the order of keys. */
+    List<NftElement> elements(IntStream places) {
+        return places.mapToObj(this::element).toList();
+    }
+
+    private NftElement element(int place) {
+        if (set.ranges()) {
+            Range range = range(place);
+            return NftElement.range(range.first(), range.last());
         }
-        return new SetSpec(set, Keys.of(keys.length(), some), theirs);
+        NftElement element = NftElement.of(keys.get(place));
+        return set.verdicts() ? element.to(verdicts.get(place)) : element;
     }
 
     /** An element of a set of ranges. */

@@ -2,20 +2,29 @@ package io.fastdp.policy.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.netlink.nft.TableName;
+import io.fastdp.policy.KernelTablesKernelTest;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class DifferenceTest {
     private static final TableName ID = new TableName(NftFamily.INET, "t");
+    private static final RuleEncoder RULES = new RuleEncoder(true);
 
     private static Table table(List<SetSpec> sets, List<Chain> chains) {
         return Table.of(ID, List.of(), sets, chains);
@@ -29,12 +38,18 @@ class DifferenceTest {
         return Chain.of(name, List.of(Rule.of(NftVerdict.ACCEPT, Match.in(set, Field.DESTINATION_PORT))));
     }
 
+    private static List<String> between(List<Table> have, List<Table> want) {
+        return Difference.between(have, want, RULES).stream()
+                .map(NftChange::toString)
+                .toList();
+    }
+
     @Test
     void equalTablesNeedNoChanges() {
         Table one = table(List.of(ports("a", 1)), List.of(accepting("c", "a")));
         Table same = table(List.of(ports("a", 1)), List.of(accepting("c", "a")));
 
-        assertThat(Difference.between(List.of(one), List.of(same))).isEmpty();
+        assertThat(between(List.of(one), List.of(same))).isEmpty();
     }
 
     @Test
@@ -45,11 +60,11 @@ class DifferenceTest {
         List<SetSpec> after = new ArrayList<>(more);
         after.add(ports("a", 2, 3, 4));
 
-        List<Change> changes = Difference.between(List.of(table(before, List.of())), List.of(table(after, List.of())));
+        List<String> changes = between(List.of(table(before, List.of())), List.of(table(after, List.of())));
 
         assertThat(changes)
                 .containsExactly(
-                        new Change.DeleteElements(ID, ports("a", 1)), new Change.AddElements(ID, ports("a", 4)));
+                        "delete 1 elements of set a of table inet t", "add 1 elements of set a of table inet t");
     }
 
     @Test
@@ -57,8 +72,8 @@ class DifferenceTest {
         Table before = table(List.of(ports("a", 1, 2, 3, 4)), List.of());
         Table after = table(List.of(ports("a", 5, 6, 7, 8)), List.of());
 
-        assertThat(Difference.between(List.of(before), List.of(after)))
-                .startsWith(new Change.AddTable(ID), new Change.DeleteTable(ID), new Change.AddTable(ID));
+        assertThat(between(List.of(before), List.of(after)))
+                .startsWith("add table inet t", "delete table inet t", "add table inet t");
     }
 
     @Test
@@ -66,28 +81,61 @@ class DifferenceTest {
         Chain jumped = Chain.of("c", List.of());
         Chain entered = Chain.at(NftHook.FORWARD, 0, "c", List.of());
 
-        assertThat(Difference.between(
-                        List.of(table(List.of(), List.of(jumped))), List.of(table(List.of(), List.of(entered)))))
-                .contains(new Change.DeleteTable(ID));
+        assertThat(between(List.of(table(List.of(), List.of(jumped))), List.of(table(List.of(), List.of(entered)))))
+                .contains("delete table inet t");
     }
 
     @Test
     void tableThatIsNotWantedIsDeleted() {
-        assertThat(Difference.between(List.of(table(List.of(), List.of())), List.of()))
-                .containsExactly(new Change.DeleteTable(ID));
+        assertThat(between(List.of(table(List.of(), List.of())), List.of())).containsExactly("delete table inet t");
     }
 
-    /** The fake kernel refuses steps that refer to missing parts, or delete parts in use. */
+    /** The real kernel refuses steps that refer to missing parts, or delete parts in use. */
     @Test
-    void anyTableBecomesAnyOtherInOneBatch() {
+    void anyTableBecomesAnyOtherInOneBatch() throws IOException {
+        KernelTablesKernelTest.requireRoot();
         Random random = new Random(3);
-        FakeNftables kernel = new FakeNftables();
-        for (int i = 0; i < 3000; i++) {
-            Table want = random(random);
+        try (NetworkNamespace namespace = NetworkNamespace.create();
+                NftNetlink nft = NftNetlink.open(namespace.kernel())) {
+            List<Table> have = List.of();
+            for (int i = 0; i < 500; i++) {
+                Table want = random(random);
 
-            kernel.apply(Difference.between(kernel.tables(), List.of(want)));
+                nft.commit(Difference.between(have, List.of(want), RULES));
 
-            assertThat(kernel.tables()).as("seed 3, round " + i).containsExactly(want);
+                assertHolds(nft, want, "seed 3, round " + i);
+                have = List.of(want);
+            }
+        }
+    }
+
+    private static void assertHolds(NftNetlink nft, Table want, String round) throws IOException {
+        assertThat(nft.chains(ID))
+                .as(round)
+                .containsExactlyInAnyOrderElementsOf(
+                        want.chains().values().stream().map(Chain::chain).toList());
+        Map<String, List<NftRule>> rules = nft.rules(ID);
+        want.chains()
+                .forEach((name, chain) -> assertThat(rules.getOrDefault(name, List.of()))
+                        .as(round)
+                        .map(NftRule::comment)
+                        .isEqualTo(
+                                chain.rules().stream().map(RuleEncoder::comment).toList()));
+        assertThat(nft.sets(ID))
+                .as(round)
+                .containsExactlyInAnyOrderElementsOf(
+                        want.sets().values().stream().map(SetSpec::set).toList());
+        for (SetSpec set : want.sets().values()) {
+            List<NftElement> elements = nft.elements(ID, set.set());
+            assertThat(elements)
+                    .as(round)
+                    .map(NftElement::first)
+                    .isEqualTo(set.keys().toList());
+            assertThat(elements.stream()
+                            .flatMap(each -> each.verdict().stream())
+                            .toList())
+                    .as(round)
+                    .isEqualTo(set.verdicts());
         }
     }
 

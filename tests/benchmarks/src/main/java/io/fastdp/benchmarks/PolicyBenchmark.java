@@ -1,10 +1,11 @@
 package io.fastdp.benchmarks;
 
+import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Desired;
 import io.fastdp.policy.Settings;
-import io.fastdp.policy.table.Change;
 import io.fastdp.policy.table.Difference;
+import io.fastdp.policy.table.RuleEncoder;
 import io.fastdp.policy.testing.LargeCluster;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,20 +44,20 @@ public class PolicyBenchmark {
 
     /** A pod comes to the node and goes: from the event to what to tell the kernel. */
     @Benchmark
-    public List<Change> changeLocalPod() {
+    public List<NftChange> changeLocalPod() {
         return change(true);
     }
 
     /** The same elsewhere. */
     @Benchmark
-    public List<Change> changeOtherPod() {
+    public List<NftChange> changeOtherPod() {
         return change(false);
     }
 
-    private List<Change> change(boolean here) {
+    private List<NftChange> change(boolean here) {
         (pods++ % 2 == 0 ? CLUSTER.pod(PODS, here) : CLUSTER.noPod(PODS)).applyTo(state);
         Desired next = state.compile();
-        List<Change> changes = Difference.between(last.tables(), next.tables());
+        List<NftChange> changes = Difference.between(last.tables(), next.tables(), new RuleEncoder(true));
         last = next;
         return changes;
     }

@@ -1,27 +1,14 @@
-package io.fastdp.policy.kernel;
+package io.fastdp.policy.table;
 
 import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftChange;
-import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.nft.TableChanges;
-import io.fastdp.policy.table.Change;
-import io.fastdp.policy.table.Digest;
-import io.fastdp.policy.table.Field;
-import io.fastdp.policy.table.Match;
-import io.fastdp.policy.table.Rule;
-import io.fastdp.policy.table.RuleAction;
-import io.fastdp.policy.table.SetSpec;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
-/** Encodes changes and rules for the kernel. Immutable. */
-final class ChangeEncoder {
+/** Encodes rules for the kernel. Immutable. */
+public final class RuleEncoder {
     private static final int ETHER_IPV4 = 0x0800;
     private static final int ETHER_IPV6 = 0x86dd;
 
@@ -35,69 +22,16 @@ final class ChangeEncoder {
     private final boolean canReset;
 
     /** @param canReset whether the kernel can answer with resets of TCP */
-    ChangeEncoder(boolean canReset) {
+    public RuleEncoder(boolean canReset) {
         this.canReset = canReset;
     }
 
-    List<NftChange> encode(List<Change> changes) {
-        List<NftChange> encoded = new ArrayList<>();
-        // Most rules occur in several chains.
-        Map<NftFamily, Map<Rule, NftRule>> rules = new EnumMap<>(NftFamily.class);
-        for (Change change : changes) {
-            TableChanges table = new TableChanges(change.table());
-            if (change instanceof Change.AddTable) {
-                encoded.add(table.addTable());
-            } else if (change instanceof Change.DeleteTable) {
-                encoded.add(table.deleteTable());
-            } else if (change instanceof Change.AddCounter add) {
-                encoded.add(table.addCounter(add.counter()));
-            } else if (change instanceof Change.DeleteCounter delete) {
-                encoded.add(table.deleteCounter(delete.counter()));
-            } else if (change instanceof Change.AddSet add) {
-                encoded.add(table.addSet(add.set()));
-            } else if (change instanceof Change.DeleteSet delete) {
-                encoded.add(table.deleteSet(delete.set()));
-            } else if (change instanceof Change.AddElements add) {
-                encoded.add(table.addElements(add.set().set(), elements(add.set())));
-            } else if (change instanceof Change.DeleteElements delete) {
-                encoded.add(table.deleteElements(delete.set().set(), elements(delete.set())));
-            } else if (change instanceof Change.AddChain add) {
-                encoded.add(table.addChain(add.chain()));
-            } else if (change instanceof Change.DeleteChain delete) {
-                encoded.add(table.deleteChain(delete.chain()));
-            } else if (change instanceof Change.DeleteRules delete) {
-                encoded.add(table.flushChain(delete.chain()));
-            } else if (change instanceof Change.AddRules add) {
-                NftFamily family = change.table().family();
-                Map<Rule, NftRule> known = rules.computeIfAbsent(family, each -> new HashMap<>());
-                for (Rule rule : add.chain().rules()) {
-                    encoded.add(table.appendRule(
-                            add.chain().name(), known.computeIfAbsent(rule, each -> encode(family, each))));
-                }
-            }
-        }
-        return encoded;
-    }
-
-    private static List<NftElement> elements(SetSpec set) {
-        List<NftElement> elements = new ArrayList<>();
-        for (int i = 0; i < set.keys().size(); i++) {
-            if (set.set().ranges()) {
-                elements.add(NftElement.range(set.range(i).first(), set.range(i).last()));
-            } else {
-                NftElement element = NftElement.of(set.keys().get(i));
-                elements.add(set.set().verdicts() ? element.to(set.verdicts().get(i)) : element);
-            }
-        }
-        return elements;
-    }
-
     /** A comment that identifies the rule when it is read back. */
-    static String comment(Rule rule) {
+    public static String comment(Rule rule) {
         return Digest.of(List.of(rule.toString())).substring(0, COMMENT);
     }
 
-    NftRule encode(NftFamily family, Rule rule) {
+    public NftRule encode(NftFamily family, Rule rule) {
         NftRule.Builder builder = NftRule.builder().comment(comment(rule));
         requireVersion(family, rule, builder);
         for (Match match : rule.matches()) {
