@@ -1,6 +1,5 @@
 package io.fastdp.controller;
 
-import com.google.common.collect.ImmutableMap;
 import io.fastdp.controller.Upkeep.AwaitedModule;
 import io.fastdp.controller.Upkeep.BrokenAllocator;
 import io.fastdp.controller.Upkeep.Repair;
@@ -14,7 +13,6 @@ import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.bridge.BridgeException;
 import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.BridgePlan;
-import io.fastdp.controller.bridge.BridgeSetup;
 import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.BridgeType;
 import io.fastdp.controller.bridge.DatapathOwner;
@@ -28,23 +26,16 @@ import io.fastdp.controller.bridge.NeighbourRelay;
 import io.fastdp.controller.bridge.OwnBroadcasts;
 import io.fastdp.controller.bridge.Plugging;
 import io.fastdp.controller.bridge.Reset;
-import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.KeyLimits;
 import io.fastdp.controller.forwarding.Picture;
-import io.fastdp.controller.forwarding.Ports;
 import io.fastdp.controller.http.HttpApi;
 import io.fastdp.controller.kernel.DatapathFlows;
 import io.fastdp.controller.kernel.KernelProgrammer;
-import io.fastdp.controller.kernel.PossibleCpus;
 import io.fastdp.controller.kernel.UpcallClaim;
-import io.fastdp.controller.mtu.FirstMtu;
-import io.fastdp.controller.mtu.PathMtu;
-import io.fastdp.controller.mtu.PodLinks;
-import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.controller.mtu.PodMtuKeeper;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.questions.Questions;
@@ -62,7 +53,6 @@ import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
-import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -78,7 +68,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -129,14 +118,12 @@ final class AgentAssembly {
     }
 
     RunningAgent assemble(HttpApi api) throws IOException, BridgeException {
-        UpcallClaim upcalls = parts.add(new UpcallClaim(kernel, PossibleCpus.count()));
-        BridgeSetup setup = BridgeSetup.of(kernel, upcalls);
-        Sizes sizes = sizes();
-        BridgePlan plan = plan(sizes);
-        boolean fresh = setup.detect(plan.bridge(), plan.datapath()) == BridgeType.NONE;
+        NodeDevices node = NodeDevices.open(config, self, kernel, parts, containers.writeLock(), clock);
+        BridgePlan plan = node.plan();
+        boolean fresh = node.setup().detect(plan.bridge(), plan.datapath()) == BridgeType.NONE;
         try {
             encryption.closePort();
-            BridgeState bridge = setup.ensure(plan);
+            BridgeState bridge = node.setup().ensure(plan);
             LOG.info(
                     "Bridge type is {}{}",
                     bridge.type(),
@@ -148,7 +135,7 @@ final class AgentAssembly {
                             ? "Communication between peers via untrusted networks is encrypted."
                             : "Communication between peers is unencrypted.");
             LOG.info("Our name is {}({})", self, config.identity().nickName());
-            return assemble(setup, bridge, upcalls, sizes, api);
+            return assemble(node, bridge, api);
         } catch (IOException | RuntimeException e) {
             if (fresh) {
                 parts.close();
@@ -167,56 +154,17 @@ final class AgentAssembly {
         }
     }
 
-    /**
-     * What has to do with how large frames are.
-     *
-     * @param existing the MTU of the bridge, if it was there before
-     */
-    private record Sizes(PathMtu paths, RouteNetlink route, PodLinks links, OptionalInt existing, PodMtuKeeper mtu) {}
-
-    private Sizes sizes() throws NetlinkException {
-        PathMtu paths = parts.add(PathMtu.open());
-        RouteNetlink route = parts.add(RouteNetlink.open(kernel));
-        PodLinks links = new PodLinks(
-                route, config.datapath().bridge(), config.datapath().datapathName(), containers.writeLock());
-        OptionalInt existing = links.mtu();
-        boolean fixed = config.datapath().mtu().isPresent();
-        PodMtu first = new FirstMtu(config, paths).of(existing);
-        return new Sizes(paths, route, links, existing, new PodMtuKeeper(links::setMtu, self, first, fixed, clock));
-    }
-
-    private static BridgeType bridgeType(DatapathOptions options) {
-        if (!options.fast()) {
-            return BridgeType.BRIDGE;
-        }
-        return options.bridged() ? BridgeType.BRIDGED_FASTDP : BridgeType.FASTDP;
-    }
-
-    private BridgePlan plan(Sizes sizes) {
-        var options = config.datapath();
-        return new BridgePlan(
-                bridgeType(options),
-                options.bridge(),
-                options.datapathName(),
-                MacAddress.of(self.value()),
-                // Containers that have it are changed together with the bridge, later.
-                options.mtu()
-                        .orElse(sizes.existing().orElse(sizes.mtu().current().mtu())),
-                config.mesh().vxlanPort());
-    }
-
-    private RunningAgent assemble(BridgeSetup setup, BridgeState bridge, UpcallClaim upcalls, Sizes sizes, HttpApi api)
-            throws IOException {
+    private RunningAgent assemble(NodeDevices node, BridgeState bridge, HttpApi api) throws IOException {
         Optional<AllocationStore> store = openStore();
         StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + "state.json"));
-        Optional<RunningDatapath> datapath = datapath(bridge, upcalls);
-        Function<RouteNetlink, Attacher> attachers = attachers(datapath, upcalls);
-        Attacher attacher = attachers.apply(sizes.route());
+        Optional<RunningDatapath> datapath = datapath(bridge, node.upcalls());
+        Function<RouteNetlink, Attacher> attachers = attachers(datapath, node.upcalls());
+        Attacher attacher = attachers.apply(node.route());
         Adoption adopted =
                 Adoption.read(self, file, store, datapath, encryption.read(parts, datapath.isPresent()), attacher);
-        ForwardingState initial = adopted.forwarding(self, ports(bridge, upcalls), config.mesh(), random);
+        ForwardingState initial = adopted.forwarding(self, node.ports(bridge), config.mesh(), random);
 
-        KernelProgrammer programmer = parts.add(programmer(datapath, sizes.route(), bridge));
+        KernelProgrammer programmer = parts.add(programmer(datapath, node.route(), bridge));
         adopted.ipsec().ifPresent(ipsec -> encryption.watch(programmer, parts));
         Optional<SleeveForwarder> sleeve = sleeve(bridge);
         OverlaySwitch overlay = overlay(bridge, sleeve);
@@ -230,8 +178,8 @@ final class AgentAssembly {
         GossipChannel channel = mesh.channel(EndpointGossip.CHANNEL, gossip);
         EffectRunner effects = new EffectRunner(
                 programmer,
-                new EffectRunner.Bridge(setup, bridge, config.datapath().mtu(), encryption.plainSenders()),
-                sizes.paths(),
+                new EffectRunner.Bridge(node.setup(), bridge, config.datapath().mtu(), encryption.plainSenders()),
+                node.paths(),
                 overlay,
                 sleeve,
                 ours -> gossip.announce(channel, ours),
@@ -242,8 +190,8 @@ final class AgentAssembly {
         Forwarder forwarder = new Forwarder(mesh, gossip, overlay, loop, programmer, datapath, sleeve);
         Host host = new Host(
                 bridge,
-                devices(setup, bridge, sizes, mesh),
-                sizes,
+                devices(node, bridge, mesh),
+                node,
                 attacher,
                 attached(datapath),
                 parts.add(Exposing.start(config, kernel, attacher, addresses.map(Addressing::host))),
@@ -277,7 +225,7 @@ final class AgentAssembly {
     private record Host(
             BridgeState bridge,
             DeviceKeeper devices,
-            Sizes sizes,
+            NodeDevices node,
             Attacher attacher,
             AttachedList attached,
             Exposing exposing,
@@ -319,7 +267,7 @@ final class AgentAssembly {
                         host.devices(),
                         forwarder.datapath(),
                         forwarder.sleeve().isPresent(),
-                        host.sizes().mtu()::current,
+                        host.node().mtu()::current,
                         host.exposing(),
                         allocator,
                         programmer.problems()),
@@ -448,7 +396,7 @@ final class AgentAssembly {
         }
         forwarder.sleeve().ifPresent(SleeveForwarder::start);
         EndpointGossip gossip = forwarder.gossip();
-        PodMtuKeeper mtu = host.sizes().mtu();
+        PodMtuKeeper mtu = host.node().mtu();
         forwarder.programmer().every(PodMtuKeeper.INTERVAL, "MTU of containers", () -> {
             mtu.look(forwarder.loop().state(), gossip.claims());
             mtu.own().ifPresent(gossip::announceMtu);
@@ -479,7 +427,7 @@ final class AgentAssembly {
                         new Repair(
                                 "the bridge's addresses", () -> host.exposing().keep(host.attacher(), ofAddresses)),
                         new Repair("the bridge's MTU", () -> {
-                            host.sizes().mtu().restore(host.sizes().links().mtu(), ofMtu);
+                            host.node().mtu().restore(host.node().links().mtu(), ofMtu);
                             return false;
                         })));
         programmer.every(LIST_INTERVAL, "attached interfaces", host::search);
@@ -509,25 +457,10 @@ final class AgentAssembly {
         }
     }
 
-    private DeviceKeeper devices(BridgeSetup setup, BridgeState bridge, Sizes sizes, Mesh mesh) {
-        return new DeviceKeeper(
-                setup,
-                sizes.route(),
-                () -> plan(sizes),
-                bridge,
-                new Mending(clock),
-                () -> ending.accept(Controller.Ending.again(mesh.status().targets())));
-    }
-
-    private Ports ports(BridgeState bridge, UpcallClaim upcalls) {
-        return bridge.fastdp()
-                .map(datapath -> new Ports(
-                        datapath.access(),
-                        datapath.sleeveVport(),
-                        ImmutableMap.copyOf(datapath.vxlanVports()),
-                        config.mesh().port() + 1,
-                        upcalls.socket().portId()))
-                .orElse(Ports.NONE);
+    private DeviceKeeper devices(NodeDevices node, BridgeState bridge, Mesh mesh) {
+        Runnable again =
+                () -> ending.accept(Controller.Ending.again(mesh.status().targets()));
+        return new DeviceKeeper(node.setup(), node.route(), node::plan, bridge, new Mending(clock), again);
     }
 
     private long nonZero() {

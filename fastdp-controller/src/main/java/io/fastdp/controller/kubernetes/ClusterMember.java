@@ -196,7 +196,7 @@ public final class ClusterMember implements KubernetesCluster {
              */
             @Override
             public boolean ending() {
-                boolean original = isOriginal(rollback);
+                boolean original = isWeaveNetNext(rollback);
                 PolicyAgent present = policies.get();
                 if (original && present != null && present.hasTables()) {
                     LOG.info("Network policies are left to {}, which comes next", PolicyAgent.OTHER_CONTROLLER);
@@ -212,11 +212,9 @@ public final class ClusterMember implements KubernetesCluster {
                 boolean again = ours.getAndSet(made) != null;
                 ClusterWatch watch =
                         Objects.requireNonNullElseGet(watched.getAndSet(null), () -> new ClusterWatch(api));
-                Thread care =
-                        Threads.start("fastdp-kubernetes", care(watch, self, made, again ? Optional.empty() : dialled));
-                Thread expose =
-                        Threads.start("fastdp-expose", expose(agent, made, exposed, onNetwork, self.nodeName()));
-                return endOf(care, expose, watch);
+                Runnable care = care(watch, self, made, again ? Optional.empty() : dialled);
+                Runnable expose = expose(agent, made, exposed, onNetwork, self.nodeName());
+                return endOf(Threads.start("fastdp-kubernetes", care), Threads.start("fastdp-expose", expose), watch);
             }
 
             @Override
@@ -261,7 +259,7 @@ public final class ClusterMember implements KubernetesCluster {
     }
 
     /** Whether Weave Net is started next; false if the API server does not answer in time. */
-    private static boolean isOriginal(RollbackCheck rollback) {
+    private static boolean isWeaveNetNext(RollbackCheck rollback) {
         CompletableFuture<Boolean> answer = new CompletableFuture<>();
         Threads.start("fastdp-next", () -> answer.complete(rollback.isWeaveNetNext()));
         return answer.completeOnTimeout(false, PAUSE.toMillis(), TimeUnit.MILLISECONDS)
