@@ -361,35 +361,50 @@
           <version>2.9.1</version>
         </plugin>
         <plugin>
-          <!-- For modules that other programs use: what compiled and ran with the jar of the last release (commit 71d7803) still does. -->
+          <!-- For modules that other programs use: what compiled and ran with the jar of a release, named by its commit, still does. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.23.1</version>
+          <configuration>
+            <newVersion>
+              <file>
+                <path>${project.build.directory}/${project.build.finalName}.jar</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <accessModifier>protected</accessModifier>
+              <onlyModified>true</onlyModified>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              <skipXmlReport>true</skipXmlReport>
+              <skipHtmlReport>true</skipHtmlReport>
+            </parameter>
+          </configuration>
           <executions>
             <execution>
-              <id>released-types</id>
+              <id>released-71d7803</id>
               <goals>
                 <goal>cmp</goal>
               </goals>
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/../tests/released/${project.artifactId}.jar</path>
+                    <path>${project.basedir}/../tests/released/71d7803/${project.artifactId}.jar</path>
                   </file>
                 </oldVersion>
-                <newVersion>
+              </configuration>
+            </execution>
+            <execution>
+              <id>released-7da3a041</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
                   <file>
-                    <path>${project.build.directory}/${project.build.finalName}.jar</path>
+                    <path>${project.basedir}/../tests/released/7da3a041/${project.artifactId}.jar</path>
                   </file>
-                </newVersion>
-                <parameter>
-                  <accessModifier>protected</accessModifier>
-                  <onlyModified>true</onlyModified>
-                  <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                  <skipXmlReport>true</skipXmlReport>
-                  <skipHtmlReport>true</skipHtmlReport>
-                </parameter>
+                </oldVersion>
               </configuration>
             </execution>
           </executions>
@@ -483,6 +498,8 @@
             <arg>-XDstringConcat=inline</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xlint:all,-processing,-serial</arg>
+            <!-- Links in comments must lead to something. -->
+            <arg>-Xdoclint:reference/private</arg>
             <arg>-Werror</arg>
             <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:EqualsGetClass:OFF</arg>
           </compilerArgs>

@@ -1,6 +1,6 @@
 /**
- * The composition root: builds an agent from its parts, starts and ends it, carries out its decisions and answers for it.
- * Uses every package of the controller but the command line, which uses it.
+ * The composition root: {@link io.fastdp.controller.AgentAssembly} builds an agent from its parts, beginning with the
+ * {@link io.fastdp.controller.Adoption}; {@link io.fastdp.controller.Controller} starts and ends it.
  */
 @NullMarked
 package io.fastdp.controller;

@@ -1,7 +1,4 @@
-/**
- * Sockets, messages and attributes of Linux netlink: the base that the family packages build on. Uses no other package of
- * this module; {@code LibC} is the only class of the project that touches jnr-ffi.
- */
+/** Sockets, messages and attributes of Linux netlink: the base that the family packages build on. */
 @NullMarked
 package io.fastdp.netlink;
 

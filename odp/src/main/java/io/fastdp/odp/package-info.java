@@ -1,6 +1,6 @@
 /**
- * The openvswitch kernel datapath as values and one client: datapaths, vports, flows, packets, and the text form of flows.
- * Uses {@code io.fastdp.netlink} and {@code .uapi}; starts no threads and has no forwarding policy.
+ * The openvswitch kernel datapath as values and one client: datapaths, vports, flows, packets, and the text form of
+ * flows. Starts no threads and has no forwarding policy.
  */
 @NullMarked
 package io.fastdp.odp;

@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.threads.Threads;
 import io.fastdp.netlink.NetlinkClosedException;

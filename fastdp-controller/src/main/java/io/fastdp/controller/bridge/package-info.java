@@ -1,7 +1,7 @@
 /**
- * The devices of one node: the Linux bridge, the datapath, and the veth pairs that connect them and the agent;
- * attaching containers; and the bridge's neighbours and local addresses. All classes block on the kernel, and leave
- * flows to {@code decision}.
+ * The devices of one node ({@link io.fastdp.controller.bridge.BridgeSetup}): the Linux bridge, the datapath, and the
+ * veth pairs that connect them and the agent; attaching containers ({@link io.fastdp.controller.bridge.Attachments});
+ * and the bridge's neighbours and addresses. Flows are left to {@link io.fastdp.controller.forwarding}.
  */
 @NullMarked
 package io.fastdp.controller.bridge;

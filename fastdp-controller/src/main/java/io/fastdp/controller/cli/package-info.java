@@ -1,6 +1,6 @@
 /**
- * The command line: launch flags, sub-commands, and the only place that reads the environment. Uses {@code config},
- * {@code status}, {@code log} and the composition root; nothing uses it.
+ * The command line: launch flags, sub-commands, and the only place that reads the environment. Begin at {@link
+ * io.fastdp.controller.cli.Main}.
  */
 @NullMarked
 package io.fastdp.controller.cli;

@@ -1,7 +1,7 @@
 /**
- * The plugin for container runtimes: a socket that receives each call of the Container Network Interface specification
- * from a small program on the host, and the handling of calls. Accesses the agent only through
- * {@link io.fastdp.controller.cni.PodNetwork}, and uses the bridge package's values.
+ * The plugin for container runtimes: {@link io.fastdp.controller.cni.CniSocket} receives each call of the Container
+ * Network Interface from a small program on the host, and {@link io.fastdp.controller.cni.ContainerCall} carries it out
+ * with {@link io.fastdp.controller.bridge.Attachments}.
  */
 @NullMarked
 package io.fastdp.controller.cni;

@@ -1,4 +1,4 @@
-/** The agent's configuration as one immutable record of small records. Uses only {@code io.fastdp.ipam.address}. */
+/** The agent's configuration as one immutable record of small records. */
 @NullMarked
 package io.fastdp.controller.config;
 

@@ -1,6 +1,6 @@
 /**
- * The HTTP pages: rendering is pure, serving is netty. Reads snapshots and asks through {@code status}; uses
- * {@code config} for addresses and nothing else of the controller.
+ * The HTTP pages: rendering is pure, serving is netty. {@link io.fastdp.controller.http.ApiRouter} finds the page,
+ * which reads snapshots and asks through {@link io.fastdp.controller.agent.AgentControl}.
  */
 @NullMarked
 package io.fastdp.controller.http;

@@ -1,6 +1,6 @@
 /**
- * Questions that agents ask each other on the gossip channel {@code fastdp-questions}: their wire form, the asking and the answering side. Knows
- * no kind of question; who can answer one registers it with {@link io.fastdp.controller.questions.Questions#answer}.
+ * Questions that agents ask each other on the gossip channel {@code fastdp-questions}: their wire form, the asking and
+ * the answering side. Each kind of question is registered with {@link io.fastdp.controller.questions.Questions#answer}.
  */
 @NullMarked
 package io.fastdp.controller.questions;

@@ -1,8 +1,7 @@
 /**
- * The host's packet filter rules: the wanted rules, computed from flags, exposed addresses and owned ranges
- * ({@code HostRules}, pure); two back ends ({@code RuleBackend}: iptables by the host's programs, nftables over
- * netlink); the choice between them; and the thread that maintains them ({@code HostRulesKeeper}). Uses
- * {@code io.fastdp.ipam.address}, {@code io.fastdp.netlink} and {@code .handover} only.
+ * The host's packet filter rules, masquerading among them. {@link io.fastdp.controller.rules.HostRules} decides which
+ * are wanted, and is pure. {@link io.fastdp.controller.rules.HostRulesKeeper} maintains them, in iptables by the host's
+ * programs or in nftables over netlink.
  */
 @NullMarked
 package io.fastdp.controller.rules;

@@ -1,6 +1,6 @@
 /**
- * Files that survive the agent: the forwarding state, with which a restarted agent plans the same flows, and the
- * allocator's journal.
+ * The file {@code state.json} and its changes, with which a restarted agent plans the same flows: {@link
+ * io.fastdp.controller.state.SavedState}. Addresses are saved by {@link io.fastdp.ipam.journal}.
  */
 @NullMarked
 package io.fastdp.controller.state;

@@ -1,4 +1,4 @@
-/** An agent on made-up kernels; used by the build. May use everything. */
+/** An agent on made-up kernels; used by the build. */
 @NullMarked
 package io.fastdp.controller.testing;
 

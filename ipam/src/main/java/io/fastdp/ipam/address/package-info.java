@@ -1,4 +1,4 @@
-/** IPv4 address arithmetic: networks and ranges as values. Pure; uses no other package. */
+/** IPv4 address arithmetic: networks and ranges as values. Pure. */
 @NullMarked
 package io.fastdp.ipam.address;
 

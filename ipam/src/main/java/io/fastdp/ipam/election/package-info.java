@@ -1,6 +1,6 @@
 /**
  * The election of the peers that get the first shares of an empty ring: a single-value Paxos over gossip. Pure and
- * passive; uses only {@code io.fastdp.mesh.peer}.
+ * passive.
  */
 @NullMarked
 package io.fastdp.ipam.election;

@@ -1,7 +1,7 @@
 /**
- * The messages of the allocation channel and their encoding; also the values in the original's data file, which are
- * encoded alike. Decoders of foreign octets throw only {@link io.fastdp.ipam.gossip.MalformedAllocationException}. Uses
- * {@code io.fastdp.ipam.address}, {@code .ring} and {@code .election}, and the mesh's gob reader and writer.
+ * The messages of the allocation channel and their encoding ({@link io.fastdp.ipam.gossip.AllocationCodec}); also the
+ * values in Weave Net's data file, which are encoded alike. Decoders of foreign octets throw only {@link
+ * io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException}.
  */
 @NullMarked
 package io.fastdp.ipam.gossip;

@@ -1,4 +1,4 @@
-/** Which addresses of one peer are free, and what of them it gives away. Pure; uses only {@code io.fastdp.ipam.address}. */
+/** Which addresses of one peer are free, and what of them it gives away. Pure. */
 @NullMarked
 package io.fastdp.ipam.space;
 

@@ -1,7 +1,4 @@
-/**
- * The connections that the kernel tracks ({@link io.fastdp.netlink.conntrack.ConntrackNetlink}). Uses {@code io.fastdp.netlink}
- * only.
- */
+/** The connections that the kernel tracks ({@link io.fastdp.netlink.conntrack.ConntrackNetlink}). */
 @NullMarked
 package io.fastdp.netlink.conntrack;
 

@@ -1,4 +1,4 @@
-/** Generic netlink: families with a name, an id that changes, and multicast groups. Uses {@code io.fastdp.netlink} only. */
+/** Generic netlink: families with a name, an id that changes, and multicast groups. */
 @NullMarked
 package io.fastdp.netlink.generic;
 

@@ -1,7 +1,4 @@
-/**
- * Packets that rules of the packet filter log to a group of NFLOG ({@link io.fastdp.netlink.log.PacketLog}). Uses
- * {@code io.fastdp.netlink}, and what it shares with {@code ….nft} and {@code ….route}.
- */
+/** Packets that rules of the packet filter log to a group of NFLOG ({@link io.fastdp.netlink.log.PacketLog}). */
 @NullMarked
 package io.fastdp.netlink.log;
 

@@ -1,4 +1,4 @@
-/** Constants of the kernel's interface to the openvswitch datapath, under their C names; uses nothing. */
+/** Constants of the kernel's interface to the openvswitch datapath, under their C names. */
 @NullMarked
 package io.fastdp.odp.uapi;
 

@@ -1,6 +1,6 @@
 /**
  * Gossip channels: the interfaces between the mesh and the owner of a channel, and the queues of data that wait to be
- * sent. May use the packages peer, wire and topology of the mesh; knows nothing about connections or sockets.
+ * sent.
  */
 @NullMarked
 package io.fastdp.mesh.gossip;

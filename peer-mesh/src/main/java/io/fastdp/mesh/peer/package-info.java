@@ -1,6 +1,4 @@
-/**
- * Identity of peers: names, run ids, short ids. Plain immutable values; uses nothing but the JDK.
- */
+/** Identity of peers: names, run ids, short ids. Plain immutable values. */
 @NullMarked
 package io.fastdp.mesh.peer;
 

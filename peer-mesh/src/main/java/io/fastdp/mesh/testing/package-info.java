@@ -1,7 +1,6 @@
 /**
  * A network that exists only in memory and a virtual clock, to test meshes and what stands on them without sockets,
- * threads or waiting; and random octets, to test parsers with. May use every package of the mesh; no production code
- * uses it.
+ * threads or waiting; and random octets, to test parsers with.
  */
 @NullMarked
 package io.fastdp.mesh.testing;

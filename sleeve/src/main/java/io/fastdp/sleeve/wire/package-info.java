@@ -1,6 +1,6 @@
 /**
- * Octets of a sleeve packet: sender, frames, special frames (overlay protocol section 3). Pure, reads and writes buffers of the
- * caller and allocates nothing per frame. Uses only {@code io.fastdp.mesh.peer}.
+ * Octets of a sleeve packet: sender, frames, special frames (overlay protocol section 3). Pure, reads and writes
+ * buffers of the caller and allocates nothing per frame.
  */
 @NullMarked
 package io.fastdp.sleeve.wire;

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import java.time.LocalDateTime;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +83,29 @@ class ArchitectureTest {
                         .and(not(resideInAPackage(module)))
                         .and(not(resideInAnyPackage(allowed.split("[|]")))))
                 .check(PROGRAM);
+    }
+
+    /** The agent's packages in three tiers, as ARCHITECTURE.md lists them: the node, its diagnosis, and all others on top. */
+    @Test
+    void tiersOfTheAgentDependInOneDirection() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInAnyPackage("io.fastdp.controller..")
+                .layer("node")
+                .definedBy(ofAgent(
+                        "config log threads endpoints forwarding state rules bridge kernel overlay mtu addressing"))
+                .layer("diagnosis")
+                .definedBy(ofAgent("questions hostpath doctor trace verify recorder bundle"))
+                .whereLayer("node")
+                .mayNotAccessAnyLayer()
+                .whereLayer("diagnosis")
+                .mayOnlyAccessLayers("node")
+                .check(PROGRAM);
+    }
+
+    private static String[] ofAgent(String packages) {
+        return Stream.of(packages.split(" "))
+                .map(name -> "io.fastdp.controller." + name + "..")
+                .toArray(String[]::new);
     }
 
     /** Ring, space and election are pure values: of all that is ours they see addresses and the names of peers. */

@@ -1,0 +1,102 @@
+package io.fastdp.controller;
+
+import com.google.common.collect.ImmutableMap;
+import io.fastdp.controller.bridge.BridgePlan;
+import io.fastdp.controller.bridge.BridgeSetup;
+import io.fastdp.controller.bridge.BridgeState;
+import io.fastdp.controller.bridge.BridgeType;
+import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.forwarding.Ports;
+import io.fastdp.controller.kernel.PossibleCpus;
+import io.fastdp.controller.kernel.UpcallClaim;
+import io.fastdp.controller.mtu.FirstMtu;
+import io.fastdp.controller.mtu.PathMtu;
+import io.fastdp.controller.mtu.PodLinks;
+import io.fastdp.controller.mtu.PodMtu;
+import io.fastdp.controller.mtu.PodMtuKeeper;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+
+/**
+ * What makes the devices of this node as the flags want them, and keeps their MTU.
+ *
+ * @param route used by the thread that starts the agent, and then by the programmer's
+ * @param existing the MTU of the bridge, if it was there before
+ */
+record NodeDevices(
+        LaunchConfig config,
+        PeerName self,
+        BridgeSetup setup,
+        UpcallClaim upcalls,
+        RouteNetlink route,
+        PathMtu paths,
+        PodLinks links,
+        OptionalInt existing,
+        PodMtuKeeper mtu) {
+
+    /**
+     * Opens sockets, which {@code parts} closes; changes nothing.
+     *
+     * @param alone held while the MTU of all containers changes
+     */
+    static NodeDevices open(
+            LaunchConfig config,
+            PeerName self,
+            NetlinkKernel kernel,
+            Closer parts,
+            Lock alone,
+            Supplier<Duration> clock)
+            throws IOException {
+        DatapathOptions options = config.datapath();
+        UpcallClaim upcalls = parts.add(new UpcallClaim(kernel, PossibleCpus.count()));
+        PathMtu paths = parts.add(PathMtu.open());
+        RouteNetlink route = parts.add(RouteNetlink.open(kernel));
+        PodLinks links = new PodLinks(route, options.bridge(), options.datapathName(), alone);
+        OptionalInt existing = links.mtu();
+        PodMtu first = new FirstMtu(config, paths).of(existing);
+        PodMtuKeeper mtu =
+                new PodMtuKeeper(links::setMtu, self, first, options.mtu().isPresent(), clock);
+        return new NodeDevices(
+                config, self, BridgeSetup.of(kernel, upcalls), upcalls, route, paths, links, existing, mtu);
+    }
+
+    /** The devices that are wanted at this moment. */
+    BridgePlan plan() {
+        DatapathOptions options = config.datapath();
+        return new BridgePlan(
+                bridgeType(options),
+                options.bridge(),
+                options.datapathName(),
+                MacAddress.of(self.value()),
+                // Containers that have it are changed together with the bridge, later.
+                options.mtu().orElse(existing.orElse(mtu.current().mtu())),
+                config.mesh().vxlanPort());
+    }
+
+    private static BridgeType bridgeType(DatapathOptions options) {
+        if (!options.fast()) {
+            return BridgeType.BRIDGE;
+        }
+        return options.bridged() ? BridgeType.BRIDGED_FASTDP : BridgeType.FASTDP;
+    }
+
+    /** The vports of these devices, for the forwarding state. */
+    Ports ports(BridgeState bridge) {
+        return bridge.fastdp()
+                .map(datapath -> new Ports(
+                        datapath.access(),
+                        datapath.sleeveVport(),
+                        ImmutableMap.copyOf(datapath.vxlanVports()),
+                        config.mesh().port() + 1,
+                        upcalls.socket().portId()))
+                .orElse(Ports.NONE);
+    }
+}
