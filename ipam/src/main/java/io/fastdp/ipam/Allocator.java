@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.function.DoubleSupplier;
 
 /**
- * Hands out the addresses of this peer. Passive and confined to one thread: {@link #handle} takes one event after the
+ * Passes each event to its part; {@link Allocations} chooses a new address. Passive and confined to one thread: {@link #handle} takes one event after the
  * other and returns the required actions.
  *
  * <p>After each event the invariants are checked: ring and space agree, and each address in use has one owner. If one
@@ -75,7 +75,7 @@ public final class Allocator {
         this.clashes = new Clashes(ledger, peers, outbox);
         this.containers = new DeadContainers(ledger, outbox, exchange);
         this.startUp = new StartUp(config, ledger, outbox, election, takeOvers, exchange);
-        Requests.Allocations allocations = new Requests.Allocations(config, ledger, outbox, exchange, election);
+        Allocations allocations = new Allocations(config, ledger, outbox, exchange, election);
         AddressClaims claims = new AddressClaims(config, ledger, peers, outbox, exchange, election, containers::isDead);
         this.requests = new Requests(ledger, peers, outbox, exchange, election, containers, allocations, claims);
         this.view = new StatusBuilder(config, ledger, peers, election, requests.pending());

@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
  * then no grant of the dead peer is unknown here. The same answers settle doubts about our own space after a restart
  * with old records or none.
  *
- * <p>If several peers want to take over the same space, only one does. A peer that wants to, and is asked for its state
+ * <p>If several peers want to take over the same space, only one does, also without the lock that agents on Kubernetes
+ * take first. A peer that wants to, and is asked for its state
  * by another such peer, starts its inquiry again if the other one has the lower name, and does not answer if it has the
  * higher one. So the higher one gets the answer of the lower one only after that has finished, and sees what was taken
  * over.

@@ -1,6 +1,7 @@
 /**
  * The MTU of containers. Begin at {@link io.fastdp.controller.mtu.PodMtuKeeper}, which starts with the value of {@link
- * io.fastdp.controller.mtu.FirstMtu}, follows what the paths allow, and sets it on the devices.
+ * io.fastdp.controller.mtu.FirstMtu}, follows what the paths allow ({@link io.fastdp.controller.mtu.PodMtu}), and sets
+ * it on the devices.
  */
 @NullMarked
 package io.fastdp.controller.mtu;

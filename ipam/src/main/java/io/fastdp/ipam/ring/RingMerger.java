@@ -84,7 +84,7 @@ final class RingMerger {
         if (violation.isPresent()) {
             return refuse(
                     Cause.INVALID,
-                    "RingMerger of incoming data causes: " + violation.get().text());
+                    "Merge of incoming data causes: " + violation.get().text());
         }
         List<Span> before = ours.ownedSpans();
         List<Span> after = merged.ownedSpans();
