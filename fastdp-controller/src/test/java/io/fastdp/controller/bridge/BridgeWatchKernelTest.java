@@ -188,7 +188,7 @@ class BridgeWatchKernelTest {
             assertThat(endpoints).isNotNull();
             await(AgentEvent.LocalsListed.class::isInstance);
 
-            Attachment attachment = attach(container, "10.32.0.99/12");
+            attach(container, "10.32.0.99/12");
 
             assertThat(await(AgentEvent.LocalSeen.class::isInstance)).isEqualTo(new AgentEvent.LocalSeen(REMOTE));
         }
