@@ -2,7 +2,9 @@ package io.fastdp.netlink.packet;
 
 import io.fastdp.netlink.MessageVector;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
@@ -43,7 +45,7 @@ public final class FrameBatch {
 
     /** @param slots how many frames at most, each taking 66 KiB */
     public FrameBatch(int slots) {
-        this.messages = new MessageVector(slots, 2 * slots, 0, CONTROL_BYTES);
+        this.messages = new MessageVector(slots, 2 * slots, PacketSocket.SOCKADDR_LL_BYTES, CONTROL_BYTES);
         this.headers = new VirtioHeader(slots);
         this.memory = NativeMemory.ofNetworkOrder(slots * SLOT_BYTES);
         this.slots = new int[slots];
@@ -139,6 +141,12 @@ public final class FrameBatch {
 
     public int length(int frame) {
         return lengths[frame];
+    }
+
+    /** The link by which a frame arrived. */
+    public LinkIndex link(int frame) {
+        int index = messages.names().getInt(messages.nameOffset(slots[frame]) + PacketSocket.SLL_INDEX);
+        return new LinkIndex(ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? index : Integer.reverseBytes(index));
     }
 
     /** Moves the beginning of a frame, for example after its addresses were moved over tags to remove them. */

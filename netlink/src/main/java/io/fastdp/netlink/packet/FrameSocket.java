@@ -5,6 +5,7 @@ import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,16 @@ public final class FrameSocket extends PacketSocket {
 
     /** The same for frames that are for this host, so that the link stays as it is; before any packet filter. */
     public static FrameSocket openForHost(LinkIndex link, String linkName, int receiveBytes) throws NetlinkException {
+        return open(link, linkName, receiveBytes, Optional.empty());
+    }
+
+    /** The same for the frames that a filter takes from all links; {@link FrameBatch#link} tells them apart. Cannot send. */
+    public static FrameSocket openOnAll(SocketFilter filter, int receiveBytes) throws NetlinkException {
+        return open(LinkIndex.NONE, "all links", receiveBytes, Optional.of(filter));
+    }
+
+    private static FrameSocket open(LinkIndex link, String linkName, int receiveBytes, Optional<SocketFilter> filter)
+            throws NetlinkException {
         String name = "packet socket on " + linkName;
         // Protocol 0: no frame arrives, from this or other links, before the socket is bound.
         int fd = descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW);
@@ -65,6 +76,9 @@ public final class FrameSocket extends PacketSocket {
             socket.set("ask for offload notes", SOL_PACKET, PACKET_VNET_HDR, 1);
             socket.set("ask for VLAN tags", SOL_PACKET, PACKET_AUXDATA, 1);
             socket.set("leave out sent frames", SOL_PACKET, PACKET_IGNORE_OUTGOING, 1);
+            if (filter.isPresent()) {
+                socket.filter(filter.get());
+            }
             socket.bind(link);
             return socket;
         } catch (NetlinkException | RuntimeException | Error e) {

@@ -1,8 +1,10 @@
 package io.fastdp.netlink.packet;
 
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,11 @@ public final class SocketFilter {
     private static final int LOAD_OCTET = 0x30;
     private static final int JUMP = 0x05;
     private static final int JUMP_IF_EQUAL = 0x15;
+    private static final int JUMP_IF_ANY = 0x45;
     private static final int RETURN = 0x06;
+
+    /** Stands for the index of the link, {@code SKF_AD_OFF + SKF_AD_IFINDEX}. */
+    private static final int LINK = -0x1000 + 8;
 
     /** Offsets from here are into the IP header, {@code SKF_NET_OFF}. */
     private static final int IP_HEADER = -0x10_0000;
@@ -121,6 +127,19 @@ public final class SocketFilter {
         /** The same of an octet. */
         public Writer requireIpOctet(int offset, int value, int orElse) {
             return require(LOAD_OCTET, IP_HEADER + offset, value, orElse);
+        }
+
+        /** Continues if any of these bits of an octet is set; otherwise jumps. */
+        public Writer requireBit(int offset, int bits, int orElse) {
+            put(JUMP, 0, 0, count - orElse);
+            put(JUMP_IF_ANY, 1, 0, bits);
+            return put(LOAD_OCTET, 0, 0, offset);
+        }
+
+        /** Takes the packet if it is on one of these links; otherwise continues. Two instructions for each. */
+        public Writer acceptOn(Collection<LinkIndex> links) {
+            links.forEach(link -> accept().put(JUMP_IF_EQUAL, 0, 1, link.value()));
+            return links.isEmpty() ? this : put(LOAD_WORD, 0, 0, LINK);
         }
 
         private Writer require(int load, int offset, int value, int orElse) {

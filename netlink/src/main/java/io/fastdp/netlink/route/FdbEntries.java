@@ -75,6 +75,6 @@ public final class FdbEntries {
                 .map(entry -> NetlinkMessage.request(
                         RTM_DELNEIGH, 0, NeighbourCodec.write(entry).toByteBuffer()))
                 .toList();
-        socket.batch("delete " + requests.size() + " forwarding entries", requests, Errno.ENOENT);
+        socket.batch("delete " + requests.size() + " forwarding entries", requests, Errno.ENOENT, Errno.ENODEV);
     }
 }

@@ -102,6 +102,10 @@ final class LinkWriter {
                                 .forEach((option, on) -> info.u8(option.attribute(), on ? 1 : 0)));
     }
 
+    static AttributeWriter flush(LinkIndex port) {
+        return header(AF_BRIDGE, port, 0, 0).nestFlagged(IFLA_PROTINFO, info -> info.flag(Rtnetlink.IFLA_BRPORT_FLUSH));
+    }
+
     private static AttributeWriter header(int family, LinkIndex link, int flags, int change) {
         return ifinfomsg(new AttributeWriter(), family, link, flags, change);
     }

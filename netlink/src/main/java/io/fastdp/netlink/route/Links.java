@@ -135,6 +135,11 @@ public final class Links {
         socket.execute(operation, RTM_SETLINK, 0, LinkWriter.port(port, options));
     }
 
+    /** Makes a Linux bridge forget the addresses that it has learnt on a port; static ones stay. */
+    public void forgetLearnt(LinkIndex port) throws NetlinkException {
+        socket.execute("forget addresses of bridge port " + port, RTM_SETLINK, 0, LinkWriter.flush(port));
+    }
+
     /** As {@link #delete(LinkIndex)}, by name. */
     public boolean delete(String name) throws NetlinkException {
         return socket.executeUnless(Errno.ENODEV, "delete link " + name, RTM_DELLINK, 0, LinkWriter.byName(name));

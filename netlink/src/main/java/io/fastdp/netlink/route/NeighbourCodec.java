@@ -47,7 +47,7 @@ final class NeighbourCodec {
         return header(AF_BRIDGE, LinkIndex.NONE, 0, 0).u32(NDA_MASTER, bridge.value());
     }
 
-    private static AttributeWriter header(int family, LinkIndex link, int state, int flags) {
+    static AttributeWriter header(int family, LinkIndex link, int state, int flags) {
         return new AttributeWriter()
                 .putU8(family)
                 .putU8(0)

@@ -56,6 +56,14 @@ public final class RouteNetlink implements Closeable {
         return fdb;
     }
 
+    public VxlanDevices vxlan() {
+        return new VxlanDevices(socket);
+    }
+
+    public Redirects redirects() {
+        return new Redirects(socket);
+    }
+
     public NamespaceIds namespaceIds() {
         return namespaceIds;
     }

@@ -56,6 +56,7 @@ final class Rtnetlink {
     static final int IFLA_VXLAN_UDP_ZERO_CSUM6_RX = 20;
     static final int IFLA_VXLAN_COLLECT_METADATA = 25;
     static final int IFLA_BRPORT_STATE = 1;
+    static final int IFLA_BRPORT_FLUSH = 24;
     static final int BR_STATE_FORWARDING = 3;
     static final int RTEXT_FILTER_SKIP_STATS = 8;
 

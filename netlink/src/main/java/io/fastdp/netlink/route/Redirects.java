@@ -1,0 +1,189 @@
+package io.fastdp.netlink.route;
+
+import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
+import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
+
+import io.fastdp.netlink.AttributeReader;
+import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.TableSocket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Filters of traffic control that send frames which arrive by one link out of another ({@code u32} with {@code mirred}).
+ * Thread-safe; see {@link RouteNetlink}.
+ */
+public final class Redirects {
+    private static final int RTM_NEWQDISC = 36;
+    private static final int RTM_DELTFILTER = 45;
+    private static final int TCMSG = 20;
+    private static final int TCM_INFO = 16;
+    private static final int CLSACT_HANDLE = 0xffff_0000;
+    private static final int TC_H_CLSACT = 0xffff_fff1;
+    private static final int INGRESS = 0xffff_fff2;
+    private static final int ETH_P_ALL = 3;
+    private static final int TCA_KIND = 1;
+    private static final int TCA_OPTIONS = 2;
+    private static final int TCA_U32_SEL = 5;
+    private static final int TCA_U32_ACT = 7;
+    private static final int TC_U32_TERMINAL = 1;
+    private static final int TCA_MIRRED_PARMS = 2;
+
+    /** {@code struct tc_mirred}: five numbers of every action, then what to do and the link. */
+    private static final int MIRRED_BYTES = 28;
+
+    private static final int MIRRED_WHAT = 20;
+    private static final int MIRRED_LINK = 24;
+    private static final int TCA_EGRESS_REDIR = 1;
+    private static final int TCA_EGRESS_MIRROR = 2;
+    private static final int TC_ACT_UNSPEC = -1;
+    private static final int TC_ACT_STOLEN = 4;
+
+    /** The word that ends with the first two octets of the destination, counted from the end of the Ethernet header. */
+    private static final int DESTINATION_WORD = -16;
+
+    private static final int GROUP_BIT = 0x100;
+
+    private final TableSocket socket;
+
+    /**
+     * What one filter does.
+     *
+     * @param to {@link LinkIndex#NONE} if that link is gone
+     * @param copiesGroups true: copies broadcasts and multicasts, which also go on; false: takes all frames away
+     */
+    public record Redirect(LinkIndex to, boolean copiesGroups) {}
+
+    Redirects(TableSocket socket) {
+        this.socket = socket;
+    }
+
+    /** Those of a link, by their priorities. */
+    public Map<Integer, Redirect> of(LinkIndex link) throws NetlinkException {
+        var query = new TableSocket.Query<>(
+                "list redirects of link " + link,
+                TrafficFilter.RTM_GETTFILTER,
+                TrafficFilter.RTM_NEWTFILTER,
+                Redirects::read);
+        Map<Integer, Redirect> all = new TreeMap<>();
+        try {
+            socket.dump(query, TrafficFilter.list(link, true)).forEach(each -> all.put(each.getKey(), each.getValue()));
+        } catch (NetlinkException e) {
+            if (!e.is(Errno.EINVAL, Errno.ENOENT, Errno.EOPNOTSUPP)) {
+                throw e; // else this kernel, or this link, has none
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Adds one.
+     *
+     * @param priority 1 to 65535, which no filter of the link has; lower ones run first
+     * @throws NetlinkException ENOENT if the kernel lacks {@code sch_ingress}, {@code cls_u32} or {@code act_mirred}
+     */
+    public void add(LinkIndex link, int priority, Redirect redirect) throws NetlinkException {
+        socket.executeUnless(
+                Errno.EEXIST,
+                "add qdisc clsact to link " + link,
+                RTM_NEWQDISC,
+                NLM_F_CREATE | NLM_F_EXCL,
+                header(link, CLSACT_HANDLE, TC_H_CLSACT, 0).string(TCA_KIND, "clsact"));
+        socket.execute(
+                "add " + redirect + " to link " + link,
+                TrafficFilter.RTM_NEWTFILTER,
+                NLM_F_CREATE | NLM_F_EXCL,
+                write(link, priority, redirect));
+    }
+
+    /** Removes the one of a priority, if there is one. */
+    public void delete(LinkIndex link, int priority) throws NetlinkException {
+        socket.executeUnless(
+                Errno.ENOENT,
+                "delete filter " + priority + " of link " + link,
+                RTM_DELTFILTER,
+                0,
+                filter(link, priority));
+    }
+
+    static AttributeWriter write(LinkIndex link, int priority, Redirect redirect) {
+        boolean copies = redirect.copiesGroups();
+        int bit = copies ? GROUP_BIT : 0;
+        // struct tc_u32_sel with one struct tc_u32_key
+        ByteBuffer selector = new AttributeWriter()
+                .putU8(TC_U32_TERMINAL)
+                .putU8(0)
+                .putU8(1)
+                .putU8(0)
+                .putU32(0)
+                .putU32(0)
+                .putU32(0)
+                .putBe32(bit)
+                .putBe32(bit)
+                .putU32(copies ? DESTINATION_WORD : 0)
+                .putU32(0)
+                .toByteBuffer();
+        ByteBuffer mirred = new AttributeWriter()
+                .putU32(0)
+                .putU32(0)
+                .putU32(copies ? TC_ACT_UNSPEC : TC_ACT_STOLEN)
+                .putU32(0)
+                .putU32(0)
+                .putU32(copies ? TCA_EGRESS_MIRROR : TCA_EGRESS_REDIR)
+                .putU32(redirect.to().value())
+                .toByteBuffer();
+        Consumer<AttributeWriter> action = first ->
+                first.string(TCA_KIND, "mirred").nestFlagged(TCA_OPTIONS, it -> it.bytes(TCA_MIRRED_PARMS, mirred));
+        return filter(link, priority)
+                .string(TCA_KIND, "u32")
+                .nest(
+                        TCA_OPTIONS,
+                        options -> options.nest(TCA_U32_ACT, list -> list.nest(1, action))
+                                .bytes(TCA_U32_SEL, selector));
+    }
+
+    private static AttributeWriter filter(LinkIndex link, int priority) {
+        int protocol = ByteBuffer.allocate(Short.BYTES)
+                .putShort(0, (short) ETH_P_ALL)
+                .order(ByteOrder.nativeOrder())
+                .getShort(0);
+        return header(link, 0, INGRESS, priority << Short.SIZE | protocol);
+    }
+
+    private static AttributeWriter header(LinkIndex link, int handle, int parent, int info) {
+        return new AttributeWriter()
+                .putU32(0)
+                .putU32(link.value())
+                .putU32(handle)
+                .putU32(parent)
+                .putU32(info);
+    }
+
+    /** Empty for other filters, and for the tables that the kernel lists with those of {@code u32}. */
+    static Optional<Map.Entry<Integer, Redirect>> read(ByteBuffer payload) {
+        FixedPart fixed = new FixedPart(payload, TCMSG, "tcmsg");
+        return options(fixed.attributes(), "u32")
+                .filter(options -> options.seek(TCA_U32_ACT))
+                .map(AttributeReader::nested)
+                .filter(AttributeReader::next)
+                .flatMap(first -> options(first.nested(), "mirred"))
+                .filter(options -> options.seek(TCA_MIRRED_PARMS) && options.length() >= MIRRED_BYTES)
+                .map(parameters -> new FixedPart(parameters.buffer(), MIRRED_BYTES, "tc_mirred"))
+                .map(mirred -> Map.entry(
+                        fixed.i32(TCM_INFO) >>> Short.SIZE,
+                        new Redirect(mirred.index(MIRRED_LINK), mirred.i32(MIRRED_WHAT) == TCA_EGRESS_MIRROR)));
+    }
+
+    /** The options of a filter or action of this kind; the kernel sends the kind first. */
+    private static Optional<AttributeReader> options(AttributeReader all, String kind) {
+        return all.seek(TCA_KIND) && all.string().equals(kind) && all.seek(TCA_OPTIONS)
+                ? Optional.of(all.nested())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,130 @@
+package io.fastdp.netlink.route;
+
+import static io.fastdp.netlink.route.Rtnetlink.AF_BRIDGE;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_IFNAME;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_INFO_DATA;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_INFO_KIND;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_LINKINFO;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_ID;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_LEARNING;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_PORT;
+import static io.fastdp.netlink.route.Rtnetlink.NDA_DST;
+import static io.fastdp.netlink.route.Rtnetlink.NDA_LLADDR;
+
+import io.fastdp.netlink.AttributeReader;
+import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.VxlanDevice.Remote;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+
+/** Messages about VXLAN devices and their remotes ({@code linux/if_link.h}, {@code linux/neighbour.h}). */
+final class VxlanCodec {
+    private static final String KIND = "vxlan";
+    private static final int IFINFOMSG = 16;
+    private static final int NDMSG = 12;
+    private static final int IFLA_STATS64 = 23;
+    private static final int IFLA_VXLAN_LINK = 3;
+    private static final int IFLA_VXLAN_LOCAL = 4;
+    private static final int IFLA_VXLAN_TTL = 5;
+    private static final int IFLA_VXLAN_UDP_CSUM = 18;
+    private static final int IFLA_VXLAN_DF = 29;
+    private static final int NDA_VNI = 7;
+    private static final int NTF_SELF = 2;
+    private static final int TTL = 64;
+
+    private VxlanCodec() {}
+
+    static AttributeWriter create(String name, int vni, Inet4Address local, int udpPort, LinkIndex parent) {
+        return LinkWriter.byIndex(LinkIndex.NONE)
+                .string(IFLA_IFNAME, name)
+                .nest(
+                        IFLA_LINKINFO,
+                        info -> info.string(IFLA_INFO_KIND, KIND)
+                                .nest(
+                                        IFLA_INFO_DATA,
+                                        data -> data.u32(IFLA_VXLAN_ID, vni)
+                                                .u32(IFLA_VXLAN_LINK, parent.value())
+                                                .ip(IFLA_VXLAN_LOCAL, local)
+                                                .be16(IFLA_VXLAN_PORT, udpPort)
+                                                .u8(IFLA_VXLAN_LEARNING, 0)
+                                                .u8(IFLA_VXLAN_TTL, TTL)
+                                                .u8(IFLA_VXLAN_UDP_CSUM, 0)
+                                                .u8(IFLA_VXLAN_DF, 1)));
+    }
+
+    static AttributeWriter list() {
+        return LinkWriter.byIndex(LinkIndex.NONE).nest(IFLA_LINKINFO, info -> info.string(IFLA_INFO_KIND, KIND));
+    }
+
+    /** Empty for other links, which old kernels list, too. */
+    static Optional<VxlanDevice> read(ByteBuffer payload) {
+        Link link = LinkReader.read(payload);
+        FixedPart fixed = new FixedPart(payload, IFINFOMSG, "ifinfomsg");
+        AttributeReader all = fixed.attributes();
+        if (!link.isOfKind(KIND) || !all.seek(IFLA_LINKINFO)) {
+            return Optional.empty();
+        }
+        AttributeReader info = all.nested();
+        if (!info.seek(IFLA_INFO_DATA)) {
+            return Optional.empty();
+        }
+        int vni = 0;
+        int udpPort = 0;
+        InetAddress local = null;
+        for (AttributeReader data = info.nested(); data.next(); ) {
+            switch (data.type()) {
+                case IFLA_VXLAN_ID -> vni = data.u32();
+                case IFLA_VXLAN_PORT -> udpPort = data.be16();
+                case IFLA_VXLAN_LOCAL -> local = data.ip();
+                default -> {
+                    // Settings that all of ours have alike.
+                }
+            }
+        }
+        return local instanceof Inet4Address address
+                ? Optional.of(new VxlanDevice(link, vni, address, udpPort, sent(fixed.attributes())))
+                : Optional.empty();
+    }
+
+    /** The second number of {@code struct rtnl_link_stats64}. */
+    private static long sent(AttributeReader all) {
+        return all.seek(IFLA_STATS64) && all.length() >= 2 * Long.BYTES
+                ? all.buffer().order(ByteOrder.nativeOrder()).getLong(Long.BYTES)
+                : 0;
+    }
+
+    /** The device's own forwarding entry of the address zero, which is for all frames. */
+    static AttributeWriter write(LinkIndex device, Remote remote) {
+        return NeighbourCodec.header(AF_BRIDGE, device, FdbEntry.LOCAL | FdbEntry.STATIC, NTF_SELF)
+                .mac(NDA_LLADDR, MacAddress.ZERO)
+                .ip(NDA_DST, remote.address())
+                .u32(NDA_VNI, remote.vni());
+    }
+
+    /** Empty for all other forwarding entries. */
+    static Optional<Map.Entry<LinkIndex, Remote>> readRemote(ByteBuffer payload) {
+        FixedPart fixed = new FixedPart(payload, NDMSG, "ndmsg");
+        boolean forAll = false;
+        int vni = Remote.OWN_VNI;
+        InetAddress remote = null;
+        for (AttributeReader all = fixed.attributes(); all.next(); ) {
+            switch (all.type()) {
+                case NDA_LLADDR -> forAll = Arrays.equals(all.bytes(), new byte[6]);
+                case NDA_DST -> remote = all.ip();
+                case NDA_VNI -> vni = all.u32();
+                default -> {
+                    // Cache times, and the bridge.
+                }
+            }
+        }
+        return forAll && remote instanceof Inet4Address address
+                ? Optional.of(Map.entry(fixed.index(4), new Remote(address, vni)))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,84 @@
+package io.fastdp.netlink.route;
+
+import static io.fastdp.netlink.MessageFlags.NLM_F_APPEND;
+import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
+import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
+import static io.fastdp.netlink.route.Rtnetlink.RTM_DELNEIGH;
+import static io.fastdp.netlink.route.Rtnetlink.RTM_GETLINK;
+import static io.fastdp.netlink.route.Rtnetlink.RTM_GETNEIGH;
+import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWLINK;
+import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWNEIGH;
+
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.TableSocket;
+import io.fastdp.netlink.route.VxlanDevice.Remote;
+import java.net.Inet4Address;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** VXLAN devices that receive one network identifier and send all frames to their remotes. Thread-safe; see {@link RouteNetlink}. */
+public final class VxlanDevices {
+    private final TableSocket socket;
+
+    VxlanDevices(TableSocket socket) {
+        this.socket = socket;
+    }
+
+    /**
+     * Makes one that is down, has no remote and learns none. Its packets have a TTL of 64, no UDP checksum, and from Linux 5.0
+     * on the don't-fragment bit.
+     *
+     * @param parent the kernel removes the device with this link; packets are routed without regard to it. Its MTU less 50
+     *     is that of the device
+     * @throws NetlinkException EOPNOTSUPP if the kernel has no VXLAN; EEXIST if the name is taken, or the identifier on this port
+     */
+    public void create(String name, int vni, Inet4Address local, int udpPort, LinkIndex parent)
+            throws NetlinkException {
+        socket.execute(
+                "create vxlan " + name,
+                RTM_NEWLINK,
+                NLM_F_CREATE | NLM_F_EXCL,
+                VxlanCodec.create(name, vni, local, udpPort, parent));
+    }
+
+    /** Those of all programs that have a local address of IPv4. */
+    public List<VxlanDevice> list() throws NetlinkException {
+        return socket.dump(
+                new TableSocket.Query<>("list VXLAN devices", RTM_GETLINK, RTM_NEWLINK, VxlanCodec::read),
+                VxlanCodec.list());
+    }
+
+    /** The remotes of the devices that are ports of a bridge; devices without any are left out. */
+    public Map<LinkIndex, Set<Remote>> remotes(LinkIndex bridge) throws NetlinkException {
+        var query = new TableSocket.Query<>(
+                "list VXLAN remotes of bridge " + bridge, RTM_GETNEIGH, RTM_NEWNEIGH, VxlanCodec::readRemote);
+        Map<LinkIndex, Set<Remote>> remotes = new HashMap<>();
+        for (Map.Entry<LinkIndex, Remote> each : socket.dump(query, NeighbourCodec.listFdb(bridge))) {
+            remotes.computeIfAbsent(each.getKey(), link -> new HashSet<>()).add(each.getValue());
+        }
+        return remotes;
+    }
+
+    /** Adds a remote beside the others; each gets a copy of every frame. */
+    public void add(LinkIndex device, Remote remote) throws NetlinkException {
+        socket.execute(
+                "add " + remote + " to link " + device,
+                RTM_NEWNEIGH,
+                NLM_F_CREATE | NLM_F_APPEND,
+                VxlanCodec.write(device, remote));
+    }
+
+    /** Removes a remote, if the device has it. */
+    public void delete(LinkIndex device, Remote remote) throws NetlinkException {
+        socket.executeUnless(
+                Errno.ENOENT,
+                "delete " + remote + " of link " + device,
+                RTM_DELNEIGH,
+                0,
+                VxlanCodec.write(device, remote));
+    }
+}
