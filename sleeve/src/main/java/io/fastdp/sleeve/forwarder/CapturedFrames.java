@@ -89,6 +89,20 @@ final class CapturedFrames {
         send(bytes, start, rest, large, frame);
     }
 
+    /** Handles a frame that arrived by a VXLAN device, as one with tags. */
+    void relay(SleeveInbox.Relayed relayed) {
+        ByteBuffer frame = relayed.frame();
+        Reach origin = state.table().reach(relayed.source());
+        if (origin == null) {
+            state.counts().drop(SleeveDrop.UNKNOWN_PEER);
+        } else if (relayed.destination() == state.self()) {
+            sender.broadcast(origin.passOn(), relayed.source(), frame, 0, frame.limit());
+        } else {
+            Reach reach = state.table().reach(relayed.destination());
+            sender.relay(relayed.source(), relayed.destination(), reach, frame, 0, frame.limit());
+        }
+    }
+
     private void ofContainer(ByteBuffer bytes, int offset, int length, @Nullable FrameBatch large, int frame) {
         state.counts().captured();
         ForwardingTable table = state.table();

@@ -6,6 +6,7 @@ import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.sleeve.path.ControlMessage;
 import io.fastdp.sleeve.path.UdpAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -72,6 +73,16 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
     @Override
     public void stop(long connection) {
         inbox.add(paths -> paths.stop(connection));
+    }
+
+    /**
+     * Sends a frame of another peer on, for nodes whose kernel cannot add {@link TunnelTags}. Drops it if too many wait.
+     *
+     * @param destination this peer for a broadcast, which goes to the next hops on sleeve
+     * @param frame not copied
+     */
+    public void relay(PeerName source, PeerName destination, byte[] frame) {
+        inbox.add(new SleeveInbox.Relayed(source.value(), destination.value(), ByteBuffer.wrap(frame)));
     }
 
     /** Replaces the forwarding plan. */

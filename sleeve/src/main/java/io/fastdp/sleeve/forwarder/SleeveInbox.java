@@ -1,7 +1,9 @@
 package io.fastdp.sleeve.forwarder;
 
+import java.nio.ByteBuffer;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +14,14 @@ final class SleeveInbox {
     /** Most waiting messages of peers, which bounds their memory. */
     private static final int MOST_MESSAGES = 4096;
 
+    /** Most waiting frames, about 3 MB at full Ethernet size. */
+    private static final int MOST_FRAMES = 2048;
+
+    /** A frame of another peer that continues by sleeve. */
+    record Relayed(long source, long destination, ByteBuffer frame) {}
+
     private final Queue<Consumer<SleevePaths>> commands = new ConcurrentLinkedQueue<>();
+    private final Queue<Relayed> frames = new LinkedBlockingQueue<>(MOST_FRAMES);
     private final AtomicInteger messages = new AtomicInteger();
     private final AtomicLong refused = new AtomicLong();
     private final AtomicBoolean awake = new AtomicBoolean();
@@ -41,6 +50,22 @@ final class SleeveInbox {
             messages.decrementAndGet();
             command.accept(paths);
         });
+    }
+
+    /** Adds a frame, unless too many wait. */
+    void add(Relayed frame) {
+        if (frames.offer(frame)) {
+            wake();
+        } else {
+            refused.incrementAndGet();
+        }
+    }
+
+    /** Takes the frames that wait, after {@link #drain}; later ones wake the thread again. */
+    void takeFrames(Consumer<Relayed> sender) {
+        for (int waiting = frames.size(); waiting > 0; waiting--) {
+            sender.accept(frames.remove());
+        }
     }
 
     private void wake() {

@@ -83,6 +83,7 @@ final class SleeveLoop implements Runnable {
             if (paths.takeChanged() || filter.nextUpdate().compareTo(state.now()) <= 0) {
                 filter.update(state.links(), state.now());
             }
+            inbox.takeFrames(captured::relay);
             if ((ready & FRAMES) != 0) {
                 capture();
             }
