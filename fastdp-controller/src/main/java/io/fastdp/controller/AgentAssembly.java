@@ -11,19 +11,18 @@ import io.fastdp.controller.bridge.AttachedList;
 import io.fastdp.controller.bridge.Attacher;
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.bridge.BridgeException;
-import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.BridgePlan;
 import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.BridgeType;
 import io.fastdp.controller.bridge.DatapathOwner;
 import io.fastdp.controller.bridge.DatapathState;
 import io.fastdp.controller.bridge.DeviceKeeper;
-import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.Exposing;
 import io.fastdp.controller.bridge.LocalEndpoints;
 import io.fastdp.controller.bridge.Mending;
 import io.fastdp.controller.bridge.NeighbourRelay;
 import io.fastdp.controller.bridge.OwnBroadcasts;
+import io.fastdp.controller.bridge.PeerPorts;
 import io.fastdp.controller.bridge.Plugging;
 import io.fastdp.controller.bridge.Reset;
 import io.fastdp.controller.config.LaunchConfig;
@@ -33,7 +32,6 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.KeyLimits;
 import io.fastdp.controller.forwarding.Picture;
 import io.fastdp.controller.http.HttpApi;
-import io.fastdp.controller.kernel.DatapathFlows;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.UpcallClaim;
 import io.fastdp.controller.mtu.PodMtuKeeper;
@@ -56,6 +54,7 @@ import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.odp.VportNumber;
 import io.fastdp.sleeve.forwarder.SleeveConnections;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import io.fastdp.sleeve.path.UdpAddress;
@@ -125,11 +124,10 @@ final class AgentAssembly {
             encryption.closePort();
             BridgeState bridge = node.setup().ensure(plan);
             LOG.info(
-                    "Bridge type is {}{}",
+                    "Bridge type is {}{}{}",
                     bridge.type(),
-                    bridge.whyNotFastdp()
-                            .map(reason -> " (" + reason + "); frames go to all peers by sleeve")
-                            .orElse(""));
+                    bridge.whyNotFastdp().map(reason -> " (" + reason + ")").orElse(""),
+                    bridge.whyOnlySleeve().isPresent() ? "; frames go to all peers by sleeve" : "");
             LOG.info(
                     config.mesh().password().isPresent()
                             ? "Communication between peers via untrusted networks is encrypted."
@@ -160,13 +158,19 @@ final class AgentAssembly {
         Optional<RunningDatapath> datapath = datapath(bridge, node.upcalls());
         Function<RouteNetlink, Attacher> attachers = attachers(datapath, node.upcalls());
         Attacher attacher = attachers.apply(node.route());
-        Adoption adopted =
-                Adoption.read(self, file, store, datapath, encryption.read(parts, datapath.isPresent()), attacher);
+        Adoption adopted = Adoption.read(
+                self,
+                file,
+                store,
+                datapath,
+                encryption.read(parts, bridge.whyOnlySleeve().isEmpty()),
+                attacher);
         ForwardingState initial = adopted.forwarding(self, node.ports(bridge), config.mesh(), random);
 
-        KernelProgrammer programmer = parts.add(programmer(datapath, node.route(), bridge));
-        adopted.ipsec().ifPresent(ipsec -> encryption.watch(programmer, parts));
         Optional<SleeveForwarder> sleeve = sleeve(bridge);
+        PeerPorts ports = new PeerPorts(bridge.routerPort());
+        KernelProgrammer programmer = node.programmer(bridge, datapath, sleeve, ports, queue, parts);
+        adopted.ipsec().ifPresent(ipsec -> encryption.watch(programmer, parts));
         OverlaySwitch overlay = overlay(bridge, sleeve);
         EndpointGossip gossip = new EndpointGossip(
                 self,
@@ -203,7 +207,7 @@ final class AgentAssembly {
             programmer.later(FAREWELL, "farewell", () -> ending.accept(Controller.Ending.WANTED));
         });
         start(forwarder, host, adopted);
-        keepUp(forwarder, host);
+        keepUp(forwarder, host, ports);
         return running;
     }
 
@@ -331,11 +335,15 @@ final class AgentAssembly {
                     self,
                     local,
                     bridge.capture(),
-                    DeviceNames.CAPTURE,
-                    new SleeveEvents(queue, bridge.fastdp().map(DatapathState::sleeveVport)),
+                    bridge.captureName(),
+                    new SleeveEvents(
+                            queue,
+                            bridge.fastdp()
+                                    .map(DatapathState::sleeveVport)
+                                    .or(() -> Optional.of(VportNumber.LOCAL).filter(any -> bridge.hasTunnels()))),
                     clock)));
         } catch (NetlinkException e) {
-            if (bridge.fastdp().isEmpty()) {
+            if (bridge.whyOnlySleeve().isPresent()) {
                 throw e; // no other node could be reached
             }
             LOG.warn("Sleeve is off ({}); peers that fastdp does not reach cannot be reached", e.getMessage());
@@ -347,18 +355,11 @@ final class AgentAssembly {
         return new OverlaySwitch(
                 config.mesh().port(),
                 self,
-                bridge.whyNotFastdp(),
+                bridge.whyOnlySleeve(),
                 sleeve.map(SleeveConnections.class::cast),
                 queue,
                 random,
                 KeyLimits.of(config.mesh().rekeyAfter()));
-    }
-
-    private KernelProgrammer programmer(Optional<RunningDatapath> datapath, RouteNetlink route, BridgeState bridge) {
-        BridgeNeighbours neighbours = new BridgeNeighbours(route, bridge.bridge(), bridge.routerPort());
-        Optional<DatapathFlows> flows =
-                datapath.map(it -> new DatapathFlows(it.odp(), it.state().index()));
-        return new KernelProgrammer(flows, neighbours, queue);
     }
 
     private Mesh mesh(ShortId shortId, OverlaySwitch overlay) throws IOException {
@@ -413,7 +414,7 @@ final class AgentAssembly {
     }
 
     /** Starts the regular work of the programmer's thread, and the relay of announced addresses. */
-    private void keepUp(Forwarder forwarder, Host host) throws NetlinkException {
+    private void keepUp(Forwarder forwarder, Host host, PeerPorts ports) throws NetlinkException {
         KernelProgrammer programmer = forwarder.programmer();
         AgentLoop loop = forwarder.loop();
         EndpointGossip gossip = forwarder.gossip();
@@ -452,7 +453,7 @@ final class AgentAssembly {
                     kernel,
                     bridge.bridge(),
                     config.datapath().bridge(),
-                    bridge.routerPort().get(),
+                    ports,
                     new AnnouncedAddresses(loop::state, programmer, host::search)));
         }
     }

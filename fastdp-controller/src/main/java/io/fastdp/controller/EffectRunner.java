@@ -21,6 +21,7 @@ import io.fastdp.controller.forwarding.NeighbourConnection;
 import io.fastdp.controller.forwarding.PathSize;
 import io.fastdp.controller.forwarding.PlainSenders;
 import io.fastdp.controller.forwarding.SleevePlanner;
+import io.fastdp.controller.forwarding.TunnelPlan;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.ReachedEndpoints;
 import io.fastdp.controller.mtu.PathMtu;
@@ -31,6 +32,7 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.DatapathIndex;
+import io.fastdp.odp.VportNumber;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -102,9 +104,15 @@ final class EffectRunner implements AgentLoop.Outlet {
     @Override
     public void forward(ForwardingState state) {
         FlowPlan flows = bridge.fastdp().isPresent() ? plans.next(state) : FlowPlan.EMPTY;
+        boolean tunnels = bridge.hasTunnels();
+        PlainSenders senders = tunnels ? plainSenders.among(state.links()) : plainSenders;
         EncryptionPlan encryption = EncryptionPlan.of(state)
-                .with(plainSenders.policies(state.ports().vxlan().keySet()));
-        programmer.want(flows, encryption, ReachedEndpoints.of(state));
+                .with(senders.policies(state.ports().vxlan().keySet()));
+        programmer.want(
+                flows,
+                tunnels ? TunnelPlan.of(state) : TunnelPlan.EMPTY,
+                encryption,
+                ReachedEndpoints.of(state, tunnels));
         if (alone && !state.live().peers().isEmpty()) {
             alone = false;
             programmer.endAdoptionOfReleased();
@@ -185,6 +193,9 @@ final class EffectRunner implements AgentLoop.Outlet {
     @Override
     public void openVxlanPort(Effect.OpenVxlanPort effect) {
         int udpPort = effect.udpPort();
+        if (bridge.hasTunnels()) {
+            events.post(new AgentEvent.VxlanVportOpened(udpPort, new VportNumber(udpPort)));
+        }
         onDatapath("vxlan vport " + udpPort, datapath -> {
             try {
                 var number = bridgeSetup.ensureVxlanPort(datapath, udpPort);

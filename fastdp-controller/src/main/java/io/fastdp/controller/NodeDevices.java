@@ -1,14 +1,22 @@
 package io.fastdp.controller;
 
 import com.google.common.collect.ImmutableMap;
+import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.BridgePlan;
 import io.fastdp.controller.bridge.BridgeSetup;
 import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.BridgeType;
+import io.fastdp.controller.bridge.PeerPorts;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.Ports;
+import io.fastdp.controller.kernel.DatapathFlows;
+import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.PossibleCpus;
+import io.fastdp.controller.kernel.TunnelReader;
+import io.fastdp.controller.kernel.TunnelSender;
+import io.fastdp.controller.kernel.TunnelTable;
 import io.fastdp.controller.kernel.UpcallClaim;
 import io.fastdp.controller.mtu.FirstMtu;
 import io.fastdp.controller.mtu.PathMtu;
@@ -17,10 +25,13 @@ import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.controller.mtu.PodMtuKeeper;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
@@ -85,6 +96,9 @@ record NodeDevices(
         if (!options.fast()) {
             return BridgeType.BRIDGE;
         }
+        if (!options.openvswitch()) {
+            return BridgeType.VXLAN;
+        }
         return options.bridged() ? BridgeType.BRIDGED_FASTDP : BridgeType.FASTDP;
     }
 
@@ -97,6 +111,29 @@ record NodeDevices(
                         ImmutableMap.copyOf(datapath.vxlanVports()),
                         config.mesh().port() + 1,
                         upcalls.socket().portId()))
-                .orElse(Ports.NONE);
+                .orElse(bridge.hasTunnels() ? Ports.ofTunnels(config.mesh().vxlanPort()) : Ports.NONE);
+    }
+
+    /** What writes the kernel of these devices; {@code parts} closes it. */
+    KernelProgrammer programmer(
+            BridgeState bridge,
+            Optional<RunningDatapath> datapath,
+            Optional<SleeveForwarder> sleeve,
+            PeerPorts ports,
+            EventSink events,
+            Closer parts)
+            throws NetlinkException {
+        Optional<TunnelTable> tunnels = Optional.empty();
+        if (bridge.hasTunnels()) {
+            TunnelReader reader = parts.add(TunnelReader.start(
+                    events,
+                    (source, destination, frame) -> sleeve.ifPresent(it -> it.relay(source, destination, frame))));
+            tunnels = Optional.of(new TunnelTable(route, bridge, ports, reader, parts.add(new TunnelSender())));
+        }
+        return parts.add(new KernelProgrammer(
+                datapath.map(it -> new DatapathFlows(it.odp(), it.state().index())),
+                tunnels,
+                new BridgeNeighbours(route, bridge.bridge(), ports),
+                events));
     }
 }

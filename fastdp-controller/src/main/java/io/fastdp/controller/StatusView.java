@@ -168,12 +168,20 @@ record StatusView(
         return datapath.map(it -> new DatapathStatus(
                         true,
                         "",
+                        false,
                         bridge.sniffing(),
                         it.vports(),
                         it::flows,
                         it.upcalls().misses(),
                         macs))
                 .orElseGet(() -> new DatapathStatus(
-                        false, bridge.whyNotFastdp().orElse(""), bridge.sniffing(), List.of(), List::of, 0, macs));
+                        false,
+                        bridge.whyNotFastdp().orElse(""),
+                        bridge.hasTunnels(),
+                        bridge.sniffing(),
+                        List.of(),
+                        List::of,
+                        0,
+                        macs));
     }
 }

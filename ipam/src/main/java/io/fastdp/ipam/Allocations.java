@@ -86,8 +86,7 @@ final class Allocations {
             return false;
         }
         int prefixLength = subnet.cidr().prefixLength();
-        Optional<Cidr> found =
-                ledger.allocate(subnet.hosts(), wanted.identifier(), wanted.container(), prefixLength);
+        Optional<Cidr> found = ledger.allocate(subnet.hosts(), wanted.identifier(), wanted.container(), prefixLength);
         if (found.isEmpty()) {
             exchange.ask(subnet.all(), now);
             return false;

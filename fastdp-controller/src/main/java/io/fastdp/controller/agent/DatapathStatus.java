@@ -11,6 +11,7 @@ import java.util.function.Supplier;
  *
  * @param present false when there is no datapath: reports then omit the fast overlay
  * @param whyAbsent why there is none; empty if there is, or if it is not known yet
+ * @param hasTunnels whether VXLAN devices forward in its place
  * @param interfaceName what frames are captured on, {@code datapath (via ODP)}
  * @param vports the datapath's ports
  * @param flows reads the flows; may block for the time of a dump; called from the HTTP thread for reports only
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
 public record DatapathStatus(
         boolean present,
         String whyAbsent,
+        boolean hasTunnels,
         String interfaceName,
         List<Vport> vports,
         Supplier<List<FlowStatus>> flows,
@@ -27,7 +29,8 @@ public record DatapathStatus(
         List<MacStatus> macs) {
 
     /** No datapath. */
-    public static final DatapathStatus NONE = new DatapathStatus(false, "", "", List.of(), List::of, 0, List.of());
+    public static final DatapathStatus NONE =
+            new DatapathStatus(false, "", false, "", List.of(), List::of, 0, List.of());
 
     /** Copies the vports. */
     public DatapathStatus {

@@ -59,7 +59,9 @@ public final class EventQueue implements EventSink {
     }
 
     private void enqueue(AgentEvent event) {
-        if (event instanceof AgentEvent.FrameMissed || event instanceof AgentEvent.FrameRelayed) {
+        if (event instanceof AgentEvent.FrameMissed
+                || event instanceof AgentEvent.FrameRelayed
+                || event instanceof AgentEvent.HeartbeatArrived) {
             if (misses.size() >= MISS_LANE) {
                 droppedFrames++;
             } else {

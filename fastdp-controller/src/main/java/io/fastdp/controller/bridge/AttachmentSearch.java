@@ -64,7 +64,8 @@ public final class AttachmentSearch {
                 .filter(port -> port.name().startsWith(DeviceNames.PREFIX)
                         && !port.name().equals(DeviceNames.ROUTER_PORT)
                         && !port.name().equals(DeviceNames.SLEEVE_PORT)
-                        && !DeviceNames.isJoin(port))
+                        && !DeviceNames.isJoin(port)
+                        && !DeviceNames.isTunnel(port))
                 .toList();
     }
 

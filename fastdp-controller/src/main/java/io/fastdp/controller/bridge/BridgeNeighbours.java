@@ -11,7 +11,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +20,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells the Linux bridge about endpoints of other peers, so that it answers ARP and neighbour discovery itself and
  * sends their frames directly to the datapath: each gets a permanent neighbour on the bridge and a static forwarding
- * entry on the router port. Neighbour suppression on that port keeps ARP for known addresses on this node.
+ * entry on the router port, or on the tunnel to its peer. Neighbour suppression there keeps ARP for known addresses on this node.
  *
  * <p>Entries of an earlier run are adopted: neighbours by their protocol number, and forwarding entries because no
- * other program adds static ones on that port. Confined to one thread; each call blocks on the kernel.
+ * other program adds static ones on those ports. Confined to one thread; each call blocks on the kernel.
  */
 public final class BridgeNeighbours {
     /** {@code NDA_PROTOCOL} of the agent's entries: an unassigned number, the first byte of {@code fd}. */
@@ -32,19 +31,19 @@ public final class BridgeNeighbours {
 
     private final RouteNetlink route;
     private final LinkIndex bridge;
-    private final Optional<LinkIndex> routerPort;
+    private final PeerPorts ports;
     /** The kernel's entries; null until read, and after a partial failure. */
     private @Nullable NeighbourTable actual;
 
     /**
      * Neighbours of one bridge; {@code route} stays the caller's.
      *
-     * @param routerPort {@code vethwe-bridge}; without it only this host's neighbour table is maintained
+     * @param ports without a router port only this host's neighbour table is maintained
      */
-    public BridgeNeighbours(RouteNetlink route, LinkIndex bridge, Optional<LinkIndex> routerPort) {
+    public BridgeNeighbours(RouteNetlink route, LinkIndex bridge, PeerPorts ports) {
         this.route = route;
         this.bridge = bridge;
-        this.routerPort = routerPort;
+        this.ports = ports;
     }
 
     /**
@@ -116,9 +115,11 @@ public final class BridgeNeighbours {
         }
     }
 
-    private List<FdbEntry> entries(List<MacAddress> macs) {
-        return routerPort.stream()
-                .flatMap(port -> macs.stream().map(mac -> FdbEntry.stat(port, mac)))
+    private List<FdbEntry> entries(List<Map.Entry<MacAddress, LinkIndex>> macs) {
+        return ports.routerPort().stream()
+                .flatMap(router -> macs.stream()
+                        .map(each -> FdbEntry.stat(
+                                each.getValue().equals(LinkIndex.NONE) ? router : each.getValue(), each.getKey())))
                 .toList();
     }
 
@@ -139,11 +140,12 @@ public final class BridgeNeighbours {
                 neighbour.mac().ifPresent(mac -> neighbours.put(neighbour.address(), mac));
             }
         }
-        Set<MacAddress> remote = new HashSet<>();
+        Map<MacAddress, LinkIndex> remote = new HashMap<>();
         for (FdbEntry entry : route.fdb().of(bridge)) {
             boolean plain = entry.isStatic() && !entry.isLocal() && entry.vlan().isEmpty();
-            if (plain && routerPort.filter(entry.port()::equals).isPresent()) {
-                remote.add(entry.mac());
+            if (plain && ports.contains(entry.port())) {
+                boolean router = ports.routerPort().equals(Optional.of(entry.port()));
+                remote.put(entry.mac(), router ? LinkIndex.NONE : entry.port());
             }
         }
         return new NeighbourTable(neighbours, remote, Set.of());

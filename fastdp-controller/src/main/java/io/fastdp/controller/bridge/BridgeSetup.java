@@ -60,7 +60,10 @@ public final class BridgeSetup {
     private static BridgeType detect(RouteNetlink route, String bridge, String datapath) throws IOException {
         Optional<Link> apart =
                 bridge.equals(datapath) ? Optional.empty() : route.links().get(datapath);
-        return BridgeType.detect(route.links().get(bridge), apart);
+        return BridgeType.detect(
+                route.links().get(bridge),
+                apart,
+                route.links().get(DeviceNames.TUNNEL_PARENT).isPresent());
     }
 
     /**
@@ -77,9 +80,11 @@ public final class BridgeSetup {
             BridgeType existing = detect(route, plan.bridge(), plan.datapath());
             Optional<Link> before = route.links().get(plan.bridge());
             Set<IpPrefix> addresses = before.isPresent() ? InnerEnd.addresses(route, before.get()) : Set.of();
-            BridgeState state = plan.type() == BridgeType.BRIDGE
-                    ? plain(plan, route, existing, "started with --no-fastdp")
-                    : fast(plan, route, existing);
+            BridgeState state = switch (plan.type()) {
+                case BRIDGE -> plain(plan, route, existing, "started with --no-fastdp");
+                case VXLAN -> tunnels(plan, route, existing, "started with --no-openvswitch");
+                default -> fast(plan, route, existing);
+            };
             if (before.filter(link -> !link.index().equals(state.bridge())).isPresent()) {
                 for (IpPrefix address : addresses) {
                     route.addresses().add(new InterfaceAddress(state.bridge(), address));
@@ -94,7 +99,7 @@ public final class BridgeSetup {
     }
 
     private BridgeState fast(BridgePlan plan, RouteNetlink route, BridgeType existing) throws IOException {
-        if (existing == BridgeType.NONE || existing == BridgeType.BRIDGE) {
+        if (!existing.hasDatapath()) {
             KernelModules.load(route);
         }
         try (OdpClient odp = OdpClient.open(kernel)) {
@@ -113,11 +118,25 @@ public final class BridgeSetup {
         try {
             return new Devices(plan, route).ensure(odp, owner);
         } catch (IOException e) {
-            if (existing == BridgeType.BRIDGE) {
+            if (existing == BridgeType.BRIDGE || existing == BridgeType.VXLAN) {
                 // Containers must not lose their connections over sleeve because a datapath cannot be created.
                 throw new BridgeException.Unsupported(String.valueOf(e.getMessage()), e);
             }
             throw e;
+        }
+    }
+
+    private BridgeState tunnels(BridgePlan plan, RouteNetlink route, BridgeType existing, String whyNoDatapath)
+            throws IOException {
+        leave(plan, route, existing, BridgeType.VXLAN);
+        try {
+            return new Devices(plan, route).ensureTunnels(whyNoDatapath);
+        } catch (BridgeException.Unsupported e) {
+            LOG.warn(
+                    "Skipping bridge creation of \"{}\" due to: {}: bridge not supported",
+                    BridgeType.VXLAN,
+                    e.getMessage());
+            return new Devices(plan, route).ensure(String.valueOf(e.getMessage()));
         }
     }
 
@@ -141,8 +160,11 @@ public final class BridgeSetup {
             return;
         }
         announceChange(plan, existing, next);
-        if (existing != BridgeType.BRIDGE) {
+        if (existing.hasDatapath()) {
             Reset.removeDatapaths(kernel, List.of(plan.datapath(), plan.bridge()));
+        }
+        if (existing == BridgeType.VXLAN) {
+            Reset.removeTunnels(route);
         }
         if (next == BridgeType.FASTDP) {
             VethPair.BRIDGE_TO_DATAPATH.remove(route);

@@ -9,8 +9,9 @@ import java.util.Optional;
  * @param bridge the Linux bridge, or the datapath's own device if there is none
  * @param routerPort {@code vethwe-bridge}, the Linux bridge's port towards all other peers
  * @param capture {@code vethwe-pcap}, through which the agent exchanges frames with peers on sleeve
- * @param fastdp the datapath and its vports; absent for type {@code bridge}, where all peers are reached by sleeve
+ * @param fastdp the datapath and its vports, if the type has one
  * @param whyNotFastdp why there is no datapath, if there is none
+ * @param hasTunnels whether VXLAN devices forward in its place
  * @param awaitsOpenvswitch whether a datapath will be created as soon as the kernel has openvswitch
  */
 public record BridgeState(
@@ -19,11 +20,12 @@ public record BridgeState(
         LinkIndex capture,
         Optional<DatapathState> fastdp,
         Optional<String> whyNotFastdp,
+        boolean hasTunnels,
         boolean awaitsOpenvswitch) {
     /** Never {@link BridgeType#NONE}. */
     public BridgeType type() {
         if (fastdp.isEmpty()) {
-            return BridgeType.BRIDGE;
+            return hasTunnels ? BridgeType.VXLAN : BridgeType.BRIDGE;
         }
         return routerPort.isPresent() ? BridgeType.BRIDGED_FASTDP : BridgeType.FASTDP;
     }
@@ -37,11 +39,21 @@ public record BridgeState(
     }
 
     BridgeState awaitingOpenvswitch() {
-        return new BridgeState(bridge, routerPort, capture, fastdp, whyNotFastdp, true);
+        return new BridgeState(bridge, routerPort, capture, fastdp, whyNotFastdp, hasTunnels, true);
+    }
+
+    /** Why all peers are reached by sleeve, if they are. */
+    public Optional<String> whyOnlySleeve() {
+        return hasTunnels ? Optional.empty() : whyNotFastdp;
+    }
+
+    /** The name of {@link #capture}. */
+    public String captureName() {
+        return hasTunnels ? DeviceNames.TUNNEL_PARENT : DeviceNames.CAPTURE;
     }
 
     /** What frames are captured on, in Weave Net's words. */
     public String sniffing() {
-        return fastdp.map(it -> it.name() + " (via ODP)").orElse(DeviceNames.CAPTURE + " (via pcap)");
+        return fastdp.map(it -> it.name() + " (via ODP)").orElse(captureName() + " (via pcap)");
     }
 }

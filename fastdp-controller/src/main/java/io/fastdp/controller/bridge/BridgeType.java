@@ -10,6 +10,8 @@ public enum BridgeType {
     NONE,
     /** A Linux bridge, with frames captured in user space. */
     BRIDGE,
+    /** A Linux bridge with a VXLAN device for each peer among its ports. */
+    VXLAN,
     /** Containers are ports of the datapath. */
     FASTDP,
     /** A Linux bridge connected to a datapath by a veth pair: the default. */
@@ -20,15 +22,16 @@ public enum BridgeType {
     /**
      * The type of links with the names of the bridge and the datapath.
      *
+     * @param tunnels whether {@link DeviceNames#TUNNEL_PARENT} exists
      * @throws BridgeException if they fit no type
      */
-    static BridgeType detect(Optional<Link> bridge, Optional<Link> datapath) throws BridgeException {
+    static BridgeType detect(Optional<Link> bridge, Optional<Link> datapath, boolean tunnels) throws BridgeException {
         if (bridge.isEmpty() && datapath.isEmpty()) {
             return NONE;
         }
         boolean linux = bridge.filter(link -> link.isOfKind("bridge")).isPresent();
         if (linux && datapath.isEmpty()) {
-            return BRIDGE;
+            return tunnels ? VXLAN : BRIDGE;
         }
         // If only the datapath exists, another program has removed the bridge.
         if ((linux || bridge.isEmpty()) && isDatapath(datapath)) {
@@ -44,6 +47,10 @@ public enum BridgeType {
     private static boolean isDatapath(Optional<Link> link) {
         return link.filter(l -> l.isOfKind("openvswitch") || l.details().kind().isEmpty())
                 .isPresent();
+    }
+
+    boolean hasDatapath() {
+        return this == FASTDP || this == BRIDGED_FASTDP;
     }
 
     static BridgeException inconsistent() {

@@ -143,7 +143,8 @@ public final class DeviceKeeper {
         List<String> between = names.stream()
                 .filter(name -> name.startsWith(DeviceNames.PREFIX))
                 .toList();
-        List<String> wrong = LinkSettings.restore(plan.get().bridge(), between, path -> mending.isDue(setting(path)));
+        List<String> wrong = LinkSettings.restore(
+                plan.get().bridge(), made.captureName(), between, path -> mending.isDue(setting(path)));
         mending.mended(wrong.stream().map(DeviceKeeper::setting).toList());
     }
 
@@ -253,7 +254,7 @@ public final class DeviceKeeper {
                 DeviceNames.ROUTER_PORT,
                 DeviceNames.DATAPATH_PORT,
                 DeviceNames.SLEEVE_PORT,
-                DeviceNames.CAPTURE));
+                made.captureName()));
         made.fastdp().ifPresent(datapath -> names.add(datapath.name()));
         return links.stream()
                 .filter(link -> names.contains(link.name()))

@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.forwarding.TunnelId;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,17 @@ public final class DeviceNames {
      * writes its frames by a packet socket.
      */
     public static final String CAPTURE = "vethwe-pcap";
+
+    /**
+     * Takes the place of {@link #CAPTURE} for type {@link BridgeType#VXLAN}, and is the parent of all tunnels. Every other type, also
+     * of an earlier release, replaces this pair, and the kernel removes the tunnels with it.
+     */
+    public static final String TUNNEL_PARENT = "vethwe-tunnels";
+
+    /** A bridge that stays down. Its ports are the tunnels of relayed frames, since only ports get path-MTU replies. */
+    public static final String RELAYS = "vethwe-relays";
+
+    private static final String TUNNEL_PREFIX = "vethwe-x";
 
     /** Host ends of containers' interfaces. */
     static final String CONTAINER_PREFIX = "vethwepl";
@@ -89,6 +101,21 @@ public final class DeviceNames {
     static VethPair join(String otherBridge) {
         String end = otherBridge.substring(Math.max(0, otherBridge.length() - BRIDGE_LENGTH));
         return new VethPair(JOIN_PREFIX + end, JOINED_PREFIX + end);
+    }
+
+    /** The VXLAN device that receives a tunnel id. */
+    public static String tunnel(TunnelId id) {
+        return TUNNEL_PREFIX + HexFormat.of().toHexDigits(id.value(), 6);
+    }
+
+    /** Whether a link is such a device. */
+    public static boolean isTunnel(Link link) {
+        return isTunnel(link.name());
+    }
+
+    /** Whether a name is that of such a device. */
+    public static boolean isTunnel(String name) {
+        return name.startsWith(TUNNEL_PREFIX);
     }
 
     /** Whether a device is called like a VXLAN vport. */

@@ -2,8 +2,11 @@ package io.fastdp.controller.bridge;
 
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.Access;
+import io.fastdp.controller.forwarding.TunnelId;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.BridgePortOption;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -15,6 +18,7 @@ import io.fastdp.odp.VportNumber;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -57,12 +61,67 @@ final class Devices {
             LinkIndex bridge = links.bridge();
             links.pair(VethPair.BRIDGE_TO_AGENT);
             LinkIndex routerPort = links.routerPort(bridge);
-            LinkIndex capture = links.capture();
+            LinkIndex capture = links.capture(DeviceNames.CAPTURE);
             links.up(DeviceNames.ROUTER_PORT, plan.bridge());
             plugIn(new Plug.Bridge(route));
             return new BridgeState(
-                    bridge, Optional.of(routerPort), capture, Optional.empty(), Optional.of(whyNotFastdp), false);
+                    bridge,
+                    Optional.of(routerPort),
+                    capture,
+                    Optional.empty(),
+                    Optional.of(whyNotFastdp),
+                    false,
+                    false);
         });
+    }
+
+    /**
+     * For type {@link BridgeType#VXLAN}; the tunnels themselves come with the peers.
+     *
+     * @throws BridgeException.Unsupported this kernel cannot have them
+     */
+    BridgeState ensureTunnels(String whyNoDatapath) throws IOException {
+        return orUndone(() -> {
+            LinkIndex bridge = links.bridge();
+            VethPair.DATAPATH_TO_AGENT.remove(route);
+            links.pair(VethPair.BESIDE_TUNNELS);
+            LinkIndex routerPort = links.routerPort(bridge);
+            LinkIndex capture = links.capture(DeviceNames.TUNNEL_PARENT);
+            // Frames of peers go to no other peer. And a peer may send by sleeve while its frames go to it by VXLAN.
+            route.links()
+                    .setPortOptions(
+                            routerPort, Map.of(BridgePortOption.ISOLATED, true, BridgePortOption.LEARNING, false));
+            links.up(DeviceNames.ROUTER_PORT, plan.bridge());
+            tryTunnel(capture);
+            plugIn(new Plug.Bridge(route));
+            return new BridgeState(
+                    bridge,
+                    Optional.of(routerPort),
+                    capture,
+                    Optional.empty(),
+                    Optional.of(whyNoDatapath),
+                    true,
+                    false);
+        });
+    }
+
+    /** Makes a tunnel that listens, and removes it again, unless there are some. */
+    private void tryTunnel(LinkIndex parent) throws IOException {
+        if (route.links().list().stream().anyMatch(DeviceNames::isTunnel)) {
+            return;
+        }
+        String name = DeviceNames.tunnel(TunnelId.of(0));
+        try {
+            route.vxlan().create(name, 0, Cidr.parseAddress("127.0.0.1"), plan.vxlanPort(), parent);
+            links.up(name);
+        } catch (NetlinkException e) {
+            String why = e.is(Errno.EADDRINUSE)
+                    ? "another program has UDP port " + plan.vxlanPort()
+                    : "this kernel makes no VXLAN device (modprobe vxlan): " + e.getMessage();
+            throw new BridgeException.Unsupported(why, e);
+        } finally {
+            route.links().delete(name);
+        }
     }
 
     /**
@@ -76,7 +135,7 @@ final class Devices {
             links.pair(VethPair.DATAPATH_TO_AGENT);
             VportNumber sleeveVport =
                     NetdevVport.ensure(odp, datapath, DeviceNames.SLEEVE_PORT, owner.receivers(), undo);
-            LinkIndex capture = links.capture();
+            LinkIndex capture = links.capture(DeviceNames.CAPTURE);
             links.up(DeviceNames.SLEEVE_PORT, plan.bridge());
             plugIn(front.plug());
             VxlanPorts vxlan = new VxlanPorts(route, odp, datapath, owner.receivers());
@@ -91,6 +150,7 @@ final class Devices {
                     capture,
                     Optional.of(new DatapathState(front.name(), datapath, access, sleeveVport, vxlan.list())),
                     Optional.empty(),
+                    false,
                     false);
         });
     }

@@ -61,10 +61,10 @@ final class HostLinks {
     }
 
     /** The link by which the agent exchanges frames. It is set up first, so that no frames to it are lost. */
-    LinkIndex capture() throws IOException {
-        LinkSettings.ignoreIpv4(DeviceNames.CAPTURE);
-        up(DeviceNames.CAPTURE);
-        return LinkSettings.present(route, DeviceNames.CAPTURE).index();
+    LinkIndex capture(String name) throws IOException {
+        LinkSettings.ignoreIpv4(name);
+        up(name);
+        return LinkSettings.present(route, name).index();
     }
 
     /** Adds the port towards other peers to the bridge. */

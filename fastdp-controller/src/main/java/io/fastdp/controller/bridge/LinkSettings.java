@@ -38,11 +38,11 @@ public final class LinkSettings {
      * @param due which settings may be restored now
      * @return those that were wrong
      */
-    static List<String> restore(String bridge, Collection<String> between, Predicate<String> due) {
+    static List<String> restore(String bridge, String capture, Collection<String> between, Predicate<String> due) {
         Map<String, Integer> wanted = new TreeMap<>(arp(bridge));
         wanted.put("ipv6/conf/" + bridge + "/accept_ra", 0);
         between.forEach(link -> wanted.putAll(silence(link)));
-        wanted.putAll(foreignIpv4(DeviceNames.CAPTURE));
+        wanted.putAll(foreignIpv4(capture));
         wanted.keySet().removeIf(due.negate());
         List<String> wrong = new ArrayList<>();
         wanted.forEach((path, value) -> {
@@ -67,7 +67,7 @@ public final class LinkSettings {
      * Disables IPv6 on a link that only forwards frames, as its router solicitations and group reports would each be a
      * miss.
      */
-    static void silenceIpv6(String link) {
+    public static void silenceIpv6(String link) {
         silence(link).forEach(LinkSettings::ensure);
     }
 
@@ -85,7 +85,7 @@ public final class LinkSettings {
      * Ignores IPv4 on a link without a master that carries frames of other hosts. Otherwise this host would answer ARP
      * there for all its addresses, with an unreachable MAC, and receive broadcasts twice.
      */
-    static void ignoreIpv4(String link) {
+    public static void ignoreIpv4(String link) {
         foreignIpv4(link).forEach(LinkSettings::ensure);
     }
 

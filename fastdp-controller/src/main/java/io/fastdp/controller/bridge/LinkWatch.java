@@ -38,7 +38,10 @@ final class LinkWatch {
     private boolean isOurs(Link link) {
         return link.index().equals(bridge)
                 || DeviceNames.isVxlan(link.name())
-                || (link.name().startsWith(DeviceNames.PREFIX) && !DeviceNames.isPort(link));
+                || (link.name().startsWith(DeviceNames.PREFIX)
+                        && !DeviceNames.isPort(link)
+                        && !DeviceNames.isTunnel(link)
+                        && !link.name().equals(DeviceNames.RELAYS));
     }
 
     void onLink(Link link) {

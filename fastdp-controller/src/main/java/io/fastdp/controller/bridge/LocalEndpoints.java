@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the bridge's own addresses and the MAC addresses on its local ports (all except the router port). A thread
+ * Watches the bridge's own addresses and the MAC addresses on its local ports (all except those to peers). A thread
  * reads the kernel's events and posts the changes in order, starting with an
  * {@link AgentEvent.LocalsListed}. After a loss of events the complete state is read again.
  *
@@ -124,7 +124,10 @@ public final class LocalEndpoints implements Closeable {
             return;
         }
         watch.onLink(link.get());
-        route.links().portsOf(bridge).forEach(watch::onPort);
+        for (Link port : route.links().portsOf(bridge)) {
+            watch.onPort(port);
+            view.onLink(port);
+        }
         listener.post(view.load(
                 link.get().mac(), route.fdb().of(bridge), route.addresses().of(bridge)));
     }
@@ -133,6 +136,7 @@ public final class LocalEndpoints implements Closeable {
         @Override
         public void onLinkChanged(RouteEvent.LinkChanged event) {
             watch.onLink(event.link());
+            view.onLink(event.link());
             if (watch.isBroken(event.link())) {
                 alarm.run();
             }
@@ -141,6 +145,7 @@ public final class LocalEndpoints implements Closeable {
         @Override
         public void onLinkRemoved(RouteEvent.LinkRemoved event) {
             watch.onRemoved(event.link());
+            view.onLinkRemoved(event.link().index());
             view.onPortGone(event.link().index()).forEach(listener::post);
             if (watch.isMissed(event.link())) {
                 alarm.run();

@@ -5,6 +5,7 @@ import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.InterfaceAddress;
+import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.util.Collection;
@@ -23,6 +24,7 @@ final class LocalView {
     private final LinkIndex bridge;
     private final Optional<LinkIndex> routerPort;
     private final Map<MacAddress, LinkIndex> local = new HashMap<>();
+    private final Set<LinkIndex> tunnels = new HashSet<>();
     private final Set<InetAddress> addresses = new HashSet<>();
     private MacAddress bridgeMac = MacAddress.ZERO;
 
@@ -48,17 +50,28 @@ final class LocalView {
             return Optional.empty();
         }
         MacAddress mac = entry.mac();
-        if (present && !isRouterPort(entry.port())) {
+        if (present && !leadsToPeers(entry.port())) {
             boolean known = entry.port().equals(local.put(mac, entry.port()));
             return known ? Optional.empty() : Optional.of(new AgentEvent.LocalSeen(mac));
         }
-        // Seen behind the router port, or removed from the port that it is known at.
+        // Seen behind a port to peers, or removed from the port that it is known at.
         boolean gone = present ? local.remove(mac) != null : local.remove(mac, entry.port());
         return gone ? Optional.of(new AgentEvent.LocalUnseen(mac)) : Optional.empty();
     }
 
-    private boolean isRouterPort(LinkIndex port) {
-        return routerPort.filter(port::equals).isPresent();
+    private boolean leadsToPeers(LinkIndex port) {
+        return routerPort.filter(port::equals).isPresent() || tunnels.contains(port);
+    }
+
+    /** A link exists; the kernel says so before its forwarding entries. */
+    void onLink(Link link) {
+        if (DeviceNames.isTunnel(link)) {
+            tunnels.add(link.index());
+        }
+    }
+
+    void onLinkRemoved(LinkIndex link) {
+        tunnels.remove(link);
     }
 
     /** Ignores addresses of the ports themselves, entries for single VLANs, and those of other bridges. */

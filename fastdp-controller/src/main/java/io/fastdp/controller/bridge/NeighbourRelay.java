@@ -13,6 +13,7 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ public final class NeighbourRelay implements Closeable {
     private final List<NeighbourSocket> sockets;
     private final PacketPoll poll;
     private final LinkIndex bridge;
-    private final LinkIndex routerPort;
+    private final PeerPorts peers;
     private final Listener listener;
     private final RateLimit limit = new RateLimit(BURST, REFILL, now());
 
@@ -48,13 +49,13 @@ public final class NeighbourRelay implements Closeable {
             List<NeighbourSocket> sockets,
             PacketPoll poll,
             LinkIndex bridge,
-            LinkIndex routerPort,
+            PeerPorts peers,
             Listener listener) {
         this.route = route;
         this.sockets = List.copyOf(sockets);
         this.poll = poll;
         this.bridge = bridge;
-        this.routerPort = routerPort;
+        this.peers = peers;
         this.listener = listener;
     }
 
@@ -75,7 +76,7 @@ public final class NeighbourRelay implements Closeable {
      * @throws NetlinkException the kernel refused a socket
      */
     public static NeighbourRelay start(
-            NetlinkKernel kernel, LinkIndex bridge, String bridgeName, LinkIndex routerPort, Listener listener)
+            NetlinkKernel kernel, LinkIndex bridge, String bridgeName, PeerPorts peers, Listener listener)
             throws NetlinkException {
         RouteNetlink route = RouteNetlink.open(kernel);
         List<NeighbourSocket> sockets = new ArrayList<>();
@@ -84,7 +85,7 @@ public final class NeighbourRelay implements Closeable {
             sockets.add(NeighbourSocket.ofArp(bridge, bridgeName));
             sockets.add(NeighbourSocket.ofDiscovery(bridge, bridgeName));
             PacketPoll poll = PacketPoll.open(sockets.toArray(NeighbourSocket[]::new));
-            relay = new NeighbourRelay(route, sockets, poll, bridge, routerPort, listener);
+            relay = new NeighbourRelay(route, sockets, poll, bridge, peers, listener);
         } catch (NetlinkException e) {
             sockets.forEach(NeighbourSocket::close);
             route.close();
@@ -108,13 +109,13 @@ public final class NeighbourRelay implements Closeable {
                 }
             } catch (NetlinkClosedException e) {
                 return;
-            } catch (NetlinkException e) {
+            } catch (IOException e) {
                 LOG.debug("Relaying what hosts say of addresses: {}", e.getMessage());
             }
         }
     }
 
-    private void handle(NeighbourSocket socket, byte[] frame) throws NetlinkException {
+    private void handle(NeighbourSocket socket, byte[] frame) throws IOException {
         Optional<AddressNotice> read = AddressNotice.of(frame);
         if (read.isEmpty() || !limit.acquire(now()).isZero()) {
             return;
@@ -125,7 +126,7 @@ public final class NeighbourRelay implements Closeable {
         }
         boolean local = isLocal(notice.sender());
         if (local) {
-            socket.send(Arrays.copyOf(frame, notice.length()), routerPort);
+            EachApart.run(peers.ofBroadcasts(), port -> socket.send(Arrays.copyOf(frame, notice.length()), port));
         }
         if (notice.announces()) {
             listener.announced(notice.address(), notice.sender(), local);
@@ -150,7 +151,7 @@ public final class NeighbourRelay implements Closeable {
         return route.fdb()
                 .get(bridge, source)
                 .map(FdbEntry::port)
-                .filter(port -> !port.equals(routerPort))
+                .filter(port -> !peers.contains(port))
                 .isPresent();
     }
 

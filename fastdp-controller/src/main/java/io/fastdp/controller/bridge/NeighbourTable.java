@@ -1,31 +1,31 @@
 package io.fastdp.controller.bridge;
 
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /**
- * The MAC addresses behind the router port, and the IP addresses that lead to them. Confined to one thread.
+ * The MAC addresses of other peers, and the IP addresses that lead to them. Confined to one thread.
  *
  * @param neighbours MAC by IP address
- * @param remote MAC addresses, including those without an IP address
+ * @param remote MAC addresses, including those without an IP address, with their {@linkplain RemoteEndpoint#port ports}
  * @param contested the IP addresses that several endpoints claim
  */
-record NeighbourTable(Map<InetAddress, MacAddress> neighbours, Set<MacAddress> remote, Set<InetAddress> contested) {
+record NeighbourTable(
+        Map<InetAddress, MacAddress> neighbours, Map<MacAddress, LinkIndex> remote, Set<InetAddress> contested) {
     /** If two endpoints claim one IP address, the lower MAC gets it, so that all nodes choose alike. */
     static NeighbourTable of(Collection<RemoteEndpoint> endpoints) {
         Map<InetAddress, MacAddress> neighbours = new HashMap<>(2 * endpoints.size());
-        Set<MacAddress> remote = new HashSet<>(2 * endpoints.size());
+        Map<MacAddress, LinkIndex> remote = new HashMap<>(2 * endpoints.size());
         Set<InetAddress> contested = new HashSet<>();
         for (RemoteEndpoint endpoint : endpoints) {
-            remote.add(endpoint.mac());
+            remote.put(endpoint.mac(), endpoint.port());
             for (InetAddress address : endpoint.addresses()) {
                 if (neighbours.containsKey(address)) {
                     contested.add(address);
@@ -49,36 +49,36 @@ record NeighbourTable(Map<InetAddress, MacAddress> neighbours, Set<MacAddress> r
         removed.neighbours.forEach(neighbours::remove);
         neighbours.putAll(put.neighbours);
         removed.remote.forEach(remote::remove);
-        remote.addAll(put.remote);
+        remote.putAll(put.remote);
     }
 
     /** The changes that lead from the kernel's {@code actual} entries to these. */
     Steps from(NeighbourTable actual) {
-        List<Map.Entry<InetAddress, MacAddress>> put = neighbours.entrySet().stream()
-                .filter(entry -> !Objects.equals(actual.neighbours.get(entry.getKey()), entry.getValue()))
-                .toList();
-        List<Map.Entry<InetAddress, MacAddress>> remove = actual.neighbours.entrySet().stream()
-                .filter(entry -> !neighbours.containsKey(entry.getKey()))
-                .toList();
-        return new Steps(put, remove, without(remote, actual.remote), without(actual.remote, remote));
+        return new Steps(
+                differing(neighbours, actual.neighbours),
+                missing(actual.neighbours, neighbours),
+                differing(remote, actual.remote),
+                missing(actual.remote, remote));
     }
 
-    private static List<MacAddress> without(Set<MacAddress> all, Set<MacAddress> others) {
-        List<MacAddress> left = new ArrayList<>();
-        for (MacAddress mac : all) {
-            if (!others.contains(mac)) {
-                left.add(mac);
-            }
-        }
-        return left;
+    private static <K, V> List<Map.Entry<K, V>> differing(Map<K, V> all, Map<K, V> others) {
+        return all.entrySet().stream()
+                .filter(entry -> !entry.getValue().equals(others.get(entry.getKey())))
+                .toList();
+    }
+
+    private static <K, V> List<Map.Entry<K, V>> missing(Map<K, V> all, Map<K, V> others) {
+        return all.entrySet().stream()
+                .filter(entry -> !others.containsKey(entry.getKey()))
+                .toList();
     }
 
     /** Entries to add and to delete. A neighbour with a new MAC is only added, as the kernel replaces the old one. */
     record Steps(
             List<Map.Entry<InetAddress, MacAddress>> putNeighbours,
             List<Map.Entry<InetAddress, MacAddress>> deleteNeighbours,
-            List<MacAddress> putMacs,
-            List<MacAddress> deleteMacs) {
+            List<Map.Entry<MacAddress, LinkIndex>> putMacs,
+            List<Map.Entry<MacAddress, LinkIndex>> deleteMacs) {
         int size() {
             return putNeighbours.size() + deleteNeighbours.size() + putMacs.size() + deleteMacs.size();
         }

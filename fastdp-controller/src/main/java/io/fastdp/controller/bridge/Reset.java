@@ -5,6 +5,7 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.xfrm.Association;
 import io.fastdp.netlink.xfrm.InstalledAssociation;
@@ -70,6 +71,9 @@ public final class Reset {
         List<String> removed = new ArrayList<>();
         List<String> encryption = new ArrayList<>();
         try {
+            if (replaceTunnels(kernel, bridge)) {
+                removed.add("VXLAN devices");
+            }
             CaptureOffloads.completeInKernel();
             boolean encrypted = isEncrypting(kernel);
             try (OdpClient odp = OdpClient.open(kernel)) {
@@ -113,6 +117,28 @@ public final class Reset {
             if (link.name().startsWith(DeviceNames.PREFIX) && route.links().delete(link.index())) {
                 removed.add(link.name());
             }
+        }
+    }
+
+    /** Removes the devices that only type {@link BridgeType#VXLAN} has; returns whether there were any. */
+    static boolean removeTunnels(RouteNetlink route) throws NetlinkException {
+        route.links().delete(DeviceNames.RELAYS);
+        return route.links().delete(DeviceNames.TUNNEL_PARENT);
+    }
+
+    /** Weave Net's router knows a bridge without a datapath by its pair to the router. */
+    private static boolean replaceTunnels(NetlinkKernel kernel, String bridge) throws IOException {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            if (!removeTunnels(route)) {
+                return false;
+            }
+            VethPair.BRIDGE_TO_AGENT.ensure(route, new UndoLog());
+            LinkIndex port =
+                    LinkSettings.present(route, DeviceNames.ROUTER_PORT).index();
+            route.links().setMaster(port, LinkSettings.present(route, bridge).index());
+            route.links().setUp(LinkSettings.present(route, DeviceNames.CAPTURE).index());
+            route.links().setUp(port);
+            return true;
         }
     }
 

@@ -20,6 +20,9 @@ public record VethPair(String outer, String inner) {
     static final VethPair BRIDGE_TO_DATAPATH = new VethPair(DeviceNames.ROUTER_PORT, DeviceNames.DATAPATH_PORT);
     /** Connects the Linux bridge to the agent, if there is no datapath. */
     static final VethPair BRIDGE_TO_AGENT = new VethPair(DeviceNames.ROUTER_PORT, DeviceNames.CAPTURE);
+    /** The same beside VXLAN devices. */
+    static final VethPair BESIDE_TUNNELS = new VethPair(DeviceNames.ROUTER_PORT, DeviceNames.TUNNEL_PARENT);
+
     /** Connects the datapath to the agent. */
     static final VethPair DATAPATH_TO_AGENT = new VethPair(DeviceNames.SLEEVE_PORT, DeviceNames.CAPTURE);
 

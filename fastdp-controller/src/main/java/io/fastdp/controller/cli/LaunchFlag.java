@@ -73,6 +73,7 @@ enum LaunchFlag {
             "false",
             Topic.ACTIVE,
             "keep client addresses towards containers of this node"),
+    NO_OPENVSWITCH("no-openvswitch", Kind.SWITCH, "false", Topic.ACTIVE, "VXLAN devices instead of a datapath"),
     NO_MULTICAST_ROUTE("no-multicast-route", Kind.SWITCH, "false", Topic.PROXY, "no multicast route in containers"),
     NO_REWRITE_HOSTS("no-rewrite-hosts", Kind.SWITCH, "false", Topic.PROXY, "leave /etc/hosts of containers alone"),
     PASSWORD("password", Kind.SECRET, "", Topic.ACTIVE, "shared secret, enables encryption"),

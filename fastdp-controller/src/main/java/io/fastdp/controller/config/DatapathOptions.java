@@ -8,7 +8,8 @@ import java.util.OptionalInt;
  *
  * @param bridge name of the bridge, {@code --weave-bridge}
  * @param datapath name of the Open vSwitch datapath, {@code --datapath}; absent = not given
- * @param fast whether the kernel datapath is used, off by {@code --no-fastdp}
+ * @param fast whether the kernel forwards, off by {@code --no-fastdp}
+ * @param openvswitch whether that is a datapath rather than VXLAN devices, off by {@code --no-openvswitch}
  * @param bridged whether containers are attached to a Linux bridge before the datapath, off by
  * {@code --no-bridged-fastdp}
  * @param mtu of the pods' network, {@code --mtu}; absent = automatic
@@ -21,6 +22,7 @@ public record DatapathOptions(
         String bridge,
         Optional<String> datapath,
         boolean fast,
+        boolean openvswitch,
         boolean bridged,
         OptionalInt mtu,
         Optional<String> dockerBridge,
@@ -34,6 +36,7 @@ public record DatapathOptions(
     }
 
     DatapathOptions with(PolicyHooks others) {
-        return new DatapathOptions(bridge, datapath, fast, bridged, mtu, dockerBridge, others, masqueradeLocal, rules);
+        return new DatapathOptions(
+                bridge, datapath, fast, openvswitch, bridged, mtu, dockerBridge, others, masqueradeLocal, rules);
     }
 }

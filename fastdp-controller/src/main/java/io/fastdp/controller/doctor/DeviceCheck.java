@@ -51,7 +51,9 @@ final class DeviceCheck implements Check {
         }
         for (Link link : seen.devices().links()) {
             boolean port = (linux && link.name().equals(DeviceNames.ROUTER_PORT)) || DeviceNames.isContainerPort(link);
-            String cut = DeviceNames.isContainerPort(link) ? "one pod is cut off" : "pods reach no other node";
+            String cut = DeviceNames.isContainerPort(link)
+                    ? "one pod is cut off"
+                    : DeviceNames.isTunnel(link) ? "frames of one node are lost" : "pods reach no other node";
             if (port && link.master().isEmpty()) {
                 found.add(repairable(
                         changed(link.name() + " is not on the bridge " + bridge.name() + ": " + cut, seen),
@@ -64,7 +66,11 @@ final class DeviceCheck implements Check {
                         "master",
                         bridge.name()));
             }
-            if (link.name().startsWith(DeviceNames.PREFIX) && !link.isUp()) {
+            if (DeviceNames.isTunnel(link) && link.master().isEmpty()) {
+                found.add(changed(link.name() + " is on no bridge: " + cut, seen));
+            } else if (link.name().startsWith(DeviceNames.PREFIX)
+                    && !link.isUp()
+                    && !link.name().equals(DeviceNames.RELAYS)) {
                 found.add(down(link, cut, seen));
             }
         }

@@ -6,6 +6,7 @@ import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.mesh.MeshView;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.Octets;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.xfrm.Association;
 import io.fastdp.netlink.xfrm.InstalledAssociation;
@@ -64,6 +65,9 @@ public sealed interface AgentEvent {
 
         /** A frame that came by sleeve shows its sender's location. */
         R onFrameLearned(FrameLearned event);
+
+        /** A heartbeat arrived by a VXLAN device. */
+        R onHeartbeatArrived(HeartbeatArrived event);
 
         /** A frame that came by sleeve continues in the kernel. */
         R onFrameRelayed(FrameRelayed event);
@@ -249,6 +253,14 @@ public sealed interface AgentEvent {
         @Override
         public <R> R handleBy(Handler<R> handler) {
             return handler.onFrameRelayed(this);
+        }
+    }
+
+    /** A heartbeat arrived by a VXLAN device, which does not tell from which address. */
+    record HeartbeatArrived(PeerName source, Octets frame) implements AgentEvent {
+        @Override
+        public <R> R handleBy(Handler<R> handler) {
+            return handler.onHeartbeatArrived(this);
         }
     }
 

@@ -260,6 +260,14 @@ public final class Decider {
         }
 
         @Override
+        public Step onHeartbeatArrived(AgentEvent.HeartbeatArrived event) {
+            return HeartbeatRules.sender(state, event.source(), event.frame().toArray())
+                    .map(neighbour -> HeartbeatRules.heard(
+                            state, neighbour, neighbour.link().remote(), now))
+                    .orElseGet(() -> Step.to(state));
+        }
+
+        @Override
         public Step onHeartbeatAsked(AgentEvent.HeartbeatAsked event) {
             return onConnection(
                     event.connection(),

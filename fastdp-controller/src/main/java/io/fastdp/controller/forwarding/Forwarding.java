@@ -117,7 +117,7 @@ final class Forwarding {
                 : List.of();
     }
 
-    private Optional<TunnelId> tunnelId(PeerName source, PeerName destination) {
+    Optional<TunnelId> tunnelId(PeerName source, PeerName destination) {
         return shortId(source).flatMap(from -> shortId(destination).map(to -> new TunnelId(from, to)));
     }
 

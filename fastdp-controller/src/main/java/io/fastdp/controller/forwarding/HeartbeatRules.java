@@ -2,10 +2,12 @@ package io.fastdp.controller.forwarding;
 
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.odp.Action;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Sends heartbeats when they are due, and gives up paths that are silent. Pure. */
@@ -39,6 +41,23 @@ final class HeartbeatRules {
             next = next.withLinks(next.links().with(current));
         }
         return new Step(next, effects);
+    }
+
+    /** The connection that a heartbeat of a peer is valid for. */
+    static Optional<NeighbourConnection> sender(ForwardingState state, PeerName source, byte[] frame) {
+        return state.links()
+                .first(
+                        source,
+                        n -> n.confirmed()
+                                && n.excluded().isEmpty()
+                                && HeartbeatFrame.isValid(frame, n.connectionUid()));
+    }
+
+    /** Accepts a valid heartbeat; the first one is acknowledged. */
+    static Step heard(ForwardingState state, NeighbourConnection neighbour, Inet4Address from, Duration now) {
+        return new Step(
+                state.withLinks(state.links().with(neighbour.heartbeatHeard(from, now))),
+                neighbour.heard() ? List.of() : List.of(new Effect.Acknowledge(neighbour.connection())));
     }
 
     /** Notes which paths are idle, given the addresses to which the kernel has lately sent frames. */

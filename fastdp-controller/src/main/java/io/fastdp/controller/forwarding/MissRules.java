@@ -11,7 +11,6 @@ import io.fastdp.odp.Action;
 import io.fastdp.odp.TunnelKey;
 import java.net.Inet4Address;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -175,24 +174,13 @@ final class MissRules {
     }
 
     private Step heartbeat(PeerName source, TunnelKey tunnel) {
-        Optional<NeighbourConnection> found = state.links()
-                .first(
-                        source,
-                        n -> n.confirmed()
-                                && n.excluded().isEmpty()
-                                && HeartbeatFrame.isValid(frame.bytes(), n.connectionUid()));
+        Optional<NeighbourConnection> found = HeartbeatRules.sender(state, source, frame.bytes());
         if (found.isEmpty() || !(tunnel.src() instanceof Inet4Address from)) {
             return Step.to(state);
         }
-        NeighbourConnection neighbour = found.get();
-        if (!neighbour.mayBeAt(from, now)) {
-            return fromUnknownSender(Optional.empty());
-        }
-        List<Effect> effects = new ArrayList<>();
-        if (!neighbour.heard()) {
-            effects.add(new Effect.Acknowledge(neighbour.connection()));
-        }
-        return new Step(state.withLinks(state.links().with(neighbour.heartbeatHeard(from, now))), effects);
+        return found.get().mayBeAt(from, now)
+                ? HeartbeatRules.heard(state, found.get(), from, now)
+                : fromUnknownSender(Optional.empty());
     }
 
     /** Drops a frame. Given the sender, the kernel drops its next frames. */

@@ -1,10 +1,12 @@
 package io.fastdp.controller.forwarding;
 
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Network;
 import io.fastdp.netlink.xfrm.Policy;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The networks that may send plain frames to our VXLAN ports: with a password the trusted ones, else all. A tunnel id
@@ -15,6 +17,20 @@ import java.util.Set;
 public record PlainSenders(ImmutableSet<Network> networks) {
     /** Without a password. */
     public static final PlainSenders ALL = new PlainSenders(ImmutableSet.of(Network.ANY));
+
+    /** Only the neighbours among them: a VXLAN device, unlike a flow, takes frames from any address. */
+    public PlainSenders among(NeighbourPaths links) {
+        return new PlainSenders(Stream.concat(
+                        links.connections().values().stream()
+                                .filter(each -> each.excluded().isEmpty())
+                                .map(NeighbourConnection::link),
+                        links.kept().values().stream().map(NeighbourPaths.Kept::link))
+                .map(VxlanPath::remote)
+                .filter(remote -> networks.stream()
+                        .anyMatch(network -> new Cidr(network.address(), network.prefixLength()).contains(remote)))
+                .map(Network::of)
+                .collect(ImmutableSet.toImmutableSet()));
+    }
 
     /**
      * Policies that drop plain frames from other networks. Those of a connection name both hosts, so they take

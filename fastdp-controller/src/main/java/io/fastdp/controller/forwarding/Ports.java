@@ -23,6 +23,16 @@ public record Ports(
     public static final Ports NONE =
             new Ports(new Access.Bridged(VportNumber.LOCAL), VportNumber.LOCAL, ImmutableMap.of(), 0, 0);
 
+    /** For a node with VXLAN devices instead of a datapath. Actions for single frames name a UDP port as their vport. */
+    public static Ports ofTunnels(int ownUdpPort) {
+        return new Ports(
+                NONE.access, NONE.sleeve, ImmutableMap.of(ownUdpPort, new VportNumber(ownUdpPort)), ownUdpPort, 0);
+    }
+
+    boolean hasDatapath() {
+        return !sleeve.equals(NONE.sleeve);
+    }
+
     Optional<VportNumber> vxlanFor(VxlanPath link) {
         return Optional.ofNullable(vxlan.get(link.udpPort()));
     }

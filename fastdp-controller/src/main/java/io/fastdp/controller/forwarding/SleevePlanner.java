@@ -35,7 +35,7 @@ public final class SleevePlanner {
                 endpoints(state, forwarding),
                 forwarding.copiesBySleeve(picture.ownBroadcastTo()),
                 ImmutableMap.copyOf(Maps.transformValues(picture.peers(), peer -> reach(peer, forwarding))),
-                state.ports().vxlan().isEmpty() ? ImmutableMap.of() : shortIds(state.self(), picture));
+                state.ports().hasDatapath() ? shortIds(state.self(), picture) : ImmutableMap.of());
     }
 
     private static ImmutableMap<ShortId, PeerName> shortIds(PeerName self, Picture picture) {

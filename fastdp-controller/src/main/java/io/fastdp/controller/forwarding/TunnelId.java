@@ -57,6 +57,11 @@ public record TunnelId(ShortId source, ShortId destination) {
         return source.value() | (long) destination.value() << BITS;
     }
 
+    /** The id of frames in the other direction. */
+    public TunnelId reverse() {
+        return new TunnelId(destination, source);
+    }
+
     /** Adds the id to a frame as {@link TunnelTags}, behind the MAC addresses. */
     ImmutableList<Action> push() {
         return ImmutableList.of(push(destination.value()), push(source.value()));

@@ -110,11 +110,11 @@ public record Moment(
         try {
             return Files.readAllLines(DEVICES).stream()
                     .map(String::strip)
-                    .filter(line -> line.startsWith(DeviceNames.ROUTER_PORT + ":"))
+                    .filter(line -> line.startsWith(DeviceNames.ROUTER_PORT + ":") || DeviceNames.isTunnel(line))
                     .map(line -> line.substring(line.indexOf(':') + 1).strip().split("\\s+"))
                     .filter(fields -> fields.length > SENT)
                     .map(fields -> new Traffic(Long.parseLong(fields[0]), Long.parseLong(fields[SENT])))
-                    .findFirst();
+                    .reduce((one, other) -> new Traffic(one.received() + other.received(), one.sent() + other.sent()));
         } catch (IOException | NumberFormatException e) {
             return Optional.empty(); // a plot less
         }

@@ -50,7 +50,7 @@ final class Report {
                 : status.datapath().macs().stream()
                         .filter(each -> macs.contains(each.mac()))
                         .toList();
-        return of(status, few, new DatapathStatus(false, "", "", List.of(), List::of, 0, asked));
+        return of(status, few, new DatapathStatus(false, "", false, "", List.of(), List::of, 0, asked));
     }
 
     private static Fields of(AgentStatus status, RouterStatus router, DatapathStatus datapath) {

@@ -65,7 +65,7 @@ final class StatusText {
         line(page, "TrustedSubnets", list(settings.trustedSubnets()));
         String plain = status.datapath().whyAbsent();
         if (!plain.isEmpty()) {
-            line(page, "BridgeType", "bridge (" + plain + ")");
+            line(page, "BridgeType", (status.datapath().hasTunnels() ? "vxlan (" : "bridge (") + plain + ")");
         }
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.why() + ")"));
         status.rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));

@@ -7,6 +7,7 @@ import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EncryptionPlan;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.FlowPlan;
+import io.fastdp.controller.forwarding.TunnelPlan;
 import io.fastdp.controller.log.OpenProblems;
 import io.fastdp.controller.threads.LatestValue;
 import io.fastdp.controller.threads.Threads;
@@ -31,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the kernel's flows, IPsec and neighbours to match the newest decisions: sends differences in batches, audits
+ * Changes the kernel's flows or tunnels, IPsec and neighbours to match the newest decisions: sends differences in batches, audits
  * the kernel, and sends single frames. Thread-safe; all work happens on its own thread, {@code fastdp-kernel}, so that
  * decisions never wait for the kernel.
  *
@@ -59,6 +60,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KernelProgrammer.class);
 
     private final Optional<DatapathFlows> flows;
+    private final Optional<TunnelTable> tunnels;
     private final BridgeNeighbours neighbours;
     private final EventSink events;
     private final ProgramCounters counters;
@@ -82,15 +84,21 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Absent if the kernel has no IPsec, or it is not needed. */
     private @Nullable EncryptionTable encryption;
 
-    private record Want(FlowPlan plan, EncryptionPlan encryption, ReachedEndpoints endpoints) {}
+    private record Want(FlowPlan plan, TunnelPlan tunnels, EncryptionPlan encryption, ReachedEndpoints endpoints) {}
 
     /**
      * A programmer that has not started.
      *
-     * @param flows those of the agent's datapath; without one only neighbours are programmed
+     * @param flows those of the agent's datapath, if it has one
+     * @param tunnels the VXLAN devices in its place; without either only neighbours are programmed
      */
-    public KernelProgrammer(Optional<DatapathFlows> flows, BridgeNeighbours neighbours, EventSink events) {
+    public KernelProgrammer(
+            Optional<DatapathFlows> flows,
+            Optional<TunnelTable> tunnels,
+            BridgeNeighbours neighbours,
+            EventSink events) {
         this.flows = flows;
+        this.tunnels = tunnels;
         this.neighbours = neighbours;
         this.events = events;
         this.counters = flows.map(DatapathFlows::counters).orElseGet(ProgramCounters::new);
@@ -106,8 +114,16 @@ public final class KernelProgrammer implements AutoCloseable {
         ipsec.ifPresent(it -> encryption = new EncryptionTable(it, events, () -> Duration.ofNanos(System.nanoTime())));
         if (flows.isPresent()) {
             flows.get().adopt(adopted);
-            later(ADOPTION_GRACE, "end of adoption", this::deleteAdopted);
         }
+        if (tunnels.isPresent()) {
+            tunnels.get().adopt();
+            if (ipsec.isEmpty()) {
+                problems.holds(
+                        "senders",
+                        "any host can send frames into this node's VXLAN devices: modprobe xfrm_user, then restart the agent");
+            }
+        }
+        later(ADOPTION_GRACE, "end of adoption", this::deleteAdopted);
         every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
         every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
         later(AUDIT_INTERVAL, "neighbours", () -> every(AUDIT_INTERVAL, "neighbours", paced(this::auditNeighbours)));
@@ -157,9 +173,9 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     /** Queues the newest plans and endpoints in place of older ones that still wait. */
-    public void want(FlowPlan plan, EncryptionPlan encrypted, ReachedEndpoints endpoints) {
+    public void want(FlowPlan plan, TunnelPlan devices, EncryptionPlan encrypted, ReachedEndpoints endpoints) {
         counters.wanted(plan.size());
-        if (newest.put(new Want(plan, encrypted, endpoints))) {
+        if (newest.put(new Want(plan, devices, encrypted, endpoints))) {
             run("flows", this::applyNewest);
         }
     }
@@ -173,9 +189,9 @@ public final class KernelProgrammer implements AutoCloseable {
         }
     }
 
-    /** Sends a frame through the datapath, however many wait; does nothing without a datapath. */
+    /** Sends a frame through the datapath, however many wait; does nothing without a datapath or tunnels. */
     public synchronized void send(byte[] frame, List<Action> actions) {
-        if (flows.isEmpty()) {
+        if (flows.isEmpty() && tunnels.isEmpty()) {
             return;
         }
         if (frames == null) {
@@ -190,7 +206,11 @@ public final class KernelProgrammer implements AutoCloseable {
     private void execute(List<PacketOut> batch) throws NetlinkException {
         finish(batch);
         try {
-            flows.orElseThrow().execute(batch);
+            if (flows.isPresent()) {
+                flows.get().execute(batch);
+            } else {
+                tunnels.orElseThrow().execute(batch);
+            }
         } finally {
             taken(batch);
         }
@@ -282,7 +302,22 @@ public final class KernelProgrammer implements AutoCloseable {
         if (flows.isPresent()) {
             flows.get().converge(want.get().plan());
         }
+        if (tunnels.isPresent()) {
+            tunnels.get().want(want.get().tunnels());
+        }
+        followTunnels();
+    }
+
+    /** Leads the endpoints to their tunnels, before tunnels are removed that they were behind. */
+    private void followTunnels() throws NetlinkException {
+        if (tunnels.isPresent()) {
+            tunnels.get().report(problems);
+            wantedEndpoints = wantedEndpoints.behind(tunnels.get().ports());
+        }
         convergeNeighbours();
+        if (tunnels.isPresent()) {
+            tunnels.get().removeUnwanted();
+        }
     }
 
     private void refuse(Policy policy) {
@@ -328,14 +363,18 @@ public final class KernelProgrammer implements AutoCloseable {
         Duration recent = RECENT.plus(AUDIT_INTERVAL.multipliedBy(intervalsOfAnAudit() - 1L));
         AgentEvent used = flows.isPresent()
                 ? flows.get().audit(recent)
-                : new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of());
-        convergeNeighbours();
+                : new AgentEvent.FlowsUsed(
+                        ImmutableSet.of(), tunnels.isPresent() ? tunnels.get().audit() : ImmutableSet.of());
+        followTunnels();
         events.post(used);
     }
 
     void deleteAdopted() throws NetlinkException {
         if (flows.isPresent()) {
             flows.get().endAdoption();
+        }
+        if (tunnels.isPresent()) {
+            tunnels.get().endAdoption();
         }
     }
 

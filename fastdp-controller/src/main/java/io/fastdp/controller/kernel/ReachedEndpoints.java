@@ -1,44 +1,74 @@
 package io.fastdp.controller.kernel;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.bridge.RemoteEndpoint;
+import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.LearnedMacs;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.LinkIndex;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * The endpoints for which the bridge answers ARP: those of peers that can be reached. Immutable.
+ * The endpoints for which the bridge has entries: those of peers that can be reached. Immutable.
  *
  * @param peers the peers that can be reached
+ * @param learned addresses that sleeve has seen, where the router port learns none itself
+ * @param tunnels the ports of the peers that are not behind the router port
  */
-public record ReachedEndpoints(EndpointTable table, Set<PeerName> peers) {
+public record ReachedEndpoints(
+        EndpointTable table, Set<PeerName> peers, Map<MacAddress, PeerName> learned, Map<PeerName, LinkIndex> tunnels) {
     /** No endpoints. */
-    public static final ReachedEndpoints NONE = new ReachedEndpoints(EndpointTable.EMPTY, Set.of());
+    public static final ReachedEndpoints NONE = new ReachedEndpoints(EndpointTable.EMPTY, Set.of(), Map.of(), Map.of());
 
-    /** Those of a state. */
-    public static ReachedEndpoints of(ForwardingState state) {
-        return new ReachedEndpoints(state.endpoints(), state.picture().peers().keySet());
+    /** Those of a state, still without tunnels. */
+    public static ReachedEndpoints of(ForwardingState state, boolean withLearned) {
+        Map<MacAddress, PeerName> learned = withLearned
+                ? Maps.transformValues(state.learning().macs().byMac(), LearnedMacs.Entry::place)
+                : Map.of();
+        return new ReachedEndpoints(state.endpoints(), state.picture().peers().keySet(), learned, Map.of());
+    }
+
+    ReachedEndpoints behind(Map<PeerName, LinkIndex> ports) {
+        return new ReachedEndpoints(table, peers, learned, ports);
     }
 
     List<RemoteEndpoint> all() {
-        return among(table.remote().keySet());
+        return among(Sets.union(table.remote().keySet(), learned.keySet()));
     }
 
     /** The addresses whose endpoint may have come, changed or gone. */
     Set<MacAddress> changedSince(ReachedEndpoints before) {
-        return table.changedSince(before.table, Sets.symmetricDifference(peers, before.peers));
+        Set<PeerName> otherwise = new HashSet<>(Sets.symmetricDifference(peers, before.peers));
+        Sets.symmetricDifference(tunnels.entrySet(), before.tunnels.entrySet())
+                .forEach(port -> otherwise.add(port.getKey()));
+        Set<MacAddress> changed = table.changedSince(before.table, otherwise);
+        changed.addAll(learned.keySet());
+        changed.addAll(before.learned.keySet());
+        return changed;
     }
 
     List<RemoteEndpoint> among(Set<MacAddress> macs) {
         return macs.stream()
-                .flatMap(mac -> Stream.ofNullable(table.remote().get(mac)))
+                .flatMap(mac -> endpoint(mac).stream())
                 .filter(endpoint ->
                         peers.contains(endpoint.peer()) && !table.local().containsKey(endpoint.mac()))
-                .map(endpoint -> new RemoteEndpoint(endpoint.mac(), endpoint.addresses()))
+                .map(endpoint -> new RemoteEndpoint(
+                        endpoint.mac(), endpoint.addresses(), tunnels.getOrDefault(endpoint.peer(), LinkIndex.NONE)))
                 .toList();
+    }
+
+    private Optional<Endpoint> endpoint(MacAddress mac) {
+        return Optional.ofNullable(table.remote().get(mac))
+                .or(() ->
+                        Optional.ofNullable(learned.get(mac)).map(peer -> new Endpoint(mac, peer, ImmutableSet.of())));
     }
 }

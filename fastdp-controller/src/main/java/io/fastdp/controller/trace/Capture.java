@@ -211,10 +211,14 @@ public final class Capture implements Closeable {
         if (pod.pod().filter(end -> end.port().equals(device)).isPresent()) {
             return "other end of the pod's interface, on the bridge";
         }
+        if (DeviceNames.isTunnel(device)) {
+            return "to one other node by VXLAN, before it is packed";
+        }
         return switch (device) {
             case DeviceNames.ROUTER_PORT -> "from the bridge to other nodes";
             case DeviceNames.DATAPATH_PORT -> "from the bridge into the datapath";
-            case DeviceNames.SLEEVE_PORT, DeviceNames.CAPTURE -> "to the agent, which sends by sleeve";
+            case DeviceNames.SLEEVE_PORT, DeviceNames.CAPTURE, DeviceNames.TUNNEL_PARENT ->
+                "to the agent, which sends by sleeve";
             default ->
                 DeviceNames.isVxlan(device)
                         ? "what the datapath sends by VXLAN, before it is packed"

@@ -1,11 +1,13 @@
 package io.fastdp.controller.trace;
 
 import io.fastdp.controller.bridge.ContainerDevice;
+import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.doctor.NodeTraffic;
 import io.fastdp.controller.hostpath.HostFault;
 import io.fastdp.controller.hostpath.PacketFilter;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -152,6 +154,33 @@ record Facts(
         /** Whether a datapath is the bridge. */
         boolean isDirect() {
             return link(bridge).filter(link -> link.isOfKind("openvswitch")).isPresent();
+        }
+
+        /** The bridge's port towards an address of another node: its tunnel, or the router port. */
+        String portTo(MacAddress mac) {
+            return Optional.ofNullable(ports.get(mac))
+                    .filter(DeviceNames::isTunnel)
+                    .orElse(DeviceNames.ROUTER_PORT);
+        }
+
+        /** The same for an IP address. */
+        String portTo(InetAddress address) {
+            return Optional.ofNullable(neighbours.get(address))
+                    .map(this::portTo)
+                    .orElse(DeviceNames.ROUTER_PORT);
+        }
+
+        /** The port by which frames of another node's address arrive; empty if that is a tunnel, but not known which. */
+        Optional<String> portFrom(InetAddress address, boolean fast) {
+            return fast && link(DeviceNames.TUNNEL_PARENT).isPresent()
+                    ? Optional.of(portTo(address)).filter(DeviceNames::isTunnel)
+                    : Optional.of(DeviceNames.ROUTER_PORT);
+        }
+
+        /** Whether a link runs, and is a port of the bridge. */
+        boolean forwardsBy(String port) {
+            Optional<LinkIndex> master = link(port).filter(Link::isRunning).flatMap(Link::master);
+            return master.isPresent() && master.equals(link(bridge).map(Link::index));
         }
 
         Optional<Link> link(String device) {

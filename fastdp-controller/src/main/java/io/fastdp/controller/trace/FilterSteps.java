@@ -1,7 +1,6 @@
 package io.fastdp.controller.trace;
 
 import io.fastdp.controller.bridge.ContainerDevice;
-import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.hostpath.PacketFilter;
 import io.fastdp.controller.hostpath.PacketFilter.Hook;
 import io.fastdp.controller.rules.RuleWalk.Passing;
@@ -49,8 +48,14 @@ final class FilterSteps {
 
     /** The same where it goes from port to port. */
     Optional<TraceStep> acrossBridge(boolean bridged) {
-        String in = facts.source().pod().map(ContainerDevice::port).orElse(DeviceNames.ROUTER_PORT);
-        String out = facts.target().pod().map(ContainerDevice::port).orElse(DeviceNames.ROUTER_PORT);
+        String in = facts.source()
+                .pod()
+                .map(ContainerDevice::port)
+                .orElse(facts.host().portTo(facts.question().source()));
+        String out = facts.target()
+                .pod()
+                .map(ContainerDevice::port)
+                .orElse(facts.host().portTo(facts.target().address().getAddress()));
         return at(Hook.BRIDGE_FORWARD, in, out, bridged)
                 .or(() -> facts.host().filtersBridge() ? forwarded(bridge, bridge, bridged) : Optional.empty())
                 .or(() -> at(Hook.BRIDGE_POSTROUTING, in, out, bridged));

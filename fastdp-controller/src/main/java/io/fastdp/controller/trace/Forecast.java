@@ -98,8 +98,11 @@ record Forecast(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         private boolean fromPeer() {
-            if (facts.agent().connection().filter(path -> isBlocked(path, true)).isPresent()
-                    || !byRouterPort(false, "out of the overlay")) {
+            Optional<PathToPeer> path = facts.agent().connection();
+            boolean fast = path.filter(PathToPeer::isFast).isPresent();
+            Optional<String> port = host.portFrom(facts.question().source(), fast);
+            if ((path.isPresent() && isBlocked(path.get(), true))
+                    || (port.isPresent() && !byPeerPort(port.get(), false, "out of the overlay"))) {
                 return false;
             }
             if (target.pod().isPresent()) {
@@ -360,13 +363,13 @@ record Forecast(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return hasPort(pod.get()) && toPod(pod.get());
             }
             String port = host.ports().getOrDefault(mac, DeviceNames.ROUTER_PORT);
-            if (!port.equals(DeviceNames.ROUTER_PORT)
+            if (!port.equals(host.portTo(mac))
                     && host.link(DeviceNames.ROUTER_PORT).isPresent()) {
                 pass(here, port, true, "the bridge has " + mac + " there");
                 beyond = Verdict.UNKNOWN;
                 return true;
             }
-            return toPeer();
+            return toPeer(host.portTo(mac));
         }
 
         private Optional<ContainerDevice> local(MacAddress mac) {
@@ -394,14 +397,15 @@ record Forecast(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             return true;
         }
 
-        private boolean toPeer() {
+        private boolean toPeer(String port) {
             String where =
                     facts.agent().owner().map(owner -> "to " + owner.nickname()).orElse("to other nodes");
-            if (!byRouterPort(true, where)) {
+            if (!byPeerPort(port, true, where)) {
                 return false;
             }
             Optional<PathToPeer> path = facts.agent().connection();
-            if (path.isEmpty() && facts.agent().trouble().isPresent() && !host.hasDatapath() && !host.isDirect()) {
+            boolean inKernel = host.hasDatapath() || host.isDirect() || DeviceNames.isTunnel(port);
+            if (path.isEmpty() && facts.agent().trouble().isPresent() && !inKernel) {
                 return stop("agent", "does not run here, and no frame goes to other nodes without it", "start it");
             }
             if (path.isEmpty()) {
@@ -424,23 +428,16 @@ record Forecast(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         /** The way between bridge and overlays; where a datapath is the bridge there is none between. */
-        private boolean byRouterPort(boolean outgoing, String what) {
+        private boolean byPeerPort(String port, boolean outgoing, String what) {
             if (host.isDirect()) {
                 return true;
             }
-            Optional<Link> router = host.link(DeviceNames.ROUTER_PORT);
-            boolean works = router.filter(Link::isRunning)
-                            .flatMap(Link::master)
-                            .equals(host.link(host.bridge()).map(Link::index))
-                    && router.isPresent();
-            if (works) {
-                pass(here, DeviceNames.ROUTER_PORT, outgoing, what);
+            if (!host.forwardsBy(port)) {
+                String fault = host.link(port).isEmpty() ? "is missing" : "is down, or no port of " + host.bridge();
+                return stop(port, fault, "start the agent, which mends it");
             }
-            return works
-                    || stop(
-                            DeviceNames.ROUTER_PORT,
-                            router.isEmpty() ? "is missing" : "is down, or no port of " + host.bridge(),
-                            "start the agent, which mends it");
+            pass(here, port, outgoing, what);
+            return true;
         }
 
         private boolean byPath(PathToPeer path) {

@@ -38,7 +38,7 @@ class BridgeTypeTest {
         "absent, openvswitch, bridged_fastdp",
     })
     void theTypeFollowsFromTheExistingDevices(String bridge, String datapath, String type) throws BridgeException {
-        assertThat(BridgeType.detect(link(bridge), link(datapath))).hasToString(type);
+        assertThat(BridgeType.detect(link(bridge), link(datapath), false)).hasToString(type);
     }
 
     @ParameterizedTest
@@ -51,7 +51,7 @@ class BridgeTypeTest {
         "veth, openvswitch",
     })
     void anythingElseIsInconsistent(String bridge, String datapath) {
-        assertThatThrownBy(() -> BridgeType.detect(link(bridge), link(datapath)))
+        assertThatThrownBy(() -> BridgeType.detect(link(bridge), link(datapath), false))
                 .isInstanceOf(BridgeException.class)
                 .hasMessage("Inconsistent bridge state detected. Please do 'weave reset' and try again");
     }

@@ -104,7 +104,7 @@ class LocalEndpointsTest {
 
     @Test
     void aRemoteMacThatSendsFromHereHasMoved() throws Exception {
-        new BridgeNeighbours(route, bridge, Optional.of(routerPort))
+        new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort)))
                 .converge(List.of(new RemoteEndpoint(MAC, Set.of())));
         try (LocalEndpoints endpoints = start(changes::add)) {
             assertThat(endpoints).isNotNull();
@@ -161,8 +161,8 @@ class LocalEndpointsTest {
     void neighboursAreAdoptedChangedAndRemoved() throws Exception {
         RemoteEndpoint one = new RemoteEndpoint(MAC, Set.of(InetAddress.getByName("10.32.0.5")));
         RemoteEndpoint two = new RemoteEndpoint(OTHER, Set.of(InetAddress.getByName("10.32.0.6")));
-        new BridgeNeighbours(route, bridge, Optional.of(routerPort)).converge(List.of(one, two));
-        BridgeNeighbours restarted = new BridgeNeighbours(route, bridge, Optional.of(routerPort));
+        new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort))).converge(List.of(one, two));
+        BridgeNeighbours restarted = new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort)));
 
         assertThat(restarted.change(List.of(), List.of(two)))
                 .as("before the kernel was read")
@@ -178,7 +178,7 @@ class LocalEndpointsTest {
     @Test
     void afterARefusalTheKernelIsReadAgain() throws Exception {
         RemoteEndpoint one = new RemoteEndpoint(MAC, Set.of(InetAddress.getByName("10.32.0.5")));
-        BridgeNeighbours neighbours = new BridgeNeighbours(route, bridge, Optional.of(routerPort));
+        BridgeNeighbours neighbours = new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort)));
         neighbours.converge(List.of());
         kernel.refuseNext(io.fastdp.netlink.Errno.ENOMEM);
 

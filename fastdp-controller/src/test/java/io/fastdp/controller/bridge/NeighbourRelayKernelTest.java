@@ -7,6 +7,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.testing.RecordingTransport;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +48,7 @@ class NeighbourRelayKernelTest {
                 recording,
                 node.link("weave").index(),
                 "weave",
-                node.link(DeviceNames.ROUTER_PORT).index(),
+                new PeerPorts(Optional.of(node.link(DeviceNames.ROUTER_PORT).index())),
                 (address, mac, local) -> announced.add(address.getHostAddress() + " " + mac + " " + local)))) {
             assertThat(relay).isNotNull();
             // Makes its kernel announce all addresses.

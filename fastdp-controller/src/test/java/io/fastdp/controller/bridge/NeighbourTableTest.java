@@ -3,6 +3,7 @@ package io.fastdp.controller.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -46,8 +47,8 @@ class NeighbourTableTest {
 
         assertThat(steps.putNeighbours()).containsExactly(Map.entry(ip(5), HIGH));
         assertThat(steps.deleteNeighbours()).isEmpty();
-        assertThat(steps.putMacs()).containsExactly(HIGH);
-        assertThat(steps.deleteMacs()).containsExactly(LOW);
+        assertThat(steps.putMacs()).containsExactly(Map.entry(HIGH, LinkIndex.NONE));
+        assertThat(steps.deleteMacs()).containsExactly(Map.entry(LOW, LinkIndex.NONE));
     }
 
     @Test
@@ -88,9 +89,9 @@ class NeighbourTableTest {
             Map<InetAddress, MacAddress> neighbours = new HashMap<>(from.neighbours());
             steps.deleteNeighbours().forEach(entry -> neighbours.remove(entry.getKey(), entry.getValue()));
             steps.putNeighbours().forEach(entry -> neighbours.put(entry.getKey(), entry.getValue()));
-            Set<MacAddress> macs = new HashSet<>(from.remote());
-            steps.deleteMacs().forEach(macs::remove);
-            macs.addAll(steps.putMacs());
+            Map<MacAddress, LinkIndex> macs = new HashMap<>(from.remote());
+            steps.deleteMacs().forEach(entry -> macs.remove(entry.getKey(), entry.getValue()));
+            steps.putMacs().forEach(entry -> macs.put(entry.getKey(), entry.getValue()));
             assertThat(new NeighbourTable(neighbours, macs, to.contested())).isEqualTo(to);
             assertThat(to.from(to).size()).isZero();
         }
@@ -103,7 +104,8 @@ class NeighbourTableTest {
             for (int j = random.nextInt(3); j > 0; j--) {
                 addresses.add(ip(random.nextInt(16)));
             }
-            endpoints.add(new RemoteEndpoint(MacAddress.of(random.nextInt(16)), addresses));
+            endpoints.add(
+                    new RemoteEndpoint(MacAddress.of(random.nextInt(16)), addresses, new LinkIndex(random.nextInt(3))));
         }
         return endpoints;
     }

@@ -56,7 +56,7 @@ final class TestNode implements Closeable {
         return new BridgeNeighbours(
                 route,
                 link("weave").index(),
-                Optional.of(link(DeviceNames.ROUTER_PORT).index()));
+                new PeerPorts(Optional.of(link(DeviceNames.ROUTER_PORT).index())));
     }
 
     /** A process in a network namespace of its own, like a container. */

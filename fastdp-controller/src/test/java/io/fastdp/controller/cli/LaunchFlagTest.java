@@ -54,6 +54,7 @@ class LaunchFlagTest {
             no-fastdp SWITCH "false"
             no-masq-local SWITCH "false"
             no-multicast-route SWITCH "false"
+            no-openvswitch SWITCH "false"
             no-rewrite-hosts SWITCH "false"
             password SECRET ""
             password-file TEXT ""

@@ -189,6 +189,7 @@ final class CapturedReport {
         return new DatapathStatus(
                 true,
                 "",
+                false,
                 text(router, "Interface"),
                 list(
                         overlay.get("Vports"),

@@ -189,7 +189,7 @@ class StatusTextTest {
     @Test
     void whyThereIsNoDatapathIsShown() {
         DatapathStatus plain =
-                new DatapathStatus(false, "started with --no-fastdp", "", List.of(), List::of, 0, List.of());
+                new DatapathStatus(false, "started with --no-fastdp", false, "", List.of(), List::of, 0, List.of());
         AgentStatus status = new AgentStatus(
                 "1", true, VersionCheck.DISABLED, CapturedReport.status(1).router(), plain);
 

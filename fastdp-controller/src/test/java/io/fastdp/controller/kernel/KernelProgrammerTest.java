@@ -6,9 +6,11 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.BridgeNeighbours;
+import io.fastdp.controller.bridge.PeerPorts;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EncryptionPlan;
 import io.fastdp.controller.forwarding.FlowPlan;
+import io.fastdp.controller.forwarding.TunnelPlan;
 import io.fastdp.controller.log.RecordedLog;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
@@ -364,7 +366,7 @@ class KernelProgrammerTest {
         CountDownLatch gate = new CountDownLatch(1);
         programmer.run("wait", gate::await);
         for (int i = 1; i < 50; i++) {
-            programmer.want(plan(to(i, OUT)), EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
+            programmer.want(plan(to(i, OUT)), TunnelPlan.EMPTY, EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
         }
         gate.countDown();
 
@@ -489,7 +491,7 @@ class KernelProgrammerTest {
         want(programmer, plan(to(1, OUT)));
 
         programmer.close();
-        programmer.want(plan(), EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
+        programmer.want(plan(), TunnelPlan.EMPTY, EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
         programmer.send(new byte[14], List.of(OUT));
 
         assertThat(kernel.flows(datapath)).hasSize(1);
@@ -523,14 +525,17 @@ class KernelProgrammerTest {
         RouteNetlink route = RouteNetlink.open(new FakeRouteKernel());
         open.add(route);
         KernelProgrammer programmer = new KernelProgrammer(
-                flows, new BridgeNeighbours(route, new LinkIndex(1), Optional.of(new LinkIndex(2))), events::add);
+                flows,
+                Optional.empty(),
+                new BridgeNeighbours(route, new LinkIndex(1), new PeerPorts(Optional.of(new LinkIndex(2)))),
+                events::add);
         open.add(0, programmer);
         programmer.adopt(client().flows().dump(datapath), Optional.empty());
         return programmer;
     }
 
     private static void want(KernelProgrammer programmer, FlowPlan plan) throws InterruptedException {
-        programmer.want(plan, EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
+        programmer.want(plan, TunnelPlan.EMPTY, EncryptionPlan.NOTHING, ReachedEndpoints.NONE);
         run(programmer, () -> {});
     }
 

@@ -46,6 +46,12 @@ final class Cluster implements AutoCloseable {
                 cluster -> cluster.launchAll("sleeve"));
     }
 
+    /** The same with VXLAN devices. */
+    static Cluster startByTunnels(int size) {
+        return start(
+                new Cluster(Lab.openOnAnyKernel(), size, "--no-openvswitch"), cluster -> cluster.launchAll("fastdp"));
+    }
+
     /** Nodes 1 to 4 on any kernel, of which 1 and 2 do not reach 3 and 4. */
     static Cluster startHalves(String... flags) {
         String overlay = List.of(flags).contains("--no-fastdp") ? "sleeve" : Environment.overlay();

@@ -3,6 +3,7 @@ package io.fastdp.tests.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.bridge.BridgeNeighbours;
+import io.fastdp.controller.bridge.PeerPorts;
 import io.fastdp.controller.bridge.RemoteEndpoint;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
@@ -79,7 +80,8 @@ class LargeClusterBench {
                 BridgeNeighbours neighbours = new BridgeNeighbours(
                         route,
                         route.links().get("weave").orElseThrow().index(),
-                        Optional.of(route.links().get("router").orElseThrow().index()));
+                        new PeerPorts(Optional.of(
+                                route.links().get("router").orElseThrow().index())));
                 long start = System.nanoTime();
                 neighbours.converge(endpoints);
                 return (System.nanoTime() - start) / 1e9;
