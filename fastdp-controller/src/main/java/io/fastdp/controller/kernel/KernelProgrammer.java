@@ -298,7 +298,7 @@ public final class KernelProgrammer implements AutoCloseable {
         } else {
             want.get().encryption().policies().forEach(this::refuse);
         }
-        wantedEndpoints = want.get().endpoints();
+        wantedEndpoints = want.get().endpoints().behind(wantedEndpoints.tunnels());
         if (flows.isPresent()) {
             flows.get().converge(want.get().plan());
         }

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class TunnelReader implements AutoCloseable {
     private static final int RECEIVE_BYTES = 4 << 20;
     private static final int BATCH = 8;
+    private static final int MOST_LISTED = 200;
     private static final int ETHERNET_HEADER = 14;
     private static final int LONGEST = 1 << 16;
     private static final Logger LOG = LoggerFactory.getLogger(TunnelReader.class);
@@ -75,7 +76,14 @@ public final class TunnelReader implements AutoCloseable {
         tunnels = Map.copyOf(devices);
         SocketFilter next = filter(devices);
         if (!next.equals(filter)) {
-            socket.filter(next);
+            // The socket has no filter after a failure, and would get every frame of this host.
+            filter = filter(Map.of());
+            try {
+                socket.filter(next);
+            } catch (NetlinkException e) {
+                socket.filter(filter);
+                throw e;
+            }
             filter = next;
         }
     }
@@ -84,15 +92,21 @@ public final class TunnelReader implements AutoCloseable {
     private static SocketFilter filter(Map<LinkIndex, Tunnel> devices) {
         SocketFilter.Writer program = new SocketFilter.Writer().drop();
         int dropped = program.here();
-        program.acceptOn(links(devices, it -> it.is(Role.HEARTBEATS)))
+        acceptOn(program, devices, it -> it.is(Role.HEARTBEATS))
                 .requireHalf(Integer.BYTES, 0, dropped)
                 .requireWord(0, 0, dropped);
         int unicast = program.here();
-        return program.drop()
-                .acceptOn(links(devices, it -> it.is(Role.TO_SLEEVE) && it.is(Role.DELIVERS)))
-                .requireBit(0, 1, unicast)
-                .acceptOn(links(devices, it -> it.is(Role.TO_SLEEVE) && !it.is(Role.DELIVERS)))
+        acceptOn(program.drop(), devices, it -> it.is(Role.TO_SLEEVE) && it.is(Role.DELIVERS))
+                .requireBit(0, 1, unicast);
+        return program.acceptOn(links(devices, it -> it.is(Role.TO_SLEEVE) && !it.is(Role.DELIVERS)))
                 .done();
+    }
+
+    /** The kernel limits the size of a filter, so of many links it takes these few frames from all. */
+    private static SocketFilter.Writer acceptOn(
+            SocketFilter.Writer program, Map<LinkIndex, Tunnel> devices, Predicate<Tunnel> which) {
+        List<LinkIndex> links = links(devices, which);
+        return links.size() > MOST_LISTED ? program.accept() : program.acceptOn(links);
     }
 
     private static List<LinkIndex> links(Map<LinkIndex, Tunnel> devices, Predicate<Tunnel> which) {

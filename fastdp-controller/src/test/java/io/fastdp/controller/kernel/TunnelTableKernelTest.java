@@ -1,0 +1,123 @@
+package io.fastdp.controller.kernel;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
+import io.fastdp.controller.bridge.BridgePlan;
+import io.fastdp.controller.bridge.BridgeSetup;
+import io.fastdp.controller.bridge.BridgeState;
+import io.fastdp.controller.bridge.BridgeType;
+import io.fastdp.controller.bridge.PeerPorts;
+import io.fastdp.controller.bridge.RealKernel;
+import io.fastdp.controller.forwarding.TunnelId;
+import io.fastdp.controller.forwarding.TunnelPlan;
+import io.fastdp.controller.forwarding.TunnelPlan.Role;
+import io.fastdp.controller.forwarding.TunnelPlan.Tunnel;
+import io.fastdp.controller.log.OpenProblems;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.peer.ShortId;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.packet.InetSocketName;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+
+/** Runs on the real kernel, in a network namespace of its own. */
+class TunnelTableKernelTest {
+    private static final BridgePlan BRIDGE =
+            new BridgePlan(BridgeType.VXLAN, "weave", "datapath", MacAddress.of(1), 1450, 6784);
+
+    /** A test inside the namespace. */
+    private interface Work {
+        void run(Supplier<TunnelTable> tables, RouteNetlink route) throws IOException;
+    }
+
+    private static void inside(Work work) throws IOException {
+        RealKernel.requireRoot();
+        try (NetworkNamespace own = NetworkNamespace.create();
+                RouteNetlink route = RouteNetlink.open(own.kernel())) {
+            own.call(() -> {
+                BridgeState bridge = BridgeSetup.of(own.kernel()).ensure(BRIDGE);
+                Assumptions.assumeTrue(bridge.hasTunnels(), "needs a kernel with VXLAN");
+                try (TunnelReader reader = TunnelReader.start(event -> {}, (source, destination, frame) -> {});
+                        TunnelSender sender = new TunnelSender()) {
+                    work.run(
+                            () -> new TunnelTable(route, bridge, new PeerPorts(bridge.routerPort()), reader, sender),
+                            route);
+                }
+                return true;
+            });
+        }
+    }
+
+    @Test
+    void nextAgentAdoptsDevicesAndRemovesUnwantedOnesLater() throws IOException {
+        inside((tables, route) -> {
+            TunnelTable first = tables.get();
+            first.want(peers(3));
+            TunnelTable next = tables.get();
+
+            next.adopt();
+            next.want(peers(2));
+            next.removeUnwanted();
+
+            assertThat(first.ports()).hasSize(3).containsAllEntriesOf(next.ports());
+            assertThat(route.vxlan().list()).hasSize(3);
+            next.endAdoption();
+            assertThat(route.vxlan().list())
+                    .map(device -> device.link().index())
+                    .containsExactlyInAnyOrderElementsOf(next.ports().values())
+                    .hasSize(2);
+        });
+    }
+
+    @Test
+    void limitIsToldBeforeItIsMet() throws IOException {
+        inside((tables, route) -> {
+            TunnelTable table = tables.get();
+            OpenProblems problems = new OpenProblems();
+            table.want(peers(500));
+            table.report(problems);
+            assertThat(problems.lines()).isEmpty();
+
+            table.want(peers(700));
+            table.report(problems);
+            assertThat(problems.lines())
+                    .containsExactly(
+                            "700 VXLAN devices are needed, and a bridge gets 750: use openvswitch on this node");
+
+            table.want(peers(760));
+            table.report(problems);
+            assertThat(problems.lines()).singleElement().asString().contains("10 are missing");
+            assertThat(table.ports()).hasSize(TunnelTable.MOST);
+        });
+    }
+
+    private static TunnelPlan peers(int count) {
+        ImmutableMap.Builder<TunnelId, Tunnel> tunnels = ImmutableMap.builder();
+        for (int peer = 2; peer < 2 + count; peer++) {
+            tunnels.put(
+                    new TunnelId(ShortId.of(peer), ShortId.of(1)),
+                    new Tunnel(
+                            PeerName.of(peer),
+                            PeerName.of(1),
+                            address(1),
+                            6784,
+                            Optional.of(address(peer)),
+                            Sets.immutableEnumSet(Role.DELIVERS, Role.BROADCASTS, Role.HEARTBEATS),
+                            ImmutableSet.of()));
+        }
+        return new TunnelPlan(tunnels.buildOrThrow());
+    }
+
+    private static Inet4Address address(int node) {
+        return InetSocketName.toAddress(0xac110000 + node);
+    }
+}
