@@ -83,16 +83,16 @@ final class Devices {
     BridgeState ensureTunnels(String whyNoDatapath) throws IOException {
         return orUndone(() -> {
             LinkIndex bridge = links.bridge();
+            boolean isNew = route.links().get(DeviceNames.TUNNEL_PARENT).isEmpty();
             VethPair.DATAPATH_TO_AGENT.remove(route);
             links.pair(VethPair.BESIDE_TUNNELS);
             LinkIndex routerPort = links.routerPort(bridge);
             LinkIndex capture = links.capture(DeviceNames.TUNNEL_PARENT);
-            // Frames of peers go to no other peer. And a peer may send by sleeve while its frames go to it by VXLAN.
-            route.links()
-                    .setPortOptions(
-                            routerPort, Map.of(BridgePortOption.ISOLATED, true, BridgePortOption.LEARNING, false));
+            isolateRouterPort();
             links.up(DeviceNames.ROUTER_PORT, plan.bridge());
-            tryTunnel(capture);
+            if (isNew) {
+                tryTunnel(capture);
+            }
             plugIn(new Plug.Bridge(route));
             return new BridgeState(
                     bridge,
@@ -105,11 +105,21 @@ final class Devices {
         });
     }
 
-    /** Makes a tunnel that listens, and removes it again, unless there are some. */
-    private void tryTunnel(LinkIndex parent) throws IOException {
-        if (route.links().list().stream().anyMatch(DeviceNames::isTunnel)) {
-            return;
+    /** Frames of peers go to no other peer. And it learns nothing: a peer may send by sleeve while frames go to it by VXLAN. */
+    private void isolateRouterPort() throws IOException {
+        Map<BridgePortOption, Boolean> wanted =
+                Map.of(BridgePortOption.ISOLATED, true, BridgePortOption.LEARNING, false);
+        Link port = LinkSettings.present(route, DeviceNames.ROUTER_PORT);
+        if (port.details()
+                .port()
+                .filter(it -> it.options().entrySet().containsAll(wanted.entrySet()))
+                .isEmpty()) {
+            route.links().setPortOptions(port.index(), wanted);
         }
+    }
+
+    /** Makes a tunnel that listens, and removes it again. */
+    private void tryTunnel(LinkIndex parent) throws IOException {
         String name = DeviceNames.tunnel(TunnelId.of(0));
         try {
             route.vxlan().create(name, 0, Cidr.parseAddress("127.0.0.1"), plan.vxlanPort(), parent);
