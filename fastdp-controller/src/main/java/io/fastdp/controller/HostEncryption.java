@@ -88,8 +88,8 @@ final class HostEncryption {
     }
 
     /**
-     * Reads the kernel's IPsec; empty if it has none. Also without a password: what an agent with one left would keep plain frames from
-     * passing.
+     * Reads the kernel's IPsec; empty if it has none. Also without a password: what an agent with one left would keep
+     * plain frames from passing.
      *
      * @param fastdp whether this node has a datapath
      */

@@ -109,7 +109,7 @@ record NodeDevices(
                         datapath.access(),
                         datapath.sleeveVport(),
                         ImmutableMap.copyOf(datapath.vxlanVports()),
-                        config.mesh().port() + 1,
+                        config.mesh().vxlanPort(),
                         upcalls.socket().portId()))
                 .orElse(bridge.hasTunnels() ? Ports.ofTunnels(config.mesh().vxlanPort()) : Ports.NONE);
     }

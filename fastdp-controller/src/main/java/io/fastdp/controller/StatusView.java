@@ -52,8 +52,9 @@ record StatusView(
     AgentStatus status(String version) {
         MeshStatus mesh = meshStatus.get();
         ForwardingState state = forwarding.get();
-        DatapathStatus shown = datapath(MacList.of(state, nickNames(mesh), clock.get(), Instant.now()));
-        AgentStatus plain = new AgentStatus(version, true, VersionCheck.DISABLED, router(mesh, state), shown)
+        Map<PeerName, String> nickNames = nickNames(mesh);
+        DatapathStatus shown = datapath(MacList.of(state, nickNames, clock.get(), Instant.now()));
+        AgentStatus plain = new AgentStatus(version, true, VersionCheck.DISABLED, router(mesh, state, nickNames), shown)
                 .withProblems(problems(state));
         AgentStatus status = exposing.rules().map(plain::with).orElse(plain);
         return addresses.map(host -> status.with(host.status())).orElse(status);
@@ -86,7 +87,7 @@ record StatusView(
         return problems;
     }
 
-    private RouterStatus router(MeshStatus mesh, ForwardingState state) {
+    private RouterStatus router(MeshStatus mesh, ForwardingState state, Map<PeerName, String> nickNames) {
         PodMtu pods = mtu.get();
         MeshStatus.Settings settings = mesh.settings();
         return new RouterStatus(
@@ -112,7 +113,7 @@ record StatusView(
                         .toList(),
                 mesh.counters().terminations(),
                 mesh.targets(),
-                held(state, nickNames(mesh)),
+                held(state, nickNames),
                 Optional.of(new RouterStatus.PodMtu(pods.mtu(), pods.why())));
     }
 

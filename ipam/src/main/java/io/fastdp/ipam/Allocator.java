@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.function.DoubleSupplier;
 
 /**
- * Passes each event to its part; {@link Allocations} chooses a new address. Passive and confined to one thread: {@link #handle} takes one event after the
- * other and returns the required actions.
+ * Passes each event to its part; {@link Allocations} chooses a new address. Passive and confined to one thread:
+ * {@link #handle} takes one event after the other and returns the required actions.
  *
  * <p>After each event the invariants are checked: ring and space agree, and each address in use has one owner. If one
  * is broken, {@link #handle} throws and none of the event's effects are returned. The allocator must then be replaced

@@ -4,8 +4,12 @@ import static io.fastdp.policy.model.Trees.policy;
 import static io.fastdp.policy.model.Trees.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.policy.PolicyState.Desired;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.AddressText;
@@ -16,6 +20,7 @@ import io.fastdp.policy.table.PacketFilter;
 import io.fastdp.policy.table.PacketFilter.Packet;
 import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.table.RuleEncoder;
+import io.fastdp.policy.table.SetSpec;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -214,10 +219,17 @@ class PolicyStateTest {
         state.changed(Kind.POD, pod("more", "4", "there", "{'app': 'client'}", OTHER));
         Desired after = state.compile();
 
+        List<NftElement> other = List.of(NftElement.of(FieldValue.address(OTHER)));
+        List<NftChange> addsOtherToASet = after.tables().stream()
+                .flatMap(table -> table.sets().values().stream()
+                        .map(SetSpec::set)
+                        .filter(set -> !set.ranges() && !set.verdicts())
+                        .map(set -> new TableChanges(table.name()).addElements(set, other)))
+                .toList();
         assertThat(Difference.between(before.tables(), after.tables(), new RuleEncoder(true)))
                 .singleElement()
-                .asString()
-                .startsWith("add 1 elements of set");
+                .usingRecursiveComparison()
+                .isIn(addsOtherToASet);
     }
 
     @Test

@@ -39,7 +39,7 @@ public final class AttachmentSearch {
     }
 
     /** Work in a namespace that contains the other ends of these ports. */
-    public interface NamespaceVisitor {
+    interface NamespaceVisitor {
         void visit(NetworkNamespace namespace, List<Link> ports) throws IOException;
     }
 

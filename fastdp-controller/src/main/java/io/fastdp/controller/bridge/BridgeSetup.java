@@ -132,17 +132,19 @@ public final class BridgeSetup {
         try {
             return new Devices(plan, route).ensureTunnels(whyNoDatapath);
         } catch (BridgeException.Unsupported e) {
-            LOG.warn(
-                    "Skipping bridge creation of \"{}\" due to: {}: bridge not supported",
-                    BridgeType.VXLAN,
-                    e.getMessage());
-            return new Devices(plan, route).ensure(String.valueOf(e.getMessage()));
+            String reason = String.valueOf(e.getMessage());
+            logSkipped(plan, reason);
+            return new Devices(plan, route).ensure(reason);
         }
     }
 
     private BridgeState instead(BridgePlan plan, RouteNetlink route, String reason) throws IOException {
-        LOG.warn("Skipping bridge creation of \"{}\" due to: {}: bridge not supported", plan.type(), reason);
+        logSkipped(plan, reason);
         return plain(plan, route, detect(route, plan.bridge(), plan.datapath()), reason);
+    }
+
+    private static void logSkipped(BridgePlan plan, String reason) {
+        LOG.warn("Skipping bridge creation of \"{}\" due to: {}: bridge not supported", plan.type(), reason);
     }
 
     private BridgeState plain(BridgePlan plan, RouteNetlink route, BridgeType existing, String whyNotFastdp)

@@ -22,6 +22,12 @@ public record BridgeState(
         Optional<String> whyNotFastdp,
         boolean hasTunnels,
         boolean awaitsOpenvswitch) {
+    static BridgeState withoutDatapath(
+            LinkIndex bridge, LinkIndex routerPort, LinkIndex capture, String why, boolean hasTunnels) {
+        return new BridgeState(
+                bridge, Optional.of(routerPort), capture, Optional.empty(), Optional.of(why), hasTunnels, false);
+    }
+
     /** Never {@link BridgeType#NONE}. */
     public BridgeType type() {
         if (fastdp.isEmpty()) {

@@ -64,14 +64,7 @@ final class Devices {
             LinkIndex capture = links.capture(DeviceNames.CAPTURE);
             links.up(DeviceNames.ROUTER_PORT, plan.bridge());
             plugIn(new Plug.Bridge(route));
-            return new BridgeState(
-                    bridge,
-                    Optional.of(routerPort),
-                    capture,
-                    Optional.empty(),
-                    Optional.of(whyNotFastdp),
-                    false,
-                    false);
+            return BridgeState.withoutDatapath(bridge, routerPort, capture, whyNotFastdp, false);
         });
     }
 
@@ -94,14 +87,7 @@ final class Devices {
                 tryTunnel(capture);
             }
             plugIn(new Plug.Bridge(route));
-            return new BridgeState(
-                    bridge,
-                    Optional.of(routerPort),
-                    capture,
-                    Optional.empty(),
-                    Optional.of(whyNoDatapath),
-                    true,
-                    false);
+            return BridgeState.withoutDatapath(bridge, routerPort, capture, whyNoDatapath, true);
         });
     }
 

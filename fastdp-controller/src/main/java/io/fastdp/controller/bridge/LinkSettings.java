@@ -85,7 +85,7 @@ public final class LinkSettings {
      * Ignores IPv4 on a link without a master that carries frames of other hosts. Otherwise this host would answer ARP
      * there for all its addresses, with an unreachable MAC, and receive broadcasts twice.
      */
-    public static void ignoreIpv4(String link) {
+    static void ignoreIpv4(String link) {
         foreignIpv4(link).forEach(LinkSettings::ensure);
     }
 

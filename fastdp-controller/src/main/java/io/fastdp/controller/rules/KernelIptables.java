@@ -40,7 +40,7 @@ record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptabl
                     "INPUT", new NftChain.Base(NftHook.INPUT, 0, false),
                     "FORWARD", new NftChain.Base(NftHook.FORWARD, 0, false)),
             "nat",
-            Map.of("POSTROUTING", new NftChain.Base(NftHook.POSTROUTING, 100, false)),
+            Map.of("POSTROUTING", new NftChain.Base(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false)),
             "mangle",
             Map.of());
 

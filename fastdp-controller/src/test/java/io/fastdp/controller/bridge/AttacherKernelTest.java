@@ -370,6 +370,9 @@ class AttacherKernelTest {
             assertThat(route.routes().list())
                     .anyMatch(each -> each.destination().length() == 0
                             && each.gateway().filter(gateway::equals).isPresent())
+                    .as("a gateway outside the container's network has a route of its own")
+                    .anyMatch(each -> each.destination().equals(IpPrefix.host(gateway))
+                            && each.gateway().isEmpty())
                     .as("no multicast route unless requested")
                     .noneMatch(each -> each.destination().toString().equals("224.0.0.0/4"));
         }

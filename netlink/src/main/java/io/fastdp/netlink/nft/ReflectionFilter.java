@@ -7,6 +7,7 @@ import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkSocket;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.Closeable;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -46,15 +47,12 @@ public final class ReflectionFilter implements Closeable {
      * @throws NetlinkException among others where the kernel has no nftables for bridges
      */
     public void replace(Collection<LinkIndex> ports) throws NetlinkException {
-        transact(
-                "filter what bridges send back",
-                TABLE.addTable(), // otherwise the deletion fails if there is none
-                TABLE.deleteTable(),
-                TABLE.addTable(),
-                TABLE.addSet(PORTS),
-                TABLE.addChain(CHAIN),
-                TABLE.appendRule(CHAIN.name(), RULE),
-                TABLE.addElements(PORTS, elements(ports)));
+        List<NftChange> changes = new ArrayList<>(TABLE.emptyTable());
+        changes.add(TABLE.addSet(PORTS));
+        changes.add(TABLE.addChain(CHAIN));
+        changes.add(TABLE.appendRule(CHAIN.name(), RULE));
+        changes.add(TABLE.addElements(PORTS, elements(ports)));
+        transact("filter what bridges send back", changes);
     }
 
     /**
@@ -66,15 +64,14 @@ public final class ReflectionFilter implements Closeable {
         if (!added.isEmpty() || !removed.isEmpty()) {
             transact(
                     "change which ports get nothing back",
-                    TABLE.addElements(PORTS, elements(added)),
-                    TABLE.deleteElements(PORTS, elements(removed)));
+                    List.of(TABLE.addElements(PORTS, elements(added)), TABLE.deleteElements(PORTS, elements(removed))));
         }
     }
 
     /** Removes the table; false if there is none. */
     public boolean delete() throws NetlinkException {
         try {
-            transact("send back what bridges do", TABLE.deleteTable());
+            transact("send back what bridges do", List.of(TABLE.deleteTable()));
             return true;
         } catch (NetlinkException e) {
             if (e.is(Errno.ENOENT, Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EINVAL)) {
@@ -84,8 +81,8 @@ public final class ReflectionFilter implements Closeable {
         }
     }
 
-    private void transact(String operation, NftChange... changes) throws NetlinkException {
-        socket.transaction(operation, NftCodec.transaction(NftChange.messages(List.of(changes))));
+    private void transact(String operation, List<NftChange> changes) throws NetlinkException {
+        socket.transaction(operation, NftCodec.transaction(NftChange.messages(changes)));
     }
 
     private static List<NftElement> elements(Collection<LinkIndex> ports) {

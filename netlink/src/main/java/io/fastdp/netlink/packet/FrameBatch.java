@@ -4,7 +4,6 @@ import io.fastdp.netlink.MessageVector;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
 
 /**
@@ -145,8 +144,7 @@ public final class FrameBatch {
 
     /** The link by which a frame arrived. */
     public LinkIndex link(int frame) {
-        int index = messages.names().getInt(messages.nameOffset(slots[frame]) + PacketSocket.SLL_INDEX);
-        return new LinkIndex(ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? index : Integer.reverseBytes(index));
+        return PacketSocket.link(messages, slots[frame]);
     }
 
     /** Moves the beginning of a frame, for example after its addresses were moved over tags to remove them. */

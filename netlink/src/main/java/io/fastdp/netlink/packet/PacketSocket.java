@@ -7,9 +7,11 @@ import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.UseCount;
+import io.fastdp.netlink.route.LinkIndex;
 import java.io.Closeable;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +24,9 @@ public abstract sealed class PacketSocket implements Closeable
     private static final int SEND_TIMEOUT_MICROS = 20_000;
 
     static final int SOCKADDR_LL_BYTES = 20;
-    static final int SLL_INDEX = 4;
     static final int ETH_P_ALL = 3;
     private static final int SLL_PROTOCOL = 2;
+    private static final int SLL_INDEX = 4;
     private static final int SO_SNDTIMEO = 21;
     private static final int SO_ATTACH_FILTER = 26;
     private static final int SO_DETACH_FILTER = 27;
@@ -67,6 +69,12 @@ public abstract sealed class PacketSocket implements Closeable
                 .put(SLL_PROTOCOL, (byte) (protocol >> Byte.SIZE))
                 .put(SLL_PROTOCOL + 1, (byte) protocol)
                 .putInt(SLL_INDEX, link);
+    }
+
+    /** The link by which a received message came. */
+    static LinkIndex link(MessageVector messages, int message) {
+        int index = messages.names().getInt(messages.nameOffset(message) + SLL_INDEX);
+        return new LinkIndex(ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? index : Integer.reverseBytes(index));
     }
 
     /** Called once, when the descriptor is closed. */

@@ -6,7 +6,6 @@ import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,11 +120,9 @@ public final class PacketTap extends PacketSocket {
             // Lengths count the header, and what follows begins at a multiple of 8.
             at += Math.max(CONTROL_HEADER, ((int) control.getLong(at) + Long.BYTES - 1) & -Long.BYTES);
         }
-        int name = messages.nameOffset(slot);
-        int index = messages.names().getInt(name + SLL_INDEX);
         return new Packet(
-                new LinkIndex(ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? index : Integer.reverseBytes(index)),
-                messages.names().get(name + SLL_TYPE) == PACKET_OUTGOING,
+                link(messages, slot),
+                messages.names().get(messages.nameOffset(slot) + SLL_TYPE) == PACKET_OUTGOING,
                 time,
                 Math.max(length, octets.length),
                 octets);

@@ -157,18 +157,8 @@ public final class Links {
 
     /** Filters of traffic control that drop packets as they come in by a link, or leave by it. */
     public List<TrafficFilter> droppingFilters(LinkIndex link, boolean ingress) throws NetlinkException {
-        var query = new TableSocket.Query<>(
-                "list traffic filters of link " + link,
-                TrafficFilter.RTM_GETTFILTER,
-                TrafficFilter.RTM_NEWTFILTER,
-                TrafficFilter::read);
-        try {
-            return socket.dump(query, TrafficFilter.list(link, ingress));
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EINVAL, Errno.ENOENT, Errno.EOPNOTSUPP)) {
-                return List.of(); // this kernel, or this link, has none
-            }
-            throw e;
-        }
+        int parent = ingress ? TrafficControl.INGRESS : TrafficControl.EGRESS;
+        return TrafficControl.filters(
+                socket, "list traffic filters of link " + link, link, parent, TrafficFilter::read);
     }
 }

@@ -2,6 +2,11 @@ package io.fastdp.netlink.route;
 
 import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
 import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
+import static io.fastdp.netlink.route.TrafficControl.INGRESS;
+import static io.fastdp.netlink.route.TrafficControl.TCA_KIND;
+import static io.fastdp.netlink.route.TrafficControl.TCA_OPTIONS;
+import static io.fastdp.netlink.route.TrafficControl.TCMSG;
+import static io.fastdp.netlink.route.TrafficControl.header;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
@@ -22,14 +27,10 @@ import java.util.function.Consumer;
 public final class Redirects {
     private static final int RTM_NEWQDISC = 36;
     private static final int RTM_DELTFILTER = 45;
-    private static final int TCMSG = 20;
     private static final int TCM_INFO = 16;
     private static final int CLSACT_HANDLE = 0xffff_0000;
     private static final int TC_H_CLSACT = 0xffff_fff1;
-    private static final int INGRESS = 0xffff_fff2;
     private static final int ETH_P_ALL = 3;
-    private static final int TCA_KIND = 1;
-    private static final int TCA_OPTIONS = 2;
     private static final int TCA_U32_SEL = 5;
     private static final int TCA_U32_ACT = 7;
     private static final int TC_U32_TERMINAL = 1;
@@ -66,19 +67,9 @@ public final class Redirects {
 
     /** Those of a link, by their priorities. */
     public Map<Integer, Redirect> of(LinkIndex link) throws NetlinkException {
-        var query = new TableSocket.Query<>(
-                "list redirects of link " + link,
-                TrafficFilter.RTM_GETTFILTER,
-                TrafficFilter.RTM_NEWTFILTER,
-                Redirects::read);
         Map<Integer, Redirect> all = new TreeMap<>();
-        try {
-            socket.dump(query, TrafficFilter.list(link, true)).forEach(each -> all.put(each.getKey(), each.getValue()));
-        } catch (NetlinkException e) {
-            if (!e.is(Errno.EINVAL, Errno.ENOENT, Errno.EOPNOTSUPP)) {
-                throw e; // else this kernel, or this link, has none
-            }
-        }
+        TrafficControl.filters(socket, "list redirects of link " + link, link, INGRESS, Redirects::read)
+                .forEach(each -> all.put(each.getKey(), each.getValue()));
         return all;
     }
 
@@ -97,7 +88,7 @@ public final class Redirects {
                 header(link, CLSACT_HANDLE, TC_H_CLSACT, 0).string(TCA_KIND, "clsact"));
         socket.execute(
                 "add " + redirect + " to link " + link,
-                TrafficFilter.RTM_NEWTFILTER,
+                TrafficControl.RTM_NEWTFILTER,
                 NLM_F_CREATE | NLM_F_EXCL,
                 write(link, priority, redirect));
     }
@@ -154,15 +145,6 @@ public final class Redirects {
                 .order(ByteOrder.nativeOrder())
                 .getShort(0);
         return header(link, 0, INGRESS, priority << Short.SIZE | protocol);
-    }
-
-    private static AttributeWriter header(LinkIndex link, int handle, int parent, int info) {
-        return new AttributeWriter()
-                .putU32(0)
-                .putU32(link.value())
-                .putU32(handle)
-                .putU32(parent)
-                .putU32(info);
     }
 
     /** Empty for other filters, and for the tables that the kernel lists with those of {@code u32}. */

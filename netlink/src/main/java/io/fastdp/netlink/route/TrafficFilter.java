@@ -1,7 +1,10 @@
 package io.fastdp.netlink.route;
 
+import static io.fastdp.netlink.route.TrafficControl.TCA_KIND;
+import static io.fastdp.netlink.route.TrafficControl.TCA_OPTIONS;
+import static io.fastdp.netlink.route.TrafficControl.TCMSG;
+
 import io.fastdp.netlink.AttributeReader;
-import io.fastdp.netlink.AttributeWriter;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -13,16 +16,6 @@ import java.util.Optional;
  * @param dropsAll whether it does so with all; else with those that it matches
  */
 public record TrafficFilter(String kind, boolean dropsAll) {
-    static final int RTM_NEWTFILTER = 44;
-    static final int RTM_GETTFILTER = 46;
-
-    private static final int TCMSG = 20;
-    /** {@code TC_H_CLSACT} with {@code TC_H_MIN_INGRESS} or {@code TC_H_MIN_EGRESS}. */
-    private static final int INGRESS = 0xffff_fff2;
-
-    private static final int EGRESS = 0xffff_fff3;
-    private static final int TCA_KIND = 1;
-    private static final int TCA_OPTIONS = 2;
     /** The attribute of the options that has the actions, by kind. */
     private static final Map<String, Integer> ACTIONS =
             Map.of("matchall", 2, "flower", 3, "basic", 3, "fw", 4, "u32", 7, "bpf", 1);
@@ -34,15 +27,6 @@ public record TrafficFilter(String kind, boolean dropsAll) {
     private static final int ACTION_AT = 8;
 
     private static final int TC_ACT_SHOT = 2;
-
-    static AttributeWriter list(LinkIndex link, boolean ingress) {
-        return new AttributeWriter()
-                .putU32(0)
-                .putU32(link.value())
-                .putU32(0)
-                .putU32(ingress ? INGRESS : EGRESS)
-                .putU32(0);
-    }
 
     /** Empty if it drops nothing. */
     static Optional<TrafficFilter> read(ByteBuffer payload) {

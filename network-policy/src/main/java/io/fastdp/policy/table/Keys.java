@@ -25,11 +25,6 @@ public final class Keys {
         this.hash = Arrays.hashCode(packed);
     }
 
-    /** None, of a length in octets. */
-    public static Keys none(int length) {
-        return new Keys(length, new byte[0]);
-    }
-
     /** These keys, all of one length in octets. */
     public static Keys of(int length, Collection<FieldValue> keys) {
         FieldValue[] sorted = keys.toArray(FieldValue[]::new);

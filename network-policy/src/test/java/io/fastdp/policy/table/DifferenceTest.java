@@ -11,7 +11,9 @@ import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.NftVerdict;
+import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.KernelTablesKernelTest;
 import java.io.IOException;
@@ -60,11 +62,16 @@ class DifferenceTest {
         List<SetSpec> after = new ArrayList<>(more);
         after.add(ports("a", 2, 3, 4));
 
-        List<String> changes = between(List.of(table(before, List.of())), List.of(table(after, List.of())));
+        List<NftChange> changes =
+                Difference.between(List.of(table(before, List.of())), List.of(table(after, List.of())), RULES);
 
+        TableChanges make = new TableChanges(ID);
+        NftSet set = ports("a").set();
         assertThat(changes)
+                .usingRecursiveFieldByFieldElementComparator()
                 .containsExactly(
-                        "delete 1 elements of set a of table inet t", "add 1 elements of set a of table inet t");
+                        make.deleteElements(set, List.of(NftElement.of(FieldValue.be16(1)))),
+                        make.addElements(set, List.of(NftElement.of(FieldValue.be16(4)))));
     }
 
     @Test

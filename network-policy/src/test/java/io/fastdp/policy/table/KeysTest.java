@@ -17,7 +17,7 @@ class KeysTest {
     @Test
     void changedKeysEqualThoseOfASet() {
         Random random = new Random(11);
-        Keys keys = Keys.none(2);
+        Keys keys = Keys.of(2, List.of());
         SortedSet<FieldValue> expected = new TreeSet<>();
         for (int round = 0; round < 2000; round++) {
             SortedMap<FieldValue, Boolean> changes = new TreeMap<>();
