@@ -124,6 +124,13 @@ final class ClusterNews {
         }
 
         @Override
-        public void listed() {}
+        public void listed() {
+            inbox.put(enforcer::nodesAnswered);
+        }
+
+        @Override
+        public void away(Instant since, String why) {
+            inbox.put(enforcer::nodesAnswered);
+        }
     }
 }

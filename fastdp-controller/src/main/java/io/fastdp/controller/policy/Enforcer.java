@@ -26,8 +26,6 @@ import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,9 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether and how this node enforces policies, and carries it out. Until all policies, pods and namespaces are
- * listed, the tables of an earlier agent stay. If the cluster has no policies, only policies are watched. Confined to
- * one thread; blocks on the kernel.
+ * Decides whether and how this node enforces policies, and carries it out. Until all policies, pods, namespaces and
+ * nodes are listed, the tables of an earlier agent stay. If the cluster has no policies, only policies are watched.
+ * Confined to one thread; blocks on the kernel.
  */
 final class Enforcer implements Admissions.Judge, Closeable {
     /**
@@ -81,8 +79,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
     private final Obstacles obstacles;
     private final NodeSources others;
 
-    private final Set<Kind> listed = EnumSet.noneOf(Kind.class);
-    private final Map<Kind, String> away = new EnumMap<>(Kind.class);
+    private final ClusterLists lists = new ClusterLists();
     private boolean isPlugListed;
     private boolean needsPods;
     /** Whether explanations were requested, which need pods. */
@@ -169,7 +166,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
 
     /** All objects of a kind have been received. */
     void listed(Kind kind) {
-        isDirty |= listed.add(kind);
+        isDirty |= lists.add(kind);
         state.listed(kind);
     }
 
@@ -193,11 +190,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
 
     /** Records whether changes of a kind are received; the reason is blank if they are. */
     void away(Kind kind, String reason) {
-        if (reason.isEmpty()) {
-            away.remove(kind);
-        } else {
-            away.put(kind, reason);
-        }
+        lists.away(kind, reason);
     }
 
     /** Replaces the addresses of a node; none if it is gone. */
@@ -207,6 +200,11 @@ final class Enforcer implements Admissions.Judge, Closeable {
         }
         state.node(name, all);
         others.put(name, internal);
+    }
+
+    /** All nodes have been received, or the API server keeps failing to list them: policies do not wait for that. */
+    void nodesAnswered() {
+        isDirty |= lists.stopAwaitingNodes();
     }
 
     /** Replaces the list of containers on the bridge. */
@@ -307,7 +305,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
     }
 
     private Phase next() throws NetlinkException {
-        if (!listed.contains(Kind.POLICY)) {
+        if (!lists.has(Kind.POLICY)) {
             return Phase.WAITING;
         }
         if (!needsPods) {
@@ -321,7 +319,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
             }
             needsPods = true;
         }
-        if (!state.isComplete() || !isPlugListed) {
+        if (!state.isComplete() || lists.awaitsNodes() || !isPlugListed) {
             return Phase.WAITING;
         }
         if (takeover.other().isPresent()) {
@@ -411,7 +409,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
             isolating.addAll(ofItself.egress().isolating());
             isolating.addAll(ofItself.ingress().isolating());
         }
-        if (isUnknown && away.isEmpty() && waited.compareTo(NEWS) < 0) {
+        if (isUnknown && lists.outages().isEmpty() && waited.compareTo(NEWS) < 0) {
             return false;
         }
         Optional<String> obstacle = obstacle();
@@ -445,7 +443,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
         writer.refused()
                 .forEach(policy ->
                         troubles.add(PolicyStatus.REFUSED + policy + ": pods that it isolates have no connections"));
-        away.forEach((kind, why) -> troubles.add(PolicyStatus.OLD + why));
+        lists.outages().forEach(why -> troubles.add(PolicyStatus.OLD + why));
         if (!takeover.trouble().isEmpty()) {
             troubles.add(takeover.trouble());
         }
@@ -466,25 +464,13 @@ final class Enforcer implements Admissions.Judge, Closeable {
 
     private String summary() {
         return switch (phase) {
-            case WAITING -> "waiting for " + missing();
+            case WAITING -> "waiting for " + lists.missing(needsPods);
             case IDLE -> "the cluster has none";
             case OTHER ->
                 "enforced by " + PolicyAgent.OTHER_CONTROLLER + " of pod "
                         + takeover.other().map(NamespacedName::toString).orElse("");
             case ENFORCING -> obstacle().isPresent() ? "not in force" : PolicyStatus.IN_FORCE;
         };
-    }
-
-    private String missing() {
-        List<String> kinds = new ArrayList<>();
-        for (Kind kind : Kind.values()) {
-            boolean isWanted = needsPods || kind == Kind.POLICY;
-            if (isWanted && !listed.contains(kind)) {
-                kinds.add(kind.name().toLowerCase(java.util.Locale.ROOT) + " list"
-                        + (away.containsKey(kind) ? " (" + away.get(kind) + ")" : ""));
-            }
-        }
-        return kinds.isEmpty() ? "the host" : "the API server: " + String.join(", ", kinds);
     }
 
     @Override

@@ -173,6 +173,7 @@ class EnforcerTest {
     void know() {
         enforcer.knowsController(false);
         enforcer.pluggedListed();
+        enforcer.nodesAnswered();
     }
 
     @Test
@@ -192,6 +193,22 @@ class EnforcerTest {
                 .hasValueSatisfying(verdict -> assertThat(verdict).isNotEqualTo(NftVerdict.ACCEPT));
         assertThat(status().obstacle()).isEmpty();
         assertThat(status().summary()).isEqualTo("in force");
+    }
+
+    @Test
+    void tablesStayAsTheyAreUntilNodesAreListed() throws IOException {
+        enforcer = enforcer();
+        enforcer.knowsController(false);
+        enforcer.pluggedListed();
+        cluster();
+        listed(Kind.NAMESPACE, Kind.POD);
+        assertThat(host.events).isEmpty();
+        assertThat(status().summary()).isEqualTo("waiting for the API server: node list");
+
+        enforcer.nodesAnswered();
+        sync();
+
+        assertThat(host.events).startsWith("tables written");
     }
 
     private PolicyStatus status() {

@@ -259,6 +259,7 @@ public final class FakeApiServer implements Closeable {
             String shown = exchange.getRequestHeaders().getFirst("Authorization");
             known = token.isEmpty() || ("Bearer " + token).equals(shown);
         }
+        fault.ifPresent(FakeApiServer::delay);
         if (fault.isPresent() && fault.get().status() != Fault.OK) {
             fail(exchange, fault.get());
         } else if (!known) {
@@ -270,7 +271,7 @@ public final class FakeApiServer implements Closeable {
         }
     }
 
-    private static void fail(HttpExchange exchange, Fault fault) throws IOException {
+    private static void delay(Fault fault) {
         if (fault.delayMillis() > 0) {
             try {
                 Thread.sleep(fault.delayMillis());
@@ -278,6 +279,9 @@ public final class FakeApiServer implements Closeable {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    private static void fail(HttpExchange exchange, Fault fault) throws IOException {
         if (fault.status() == 0) {
             exchange.close();
             return;

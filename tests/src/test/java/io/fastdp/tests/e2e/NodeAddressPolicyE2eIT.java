@@ -2,11 +2,13 @@ package io.fastdp.tests.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.kubernetes.testing.FakeApiServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +79,12 @@ class NodeAddressPolicyE2eIT {
 
     private static void assertNextAgentKeepsTheAddressOfTheOtherNode(KubernetesNode kubernetes) {
         Agent.End.KILL.of(kubernetes.agent());
+        // The list of nodes comes after those of policies, namespaces and pods.
+        FakeApiServer.Fault late = new FakeApiServer.Fault(200, "", 2000);
+        kubernetes
+                .api()
+                .failing(request ->
+                        request.startsWith("GET /api/v1/nodes?limit=500") ? Optional.of(late) : Optional.empty());
         kubernetes.launch();
         CompletableFuture<Void> enforced = CompletableFuture.runAsync(kubernetes::awaitEnforced);
         while (!enforced.isDone()) {
