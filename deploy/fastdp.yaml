@@ -195,7 +195,7 @@ spec:
               port: 6784
           resources:
             requests:
-              # What 20 Mbit/s by sleeve need beside a pod that takes a whole processor. Where every node has openvswitch, 50m do.
+              # What 20 Mbit/s by sleeve need beside a pod that takes a whole processor. Where no node needs sleeve, 50m do.
               cpu: 200m
               memory: 120Mi
           securityContext:

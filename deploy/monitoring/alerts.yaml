@@ -64,7 +64,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has no openvswitch; all its frames go by sleeve, which is slower"
+          summary: "{{ $labels.instance }} has neither openvswitch nor VXLAN devices; all its frames go by sleeve, which is slower"
           description: "'modprobe openvswitch'; if there is none, install linux-modules-extra or kernel-modules-core; if /etc/modprobe.d forbids it, remove that line"
 
       - alert: FastdpOverloaded

@@ -76,5 +76,6 @@ name_failures() {
 # Whether the machine's own kernel, openvswitch aside, serves a lab.
 host_kernel_serves() {
     "$root/scripts/lab" --kernel host --results "$root/target/probe" -- \
-        sh -c 'ip link add left type veth peer name right && ip link add switch type bridge' 2>/dev/null
+        sh -c 'ip link add left type veth peer name right && ip link add switch type bridge &&
+            ip link add tunnel type vxlan id 1 dstport 6784' 2>/dev/null
 }

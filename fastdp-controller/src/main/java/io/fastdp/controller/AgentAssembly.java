@@ -292,6 +292,7 @@ final class AgentAssembly {
                             work.run();
                         }),
                         host.exposing().keeper(),
+                        () -> host.node().hooks().ifChanged(() -> beginAgain(mesh)),
                         allocator,
                         mesh,
                         state,
@@ -437,15 +438,15 @@ final class AgentAssembly {
             Picture now = loop.state().picture();
             gossip.prune(peer -> now.peer(peer).isEmpty());
         });
-        Supplier<List<String>> peers = () -> forwarder.mesh().status().targets();
+        Runnable again = () -> beginAgain(forwarder.mesh());
         BridgeState bridge = host.bridge();
         if (bridge.awaitsOpenvswitch()) {
-            programmer.every(AwaitedModule.INTERVAL, "openvswitch", new AwaitedModule(kernel, peers, ending));
+            programmer.every(AwaitedModule.INTERVAL, "openvswitch", new AwaitedModule(kernel, again));
         }
         host.addresses().ifPresent(it -> {
             programmer.every(
                     LIST_INTERVAL, "originals", () -> it.judge(forwarder.mesh().view(), gossip.claims(), clock.get()));
-            new BrokenAllocator(it.host()::isBroken, peers, ending).watch(programmer);
+            new BrokenAllocator(it.host()::isBroken, again).watch(programmer);
             it.watchBridge(programmer, host.exposing(), host.attacher());
         });
         if (bridge.routerPort().isPresent()) {
@@ -459,9 +460,12 @@ final class AgentAssembly {
     }
 
     private DeviceKeeper devices(NodeDevices node, BridgeState bridge, Mesh mesh) {
-        Runnable again =
-                () -> ending.accept(Controller.Ending.again(mesh.status().targets()));
-        return new DeviceKeeper(node.setup(), node.route(), node::plan, bridge, new Mending(clock), again);
+        return new DeviceKeeper(
+                node.setup(), node.route(), node::plan, bridge, new Mending(clock), () -> beginAgain(mesh));
+    }
+
+    private void beginAgain(Mesh mesh) {
+        ending.accept(Controller.Ending.again(mesh.status().targets()));
     }
 
     private long nonZero() {

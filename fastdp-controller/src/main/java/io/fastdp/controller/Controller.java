@@ -55,6 +55,7 @@ public final class Controller {
     private final CompletableFuture<String> handedBack = new CompletableFuture<>();
     private volatile Optional<RunningAgent> running = Optional.empty();
     private volatile Next next = Next.NONE;
+    private volatile boolean isSignalled;
     private volatile List<String> removed = List.of();
 
     /** Which program is to go on with this node when the process has ended. */
@@ -183,7 +184,7 @@ public final class Controller {
         parts.add(this::prepareForNext);
         requireFreePort();
         try {
-            RunningAgent agent = new AgentAssembly(config, kernel, parts, ending::complete).assemble(api);
+            RunningAgent agent = new AgentAssembly(config, kernel, parts, this::end).assemble(api);
             running = Optional.of(agent);
             companion.enforce(agent.policyHost()).ifPresent(policies -> {
                 board.enforcing(parts.add(policies));
@@ -200,7 +201,7 @@ public final class Controller {
         } catch (BridgeException e) {
             throw new IOException(e.getMessage(), e);
         }
-        parts.add(companion.begin(board, failure -> ending.complete(Ending.failed(failure))));
+        parts.add(companion.begin(board, failure -> end(Ending.failed(failure))));
     }
 
     /** The API server is not asked: what comes of its silence is among the agent's own problems. */
@@ -295,7 +296,15 @@ public final class Controller {
         return handedBack;
     }
 
+    /** After a signal only its thread ends the parts: what it prepares for the next program needs them. */
+    private void end(Ending how) {
+        if (!isSignalled) {
+            ending.complete(how);
+        }
+    }
+
     private void onSignal() {
+        isSignalled = true;
         LOG.info("=== received SIGINT/SIGTERM ===");
         LOG.info("*** exiting");
         endProcess();

@@ -52,6 +52,7 @@ record CounterView(
                         done.repaired(),
                         done.foreign(),
                         done.spent()),
+                new AgentCounters.Tunnels(done.tunnelsWanted(), done.tunnelsWorking()),
                 new AgentCounters.Endpoints(local, remote, moves.moves()),
                 keyRenewals.getAsLong(),
                 sleeve.map(thread -> counters(thread.counters(), now.links())).orElse(AgentCounters.Sleeve.ZERO),

@@ -36,6 +36,7 @@ import java.util.function.Supplier;
  * The node of a running agent, for network policies.
  *
  * @param search looks for all containers, and runs its argument when the listeners of {@code attached} have heard of them
+ * @param ledElsewhere runs when the host's rules may lead to another policy controller than they did
  */
 record HostOfPolicies(
         NetlinkKernel kernel,
@@ -43,6 +44,7 @@ record HostOfPolicies(
         AttachedList attached,
         Consumer<Runnable> search,
         Optional<HostRulesKeeper> rules,
+        Runnable ledElsewhere,
         Optional<AllocatorHost> addresses,
         Mesh mesh,
         Supplier<ForwardingState> state,
@@ -112,7 +114,8 @@ record HostOfPolicies(
 
     @Override
     public CompletionStage<Boolean> leadToController(boolean isThere) {
-        return withRules(keeper -> keeper.leadToController(isThere), true);
+        return withRules(
+                keeper -> keeper.leadToController(isThere).whenComplete((done, failure) -> ledElsewhere.run()), true);
     }
 
     @Override
@@ -122,7 +125,14 @@ record HostOfPolicies(
 
     @Override
     public CompletionStage<Boolean> removeLeftovers() {
-        return withRules(HostRulesKeeper::removeLeftovers, false);
+        return withRules(
+                keeper -> keeper.removeLeftovers().thenApply(any -> {
+                    if (any) {
+                        ledElsewhere.run();
+                    }
+                    return any;
+                }),
+                false);
     }
 
     private CompletionStage<Boolean> withRules(

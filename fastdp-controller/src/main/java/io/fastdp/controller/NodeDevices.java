@@ -46,6 +46,7 @@ record NodeDevices(
         LaunchConfig config,
         PeerName self,
         BridgeSetup setup,
+        ControllerHooks hooks,
         UpcallClaim upcalls,
         RouteNetlink route,
         PathMtu paths,
@@ -75,8 +76,9 @@ record NodeDevices(
         PodMtu first = new FirstMtu(config, paths).of(existing);
         PodMtuKeeper mtu =
                 new PodMtuKeeper(links::setMtu, self, first, options.mtu().isPresent(), clock);
-        return new NodeDevices(
-                config, self, BridgeSetup.of(kernel, upcalls), upcalls, route, paths, links, existing, mtu);
+        ControllerHooks hooks = new ControllerHooks(kernel, options.hooks());
+        BridgeSetup setup = BridgeSetup.of(kernel, upcalls, hooks::whyNoTunnels);
+        return new NodeDevices(config, self, setup, hooks, upcalls, route, paths, links, existing, mtu);
     }
 
     /** The devices that are wanted at this moment. */

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -55,11 +54,8 @@ final class Upkeep {
      * Looks whether the kernel has got openvswitch since the agent began without, and then has the agent begin again: a start makes
      * each type of bridge of any other, and containers stay plugged in. It is the same look by which the start found nothing, so one
      * that ends a run has changed since that run began.
-     *
-     * @param peers those that the mesh connects to
      */
-    record AwaitedModule(NetlinkKernel kernel, Supplier<List<String>> peers, Consumer<Controller.Ending> ending)
-            implements KernelProgrammer.KernelWork {
+    record AwaitedModule(NetlinkKernel kernel, Runnable again) implements KernelProgrammer.KernelWork {
         /** Each look has the kernel search for the module, which is a process. */
         static final Duration INTERVAL = Duration.ofSeconds(30);
 
@@ -73,7 +69,7 @@ final class Upkeep {
                 return;
             }
             LOG.info("This kernel has openvswitch now; the agent begins again, so that it forwards");
-            ending.accept(Controller.Ending.again(peers.get()));
+            again.run();
         }
     }
 
@@ -81,9 +77,8 @@ final class Upkeep {
      * Has the agent begin again after a fault of its allocator: a start builds the allocator from what was saved, which is whole.
      *
      * @param isBroken whether there was one
-     * @param peers those that the mesh connects to
      */
-    record BrokenAllocator(BooleanSupplier isBroken, Supplier<List<String>> peers, Consumer<Controller.Ending> ending) {
+    record BrokenAllocator(BooleanSupplier isBroken, Runnable again) {
         /** A run lasts as long at least: what has led to the fault may do so again after the start. */
         private static final Duration INTERVAL = Duration.ofMinutes(1);
 
@@ -97,7 +92,7 @@ final class Upkeep {
         void look() {
             if (isBroken.getAsBoolean()) {
                 LOG.warn("The agent begins again, since its address allocation has stopped");
-                ending.accept(Controller.Ending.again(peers.get()));
+                again.run();
             }
         }
     }

@@ -4,18 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.testing.FakeOvsKernel;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** An agent without openvswitch, on a kernel that gets it or does not. */
 class AwaitedModuleTest {
-    private static final List<String> PEERS = List.of("192.0.2.1", "node2:6783");
+    private final AtomicInteger restarts = new AtomicInteger();
 
-    private final List<Controller.Ending> endings = new ArrayList<>();
     private FakeOvsKernel kernel = new FakeOvsKernel();
     private final Upkeep.AwaitedModule awaited =
-            new Upkeep.AwaitedModule(protocol -> kernel.open(protocol), () -> PEERS, endings::add);
+            new Upkeep.AwaitedModule(protocol -> kernel.open(protocol), restarts::incrementAndGet);
 
     @Test
     void withoutTheModuleTheAgentGoesOn() throws NetlinkException {
@@ -24,19 +22,19 @@ class AwaitedModuleTest {
         awaited.run();
         awaited.run();
 
-        assertThat(endings).isEmpty();
+        assertThat(restarts).hasValue(0);
         assertThat(kernel.openSockets()).isZero();
     }
 
     @Test
-    void withTheModuleItBeginsAgainWithItsPeers() throws NetlinkException {
+    void withTheModuleItBeginsAgain() throws NetlinkException {
         kernel.unloadModule();
         awaited.run();
         kernel = new FakeOvsKernel();
 
         awaited.run();
 
-        assertThat(endings).containsExactly(Controller.Ending.again(PEERS));
+        assertThat(restarts).hasValue(1);
         assertThat(kernel.openSockets()).isZero();
     }
 }

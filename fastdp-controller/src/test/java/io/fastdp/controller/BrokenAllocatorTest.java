@@ -2,24 +2,22 @@ package io.fastdp.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BrokenAllocatorTest {
     @Test
     void theAgentBeginsAgainOnlyAfterAFault() {
         AtomicBoolean broken = new AtomicBoolean();
-        List<Controller.Ending> endings = new ArrayList<>();
-        Upkeep.BrokenAllocator allocator =
-                new Upkeep.BrokenAllocator(broken::get, () -> List.of("192.0.2.1"), endings::add);
+        AtomicInteger restarts = new AtomicInteger();
+        Upkeep.BrokenAllocator allocator = new Upkeep.BrokenAllocator(broken::get, restarts::incrementAndGet);
 
         allocator.look();
-        assertThat(endings).isEmpty();
+        assertThat(restarts).hasValue(0);
         broken.set(true);
         allocator.look();
 
-        assertThat(endings).containsExactly(Controller.Ending.again(List.of("192.0.2.1")));
+        assertThat(restarts).hasValue(1);
     }
 }

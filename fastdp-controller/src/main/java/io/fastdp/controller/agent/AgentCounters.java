@@ -12,17 +12,25 @@ import java.util.List;
  *
  * @param upcalls packets from the kernel
  * @param flows flows in the kernel
+ * @param tunnels VXLAN devices in their place
  * @param endpoints who lives where
  * @param keyRenewals keys of ours that were replaced while their connection lived
  * @param sleeve what this process forwards itself
  * @param cniAdds from the call of a container runtime until its answer was ready
  */
 public record AgentCounters(
-        Upcalls upcalls, Flows flows, Endpoints endpoints, long keyRenewals, Sleeve sleeve, Durations cniAdds) {
+        Upcalls upcalls,
+        Flows flows,
+        Tunnels tunnels,
+        Endpoints endpoints,
+        long keyRenewals,
+        Sleeve sleeve,
+        Durations cniAdds) {
     /** All zero. */
     public static final AgentCounters ZERO = new AgentCounters(
             new Upcalls(0, 0, 0, 0, 0, 0),
             new Flows(0, 0, 0, 0, 0, 0, 0, Duration.ZERO),
+            new Tunnels(0, 0),
             new Endpoints(0, 0, 0),
             0,
             Sleeve.ZERO,
@@ -61,6 +69,14 @@ public record AgentCounters(
             long driftRepaired,
             long foreign,
             Duration programming) {}
+
+    /**
+     * VXLAN devices of a node without a datapath.
+     *
+     * @param wanted those that the plan has
+     * @param working those of them that carry frames
+     */
+    public record Tunnels(long wanted, long working) {}
 
     /**
      * Endpoints.

@@ -37,6 +37,13 @@ public record DatapathStatus(
         vports = List.copyOf(vports);
     }
 
+    /** The type of a bridge without a datapath, and why it has none. */
+    public Optional<String> instead() {
+        return whyAbsent.isEmpty()
+                ? Optional.empty()
+                : Optional.of((hasTunnels ? "vxlan (" : "bridge (") + whyAbsent + ")");
+    }
+
     /**
      * A port of the datapath. Immutable.
      *

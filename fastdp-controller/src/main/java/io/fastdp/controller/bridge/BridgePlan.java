@@ -5,8 +5,8 @@ import io.fastdp.netlink.MacAddress;
 /**
  * The devices that a node should have. Immutable.
  *
- * @param type any but {@link BridgeType#NONE}; {@link BridgeType#BRIDGE} replaces types that the kernel does not
- * support
+ * @param type any but {@link BridgeType#NONE}; {@link BridgeType#VXLAN}, or else {@link BridgeType#BRIDGE}, replaces
+ * types that the kernel does not support
  * @param bridge name of the bridge, {@code weave} by default
  * @param datapath name of the datapath behind a Linux bridge, and of its own interface, {@code datapath} by default
  * @param mac the bridge's MAC address: the peer name
@@ -22,6 +22,11 @@ public record BridgePlan(BridgeType type, String bridge, String datapath, MacAdd
         if (vxlanPort < 1 || vxlanPort > 0xffff) {
             throw new IllegalArgumentException("--port: " + vxlanPort + " for VXLAN is not between 1 and 65535");
         }
+    }
+
+    /** The same devices as another type has them. */
+    BridgePlan as(BridgeType other) {
+        return new BridgePlan(other, bridge, datapath, mac, mtu, vxlanPort);
     }
 
     /** TCP port of the mesh, which two agents of one host cannot share. */

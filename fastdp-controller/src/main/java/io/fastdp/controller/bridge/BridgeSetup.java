@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,20 +31,26 @@ public final class BridgeSetup {
 
     private final NetlinkKernel kernel;
     private final DatapathOwner owner;
+    private final Supplier<Optional<String>> whyNoTunnels;
 
-    private BridgeSetup(NetlinkKernel kernel, DatapathOwner owner) {
+    private BridgeSetup(NetlinkKernel kernel, DatapathOwner owner, Supplier<Optional<String>> whyNoTunnels) {
+        this.whyNoTunnels = whyNoTunnels;
         this.kernel = kernel;
         this.owner = owner;
     }
 
     /** Works in the network namespace of the kernel's sockets, which must be the calling thread's. */
     public static BridgeSetup of(NetlinkKernel kernel) {
-        return of(kernel, DatapathOwner.NONE);
+        return of(kernel, DatapathOwner.NONE, Optional::empty);
     }
 
-    /** The same with a receiver for the datapath's misses, from its first vport on. */
-    public static BridgeSetup of(NetlinkKernel kernel, DatapathOwner owner) {
-        return new BridgeSetup(kernel, owner);
+    /**
+     * The same with a receiver for the datapath's misses, from its first vport on.
+     *
+     * @param whyNoTunnels what else on this host speaks against VXLAN devices; asked only if there is no datapath
+     */
+    public static BridgeSetup of(NetlinkKernel kernel, DatapathOwner owner, Supplier<Optional<String>> whyNoTunnels) {
+        return new BridgeSetup(kernel, owner, whyNoTunnels);
     }
 
     /** The type of the existing devices. */
@@ -68,8 +75,8 @@ public final class BridgeSetup {
 
     /**
      * Creates or changes the devices to match the plan. A change from another type keeps all containers attached and
-     * this host's addresses. If the kernel has no datapath, the type without one is used instead. If that type exists
-     * already, it stays whenever the planned one cannot be created.
+     * this host's addresses. If the kernel has no datapath, VXLAN devices forward instead, or else sleeve. A node that is without
+     * a datapath stays so whenever the planned one cannot be created.
      *
      * @throws BridgeException with the line for the operator: no privilege, a type or state that does not fit, a port
      * in use, or another error of the kernel
@@ -82,7 +89,7 @@ public final class BridgeSetup {
             Set<IpPrefix> addresses = before.isPresent() ? InnerEnd.addresses(route, before.get()) : Set.of();
             BridgeState state = switch (plan.type()) {
                 case BRIDGE -> plain(plan, route, existing, "started with --no-fastdp");
-                case VXLAN -> tunnels(plan, route, existing, "started with --no-openvswitch");
+                case VXLAN -> tunnels(plan, route, "started with --no-openvswitch");
                 default -> fast(plan, route, existing);
             };
             if (before.filter(link -> !link.index().equals(state.bridge())).isPresent()) {
@@ -103,6 +110,10 @@ public final class BridgeSetup {
             KernelModules.load(route);
         }
         try (OdpClient odp = OdpClient.open(kernel)) {
+            if (existing == BridgeType.VXLAN) {
+                // Tunnels carry frames while the agent restarts, and give way only to a datapath that can do the same.
+                VxlanPorts.requireSupport(odp, plan.vxlanPort());
+            }
             leave(plan, route, existing, plan.type());
             return fast(plan, route, existing, odp);
         } catch (OdpUnavailableException e) {
@@ -119,32 +130,39 @@ public final class BridgeSetup {
             return new Devices(plan, route).ensure(odp, owner);
         } catch (IOException e) {
             if (existing == BridgeType.BRIDGE || existing == BridgeType.VXLAN) {
-                // Containers must not lose their connections over sleeve because a datapath cannot be created.
+                // Containers must not lose their connections because a datapath cannot be created.
                 throw new BridgeException.Unsupported(String.valueOf(e.getMessage()), e);
             }
             throw e;
         }
     }
 
-    private BridgeState tunnels(BridgePlan plan, RouteNetlink route, BridgeType existing, String whyNoDatapath)
-            throws IOException {
-        leave(plan, route, existing, BridgeType.VXLAN);
-        try {
-            return new Devices(plan, route).ensureTunnels(whyNoDatapath);
-        } catch (BridgeException.Unsupported e) {
-            String reason = String.valueOf(e.getMessage());
-            logSkipped(plan, reason);
-            return new Devices(plan, route).ensure(reason);
-        }
-    }
-
     private BridgeState instead(BridgePlan plan, RouteNetlink route, String reason) throws IOException {
-        logSkipped(plan, reason);
-        return plain(plan, route, detect(route, plan.bridge(), plan.datapath()), reason);
+        logSkipped(plan.type(), reason);
+        return tunnels(plan, route, reason);
     }
 
-    private static void logSkipped(BridgePlan plan, String reason) {
-        LOG.warn("Skipping bridge creation of \"{}\" due to: {}: bridge not supported", plan.type(), reason);
+    /** VXLAN devices, or else sleeve. */
+    private BridgeState tunnels(BridgePlan plan, RouteNetlink route, String whyNoDatapath) throws IOException {
+        BridgeType existing = detect(route, plan.bridge(), plan.datapath());
+        Optional<String> obstacle = whyNoTunnels.get();
+        if (obstacle.isEmpty() && existing.hasDatapath()) {
+            leave(plan, route, existing, BridgeType.VXLAN); // its vport has the UDP port
+            existing = BridgeType.NONE;
+        }
+        if (obstacle.isEmpty() && existing != BridgeType.VXLAN) {
+            obstacle = TunnelSupport.whyNot(kernel, route, plan.vxlanPort(), plan.type() != BridgeType.VXLAN);
+        }
+        if (obstacle.isPresent()) {
+            logSkipped(BridgeType.VXLAN, obstacle.get());
+            return plain(plan, route, existing, whyNoDatapath + "; " + obstacle.get());
+        }
+        leave(plan, route, existing, BridgeType.VXLAN);
+        return new Devices(plan, route).ensureTunnels(whyNoDatapath);
+    }
+
+    private static void logSkipped(BridgeType type, String reason) {
+        LOG.warn("Skipping bridge creation of \"{}\" due to: {}: bridge not supported", type, reason);
     }
 
     private BridgeState plain(BridgePlan plan, RouteNetlink route, BridgeType existing, String whyNotFastdp)

@@ -173,7 +173,7 @@ public final class DeviceKeeper {
     private boolean mendOwn(Set<String> changed, Set<String> found) throws IOException {
         boolean same;
         try {
-            same = hasDatapath(found) && setup.ensure(plan.get()).isOn(made);
+            same = hasItsType(found) && setup.ensure(plan.get().as(made.type())).isOn(made);
         } catch (BridgeException e) {
             String failure = ", and it cannot be mended: " + e.getMessage();
             if (!failure.equals(reported)) {
@@ -207,9 +207,13 @@ public final class DeviceKeeper {
     }
 
     /**
-     * Without the datapath, the remaining devices are another type of bridge, which only a starting agent may change.
+     * Without the datapath or the parent of the tunnels, the remaining devices are another type of bridge, which only a starting
+     * agent may change.
      */
-    private boolean hasDatapath(Set<String> found) {
+    private boolean hasItsType(Set<String> found) {
+        if (made.hasTunnels()) {
+            return found.contains(made.captureName());
+        }
         return made.fastdp().isEmpty()
                 || made.routerPort().isEmpty()
                 || found.contains(made.fastdp().get().name());

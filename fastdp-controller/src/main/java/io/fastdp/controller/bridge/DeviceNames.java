@@ -30,6 +30,9 @@ public final class DeviceNames {
      */
     public static final String TUNNEL_PARENT = "vethwe-tunnels";
 
+    /** A device that exists for a moment, to see whether the kernel can make it. */
+    static final String PROBE = PREFIX + "-probe";
+
     /** A bridge that stays down. Its ports are the tunnels of relayed frames, since only ports get path-MTU replies. */
     public static final String RELAYS = "vethwe-relays";
 

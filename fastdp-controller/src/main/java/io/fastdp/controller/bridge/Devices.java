@@ -2,8 +2,6 @@ package io.fastdp.controller.bridge;
 
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.Access;
-import io.fastdp.controller.forwarding.TunnelId;
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.BridgePortOption;
@@ -68,24 +66,18 @@ final class Devices {
         });
     }
 
-    /**
-     * For type {@link BridgeType#VXLAN}; the tunnels themselves come with the peers.
-     *
-     * @throws BridgeException.Unsupported this kernel cannot have them
-     */
+    /** For type {@link BridgeType#VXLAN}; the tunnels themselves come with the peers. */
     BridgeState ensureTunnels(String whyNoDatapath) throws IOException {
         return orUndone(() -> {
             LinkIndex bridge = links.bridge();
-            boolean isNew = route.links().get(DeviceNames.TUNNEL_PARENT).isEmpty();
+
             VethPair.DATAPATH_TO_AGENT.remove(route);
             links.pair(VethPair.BESIDE_TUNNELS);
             LinkIndex routerPort = links.routerPort(bridge);
             LinkIndex capture = links.capture(DeviceNames.TUNNEL_PARENT);
             isolateRouterPort();
             links.up(DeviceNames.ROUTER_PORT, plan.bridge());
-            if (isNew) {
-                tryTunnel(capture);
-            }
+
             plugIn(new Plug.Bridge(route));
             return BridgeState.withoutDatapath(bridge, routerPort, capture, whyNoDatapath, true);
         });
@@ -101,22 +93,6 @@ final class Devices {
                 .filter(it -> it.options().entrySet().containsAll(wanted.entrySet()))
                 .isEmpty()) {
             route.links().setPortOptions(port.index(), wanted);
-        }
-    }
-
-    /** Makes a tunnel that listens, and removes it again. */
-    private void tryTunnel(LinkIndex parent) throws IOException {
-        String name = DeviceNames.tunnel(TunnelId.of(0));
-        try {
-            route.vxlan().create(name, 0, Cidr.parseAddress("127.0.0.1"), plan.vxlanPort(), parent);
-            links.up(name);
-        } catch (NetlinkException e) {
-            String why = e.is(Errno.EADDRINUSE)
-                    ? "another program has UDP port " + plan.vxlanPort()
-                    : "this kernel makes no VXLAN device (modprobe vxlan): " + e.getMessage();
-            throw new BridgeException.Unsupported(why, e);
-        } finally {
-            route.links().delete(name);
         }
     }
 

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KernelModules {
     private static final Logger LOG = LoggerFactory.getLogger(KernelModules.class);
-    private static final String PROBE = DeviceNames.PREFIX + "-probe";
+
     /** The IANA port of VXLAN. The link is never set up, so it does not listen. */
     private static final int ANY_PORT = 4789;
 
@@ -74,7 +74,7 @@ public final class KernelModules {
     /** Loads the tunnel code through rtnetlink, which can load modules without that deadlock. */
     private static void makeAndDeleteVxlanLink(RouteNetlink route) throws NetlinkException {
         try {
-            route.links().create(LinkSpec.vxlan(PROBE, ANY_PORT));
+            route.links().create(LinkSpec.vxlan(DeviceNames.PROBE, ANY_PORT));
         } catch (NetlinkException e) {
             // The vport's request reports missing modules.
             LOG.debug("vxlan probe: {}", e.getMessage());
@@ -83,10 +83,10 @@ public final class KernelModules {
             }
         }
         try {
-            route.links().delete(PROBE);
+            route.links().delete(DeviceNames.PROBE);
         } catch (NetlinkException e) {
             // Repeated, because a probe link that stays would never be removed.
-            route.links().delete(PROBE);
+            route.links().delete(DeviceNames.PROBE);
             throw e;
         }
     }

@@ -4,6 +4,7 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.odp.Datapath;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.Vport;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /** VXLAN vports of the datapath: one for each UDP port in use. Confined to one thread. */
@@ -39,6 +41,27 @@ final class VxlanPorts {
         this.odp = odp;
         this.datapath = datapath;
         this.receivers = List.copyOf(receivers);
+    }
+
+    /**
+     * Tries a vport on a datapath that is removed again. The UDP port may be in use meanwhile.
+     *
+     * @throws BridgeException.Unsupported this kernel's openvswitch has no VXLAN
+     */
+    static void requireSupport(OdpClient odp, int udpPort) throws IOException {
+        Optional<Datapath> left = odp.datapaths().get(DeviceNames.PROBE);
+        DatapathIndex probe =
+                (left.isPresent() ? left.get() : odp.datapaths().create(DeviceNames.PROBE, Set.of())).index();
+        VportSpec.Vxlan spec = new VportSpec.Vxlan(DeviceNames.vxlan(udpPort), udpPort);
+        try {
+            odp.vports().create(probe, spec, List.of(0));
+        } catch (NetlinkException e) {
+            if (e.is(Errno.EAFNOSUPPORT)) {
+                throw explained(spec, e);
+            }
+        } finally {
+            odp.datapaths().delete(probe);
+        }
     }
 
     /** The existing vports by UDP port. */

@@ -60,7 +60,8 @@ final class KubeInitCommand {
         LauncherVariables variables = new LauncherVariables(environment);
         for (String module : FORWARDING) {
             if (!modules.test(module)) {
-                console.err().println("this kernel has no module " + module + ", so frames will go through user space");
+                console.err()
+                        .println("this kernel has no module " + module + ", so the agent will do without a datapath");
             }
         }
         load(BRIDGED);

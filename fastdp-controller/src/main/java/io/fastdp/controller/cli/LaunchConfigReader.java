@@ -162,10 +162,6 @@ final class LaunchConfigReader {
         if (mtu != 0) {
             bounded(LaunchFlag.MTU, MIN_MTU, MAX_MTU);
         }
-        if (values.on(LaunchFlag.NO_OPENVSWITCH) && values.on(LaunchFlag.EXPECT_NPC)) {
-            throw FlagException.fatal(
-                    "--no-openvswitch does not go with --expect-npc: weave-npc knows only vethwe-bridge as the way to other nodes; use --no-fastdp");
-        }
         return new DatapathOptions(
                 deviceName(LaunchFlag.WEAVE_BRIDGE)
                         .orElseThrow(() -> FlagException.fatal("--weave-bridge must not be blank")),

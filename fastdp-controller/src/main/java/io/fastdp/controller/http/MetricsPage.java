@@ -44,6 +44,9 @@ final class MetricsPage {
         page.original(status, counters);
         page.upcalls(counters.upcalls());
         page.flows(counters.flows());
+        if (status.datapath().hasTunnels()) {
+            page.tunnels(counters.tunnels());
+        }
         page.addresses(status);
         page.endpoints(counters.endpoints());
         page.counter(
@@ -115,6 +118,11 @@ final class MetricsPage {
                 "fastdp_misses_from_strangers",
                 "Encapsulated frames dropped because they came from an address that no neighbour has.",
                 upcalls.strangers());
+    }
+
+    private void tunnels(AgentCounters.Tunnels tunnels) {
+        gauge("fastdp_vxlan_devices_wanted", "VXLAN devices the agent wants in the kernel.", tunnels.wanted());
+        gauge("fastdp_vxlan_devices_working", "Those of them that carry frames.", tunnels.working());
     }
 
     private void flows(AgentCounters.Flows flows) {

@@ -49,9 +49,7 @@ final class PageFields {
                 .ifPresent(pod ->
                         all.with("podMtu", new Fields().with("mtu", pod.mtu()).with("why", pod.why())));
         status.rules().ifPresent(rules -> all.with("rules", rules.toString()));
-        if (!status.datapath().whyAbsent().isEmpty() && !status.datapath().hasTunnels()) {
-            all.with("noDatapath", status.datapath().whyAbsent());
-        }
+        status.datapath().instead().ifPresent(type -> all.with("bridgeType", type));
         status.ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
         return all;

@@ -63,10 +63,7 @@ final class StatusText {
             line(page, "HeldPeers", heldCount(router.held()));
         }
         line(page, "TrustedSubnets", list(settings.trustedSubnets()));
-        String plain = status.datapath().whyAbsent();
-        if (!plain.isEmpty()) {
-            line(page, "BridgeType", (status.datapath().hasTunnels() ? "vxlan (" : "bridge (") + plain + ")");
-        }
+        status.datapath().instead().ifPresent(type -> line(page, "BridgeType", type));
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.why() + ")"));
         status.rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         status.ipam().ifPresent(ipam -> {

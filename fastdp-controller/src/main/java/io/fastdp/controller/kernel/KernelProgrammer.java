@@ -311,7 +311,7 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Leads the endpoints to their tunnels, before tunnels are removed that they were behind. */
     private void followTunnels() throws NetlinkException {
         if (tunnels.isPresent()) {
-            tunnels.get().report(problems);
+            tunnels.get().report(counters, problems);
             wantedEndpoints = wantedEndpoints.behind(tunnels.get().ports());
         }
         convergeNeighbours();

@@ -14,6 +14,8 @@ public final class ProgramCounters {
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicLong foreign = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
+    private final AtomicLong tunnelsWanted = new AtomicLong();
+    private final AtomicLong tunnelsWorking = new AtomicLong();
 
     void wanted(long flows) {
         wanted.set(flows);
@@ -45,6 +47,11 @@ public final class ProgramCounters {
 
     void dropped() {
         droppedFrames.incrementAndGet();
+    }
+
+    void tunnels(long planned, long working) {
+        tunnelsWanted.set(planned);
+        tunnelsWorking.set(working);
     }
 
     void spent(Duration time) {
@@ -97,5 +104,15 @@ public final class ProgramCounters {
     /** Frames that were dropped because too many octets waited for the kernel. */
     public long droppedFrames() {
         return droppedFrames.get();
+    }
+
+    /** VXLAN devices in the newest plan. */
+    public long tunnelsWanted() {
+        return tunnelsWanted.get();
+    }
+
+    /** Those of them that carry frames. */
+    public long tunnelsWorking() {
+        return tunnelsWorking.get();
     }
 }

@@ -67,6 +67,9 @@ public final class TunnelTable {
     /** The planned devices that carry frames. */
     private Map<TunnelId, Tunnel> working = Map.of();
 
+    /** The bridge of relays, once a pass has needed it. */
+    private Optional<LinkIndex> relays = Optional.empty();
+
     private TunnelPlan current = TunnelPlan.EMPTY;
     private Optional<String> trouble = Optional.empty();
 
@@ -95,9 +98,9 @@ public final class TunnelTable {
     /** @param mayRedirect the devices whose redirects are read, which takes a request for each */
     private void read(Predicate<TunnelId> mayRedirect) throws NetlinkException {
         Map<LinkIndex, Set<Remote>> remotes = route.vxlan().remotes(bridge.bridge());
-        Optional<Link> relays = route.links().get(DeviceNames.RELAYS);
-        if (relays.isPresent()) {
-            remotes.putAll(route.vxlan().remotes(relays.get().index()));
+        Optional<Link> second = route.links().get(DeviceNames.RELAYS);
+        if (second.isPresent()) {
+            remotes.putAll(route.vxlan().remotes(second.get().index()));
         }
         Map<TunnelId, TunnelDevice> found = new HashMap<>();
         for (VxlanDevice each : route.vxlan().list()) {
@@ -130,6 +133,7 @@ public final class TunnelTable {
         Map<TunnelId, Tunnel> done = new HashMap<>();
         List<String> failures = new ArrayList<>();
         Map<TunnelId, Tunnel> wanted = withinLimit();
+        relays = Optional.empty();
         wanted.forEach((id, tunnel) -> attempt(id, failures, () -> {
             device(id, tunnel).converge(tunnel, tunnel.is(Role.DELIVERS) ? bridge.bridge() : relays());
             done.put(id, tunnel);
@@ -178,10 +182,13 @@ public final class TunnelTable {
     }
 
     private LinkIndex relays() throws IOException {
-        if (route.links().get(DeviceNames.RELAYS).isEmpty()) {
-            route.links().create(LinkSpec.bridge(DeviceNames.RELAYS));
+        if (relays.isEmpty()) {
+            if (route.links().get(DeviceNames.RELAYS).isEmpty()) {
+                route.links().create(LinkSpec.bridge(DeviceNames.RELAYS));
+            }
+            relays = Optional.of(LinkSettings.present(route, DeviceNames.RELAYS).index());
         }
-        return LinkSettings.present(route, DeviceNames.RELAYS).index();
+        return relays.get();
     }
 
     private Set<Redirect> redirects(Tunnel tunnel) {
@@ -212,8 +219,9 @@ public final class TunnelTable {
         trouble = now;
     }
 
-    /** Adds what is wrong with the devices to the problems, or ends that. */
-    void report(OpenProblems problems) {
+    /** Counts the devices, and adds what is wrong with them to the problems, or ends that. */
+    void report(ProgramCounters counters, OpenProblems problems) {
+        counters.tunnels(current.tunnels().size(), working.size());
         trouble.ifPresentOrElse(line -> problems.holds(PROBLEM, line), () -> problems.isOver(PROBLEM));
     }
 

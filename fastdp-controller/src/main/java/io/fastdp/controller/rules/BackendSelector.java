@@ -54,17 +54,6 @@ final class BackendSelector implements AutoCloseable {
         expectPolicy = expected;
     }
 
-    /** Whether packets of containers pass the chains of a policy controller, in either flavour. */
-    boolean leadToPolicy() throws IOException {
-        for (Flavour flavour : Flavour.values()) {
-            Optional<Iptables> programs = tools.iptables(flavour);
-            if (programs.isPresent() && programs.get().read().leadToPolicy()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Records that the kernel refuses the agent's table of nftables. Returns whether another back end may be tried. */
     boolean refusesNftables() {
         refused = choice == BackendChoice.NFTABLES && asked == RuleTables.AUTO;

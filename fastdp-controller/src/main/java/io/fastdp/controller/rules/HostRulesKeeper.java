@@ -183,7 +183,7 @@ public final class HostRulesKeeper implements AutoCloseable {
     Duration turn() {
         isSettled = false;
         try {
-            if (hooks == PolicyHooks.AS_FOUND && backends.leadToPolicy()) {
+            if (hooks == PolicyHooks.AS_FOUND && PolicyLeftovers.decide(tools)) {
                 status =
                         new RulesStatus("left as they are until it is known whether a policy controller runs here", "");
                 return AFTER_FAILURE;

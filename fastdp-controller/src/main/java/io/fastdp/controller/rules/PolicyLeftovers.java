@@ -21,6 +21,21 @@ public final class PolicyLeftovers {
         return removeAll(RuleTools.host(kernel));
     }
 
+    /** Whether packets of containers pass its chains. Blocks on the host's programs. */
+    public static boolean decide(NetlinkKernel kernel) throws IOException {
+        return decide(RuleTools.host(kernel));
+    }
+
+    static boolean decide(RuleTools tools) throws IOException {
+        for (Flavour flavour : Flavour.values()) {
+            Optional<Iptables> programs = tools.iptables(flavour);
+            if (programs.isPresent() && programs.get().read().leadToPolicy()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Whether such chains or sets exist; a running controller may be using them. */
     static boolean exist(RuleTools tools) throws IOException {
         for (Flavour flavour : Flavour.values()) {

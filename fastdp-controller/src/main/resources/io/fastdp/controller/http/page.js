@@ -166,13 +166,13 @@ function facts() {
   const section = (title, id, rows) => make('section', { 'aria-labelledby': id }, make('h2', { id }, title),
     make('dl', {}, rows.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]).flat()));
   const { addresses, policies, podMtu } = data;
-  const state = [addresses, policies, podMtu, data.rules, data.noDatapath, data.encryption, data.name];
+  const state = [addresses, policies, podMtu, data.rules, data.bridgeType, data.encryption, data.name];
   draw('facts', state, () => [
     section('This node', 'this', [
       ['Peer name', data.name],
       ['Encryption', data.encryption ? 'On' : 'Off: no password is set'],
       ['MTU of pods', podMtu && `${podMtu.mtu} (${podMtu.why})`],
-      ['Datapath', data.noDatapath],
+      ['Bridge type', data.bridgeType],
       ['Host rules', data.rules]]),
     addresses ? section('Addresses', 'addresses', [
       ['State', addresses.summary],

@@ -148,7 +148,7 @@ class DevicesTest {
         DatapathState state = ensure().fastdp().orElseThrow();
         odp.vports().delete(state.index(), state.sleeveVport());
 
-        var number = BridgeSetup.of(kernel, OWNER).ensureSleeveVport(state.index());
+        var number = BridgeSetup.of(kernel, OWNER, Optional::empty).ensureSleeveVport(state.index());
 
         assertThat(odp.vports().get(DeviceNames.SLEEVE_PORT).map(Vport::number)).isEqualTo(Optional.of(number));
     }

@@ -83,20 +83,23 @@ class TunnelTableKernelTest {
         inside((tables, route) -> {
             TunnelTable table = tables.get();
             OpenProblems problems = new OpenProblems();
+            ProgramCounters counters = new ProgramCounters();
             table.want(peers(500));
-            table.report(problems);
+            table.report(counters, problems);
             assertThat(problems.lines()).isEmpty();
 
             table.want(peers(700));
-            table.report(problems);
+            table.report(counters, problems);
             assertThat(problems.lines())
                     .containsExactly(
                             "700 VXLAN devices are needed, and a bridge gets 750: use openvswitch on this node");
 
             table.want(peers(760));
-            table.report(problems);
+            table.report(counters, problems);
             assertThat(problems.lines()).singleElement().asString().contains("10 are missing");
             assertThat(table.ports()).hasSize(TunnelTable.MOST);
+            assertThat(counters.tunnelsWanted()).isEqualTo(760);
+            assertThat(counters.tunnelsWorking()).isEqualTo(TunnelTable.MOST);
         });
     }
 

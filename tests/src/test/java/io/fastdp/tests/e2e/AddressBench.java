@@ -79,7 +79,7 @@ class AddressBench {
     @Test
     void startsAfterKills() throws Exception {
         ExecutorService thread = Executors.newSingleThreadExecutor();
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             // A file, since the clients are not in the node's namespace.
             UnixDomainSocketAddress api =
                     UnixDomainSocketAddress.of(lab.directory("api").resolve("http"));

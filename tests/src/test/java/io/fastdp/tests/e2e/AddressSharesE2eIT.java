@@ -28,7 +28,7 @@ class AddressSharesE2eIT {
 
     @BeforeAll
     void start() {
-        cluster = Cluster.startOnAnyKernel(4, ELECTION);
+        cluster = Cluster.start(4, ELECTION);
     }
 
     @AfterAll
@@ -91,7 +91,7 @@ class AddressSharesE2eIT {
     void aLateNodeIsGivenPartOfAShare() {
         assertThat(cluster.agent(3).allocate("a")).isEqualTo("10.40.0.0");
         Agent late = cluster.node(5).launch(List.of(cluster.node(1)), ELECTION);
-        late.awaitEstablished(Environment.overlay(), 4);
+        late.awaitEstablished("fastdp", 4);
 
         // The upper half of the largest block that the giver has free: each has used something at the beginning of its
         // own.

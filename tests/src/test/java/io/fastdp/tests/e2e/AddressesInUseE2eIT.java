@@ -19,7 +19,7 @@ class AddressesInUseE2eIT {
 
     @Test
     void addressesSurviveTheLossOfTheFileTheyWereSavedIn() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = node.launch(List.of(node, lab.node(2)), ALONE);
             agent.awaitReady();

@@ -60,6 +60,9 @@ final class Agent {
         command.addAll(flags(node));
         // Its programs would take time of the one processor; HostRulesE2eIT has them.
         command.add("--host-rules=off");
+        if (Environment.avoidsOpenvswitch()) {
+            command.add("--no-openvswitch");
+        }
         command.addAll(List.of(more));
         peers.forEach(peer -> command.add(peer.address()));
         return new Agent(node, node.lab().start(node.name(), "agent", command));

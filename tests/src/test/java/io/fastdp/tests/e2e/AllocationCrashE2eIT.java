@@ -43,7 +43,7 @@ class AllocationCrashE2eIT {
 
     @Test
     void noAddressIsLostOrHandedOutTwice() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             List<Node> nodes = List.of(lab.node(1), lab.node(2));
             SocketAddress steadySocket = socket(lab, "steady");
             SocketAddress socket = socket(lab, "crashing");

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What hosts tell all others of their addresses: gratuitous ARP, and the like of IPv6. */
 @AnyKernel
@@ -12,14 +13,12 @@ class AnnouncementsE2eIT {
     private static final String FLOATING = "10.45.0.100";
     private static final String FLOATING6 = "fd00::100";
 
-    @Test
-    void anAddressThatMovesIsAnnouncedOnAllNodesAndNotToWhoAnnouncesIt() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
-            List<Node> nodes = List.of(lab.node(1), lab.node(2));
-            List<Agent> agents = nodes.stream()
-                    .map(node -> node.launch(nodes, "--no-fastdp"))
-                    .toList();
-            agents.forEach(agent -> agent.awaitEstablished("sleeve", 1));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAddressThatMovesIsAnnouncedOnAllNodesAndNotToWhoAnnouncesIt(boolean bySleeve) {
+        try (Cluster cluster = bySleeve ? Cluster.startBySleeve(2) : Cluster.start(2)) {
+            List<Node> nodes = List.of(cluster.node(1), cluster.node(2));
+            List<Agent> agents = cluster.agents();
             TestPod owner = nodes.get(0).pod("owner", "10.32.1.1/12");
             TestPod next = nodes.get(1).pod("next", "10.32.2.1/12");
             TestPod client = nodes.get(0).pod("client", "10.32.1.2/12");
@@ -59,14 +58,12 @@ class AnnouncementsE2eIT {
     }
 
     /** Which the network does not give out, but other address managers do. */
-    @Test
-    void anAddressOfIpv6IsSeenToBeTakenOnOtherNodesAndMoves() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
-            List<Node> nodes = List.of(lab.node(1), lab.node(2));
-            List<Agent> agents = nodes.stream()
-                    .map(node -> node.launch(nodes, "--no-fastdp"))
-                    .toList();
-            agents.forEach(agent -> agent.awaitEstablished("sleeve", 1));
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAddressOfIpv6IsSeenToBeTakenOnOtherNodesAndMoves(boolean bySleeve) {
+        try (Cluster cluster = bySleeve ? Cluster.startBySleeve(2) : Cluster.start(2)) {
+            List<Node> nodes = List.of(cluster.node(1), cluster.node(2));
+            List<Agent> agents = cluster.agents();
             TestPod owner = nodes.get(0).pod("owner", "10.32.1.1/12");
             TestPod client = nodes.get(0).pod("client", "10.32.1.2/12");
             TestPod next = nodes.get(1).pod("next", "10.32.2.1/12");

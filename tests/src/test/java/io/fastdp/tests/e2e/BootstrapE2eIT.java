@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class BootstrapE2eIT {
     @Test
     void aHostJoinsAndLeavesWithoutATrace() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
             Agent peer = other.launch(List.of(node, other));
@@ -40,7 +40,7 @@ class BootstrapE2eIT {
             String first = Systemd.run(node, tools, script.toString(), "--cni", "--flags", flags, other.address());
 
             assertThat(first).contains("installed /opt/fastdp", "started the service fastdp", "the agent runs");
-            peer.awaitEstablished(Environment.overlay(), 1);
+            peer.awaitEstablished("fastdp", 1);
             lab.addNamespace("left");
             String address =
                     node.run("fastdp", "attach", "left").orFail().output().strip();

@@ -304,22 +304,49 @@ class BridgeSetupE2eIT {
     }
 
     @Test
-    void withoutTheModuleThereIsOnlyTheBridgeUntilItAppears(@TempDir Path empty) throws IOException {
+    void withoutTheModuleThereAreVxlanDevicesUntilItAppears(@TempDir Path empty) throws IOException {
         try (Pods pods = new Pods()) {
             Link pod;
             try (HiddenModule hidden = HiddenModule.hide(empty)) {
-                assertThat(ensure(PLAN).type()).as("%s", hidden).isEqualTo(BridgeType.BRIDGE);
+                assertThat(ensure(PLAN).type()).as("%s", hidden).isEqualTo(BridgeType.VXLAN);
                 pod = attach(pods.start());
 
                 BridgeState again = ensure(PLAN);
 
-                assertThat(again.type()).isEqualTo(BridgeType.BRIDGE);
+                assertThat(again.type()).isEqualTo(BridgeType.VXLAN);
+                assertThat(again.awaitsOpenvswitch()).isTrue();
             }
 
             assertThat(ensure(PLAN).type()).isEqualTo(BridgeType.BRIDGED_FASTDP);
 
-            assertThat(links()).containsAll(LINKS);
+            assertThat(links()).containsAll(LINKS).doesNotContain(DeviceNames.TUNNEL_PARENT);
             assertPluggedIn(pod);
+        }
+    }
+
+    @Test
+    void tunnelsStayWhereOpenvswitchHasNoVxlan(@TempDir Path empty) throws IOException {
+        try (HiddenModule hidden = HiddenModule.hide(empty, "vport_vxlan")) {
+            BridgeState first = ensure(PLAN);
+
+            BridgeState second = ensure(PLAN);
+
+            assertThat(first.type()).as("%s", hidden).isEqualTo(BridgeType.VXLAN);
+            assertThat(first.whyNotFastdp().orElseThrow()).contains("load the module vport-vxlan");
+            assertThat(second.capture()).as("the tunnels' parent").isEqualTo(first.capture());
+            assertThat(links())
+                    .containsExactlyInAnyOrder("lo", "weave", DeviceNames.ROUTER_PORT, DeviceNames.TUNNEL_PARENT);
+        }
+    }
+
+    @Test
+    void tunnelsThatCouldNotRelayAreMadeOnlyOnRequest(@TempDir Path empty) throws IOException {
+        try (HiddenModule hidden = HiddenModule.hide(empty, "vport_vxlan", "act_mirred")) {
+            BridgeState chosen = ensure(PLAN);
+
+            assertThat(chosen.type()).as("%s", hidden).isEqualTo(BridgeType.BRIDGE);
+            assertThat(chosen.whyNotFastdp().orElseThrow()).contains("VXLAN devices could not relay");
+            assertThat(ensure(plan(BridgeType.VXLAN, 1376)).type()).isEqualTo(BridgeType.VXLAN);
         }
     }
 

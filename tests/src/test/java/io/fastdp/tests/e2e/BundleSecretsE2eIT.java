@@ -51,7 +51,7 @@ class BundleSecretsE2eIT {
             second.launch(path, "WEAVE_PASSWORD_FILE=" + SETTINGS.resolve("password"));
             Node third = first.lab().node(3);
             Agent agent = third.launch(List.of(first.node(), second.node()), "--password=" + PASSWORD);
-            agent.awaitEstablished(Environment.overlay(), 2);
+            agent.awaitEstablished(Environment.encryptedOverlay(), 2);
 
             Path folder = first.lab().directory("bundles");
             third.run(

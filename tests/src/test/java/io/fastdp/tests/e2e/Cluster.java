@@ -31,31 +31,17 @@ final class Cluster implements AutoCloseable {
         return start(new Cluster(Lab.open(mtu), size, flags), cluster -> cluster.launchAll("fastdp"));
     }
 
-    /** The same with the best overlay of any kernel. */
-    static Cluster startOnAnyKernel(int size, String... flags) {
-        return start(
-                new Cluster(Lab.openOnAnyKernel(), size, flags), cluster -> cluster.launchAll(Environment.overlay()));
-    }
-
     /** The same without a fast datapath. */
     static Cluster startBySleeve(int size, String... flags) {
         List<String> all = new ArrayList<>(List.of(flags));
         all.add("--no-fastdp");
-        return start(
-                new Cluster(Lab.openOnAnyKernel(), size, all.toArray(String[]::new)),
-                cluster -> cluster.launchAll("sleeve"));
+        return start(new Cluster(Lab.open(), size, all.toArray(String[]::new)), cluster -> cluster.launchAll("sleeve"));
     }
 
-    /** The same with VXLAN devices. */
-    static Cluster startByTunnels(int size) {
-        return start(
-                new Cluster(Lab.openOnAnyKernel(), size, "--no-openvswitch"), cluster -> cluster.launchAll("fastdp"));
-    }
-
-    /** Nodes 1 to 4 on any kernel, of which 1 and 2 do not reach 3 and 4. */
+    /** Nodes 1 to 4, of which 1 and 2 do not reach 3 and 4. */
     static Cluster startHalves(String... flags) {
-        String overlay = List.of(flags).contains("--no-fastdp") ? "sleeve" : Environment.overlay();
-        return start(new Cluster(Lab.openOnAnyKernel(), 4, flags), cluster -> {
+        String overlay = List.of(flags).contains("--no-fastdp") ? "sleeve" : "fastdp";
+        return start(new Cluster(Lab.open(), 4, flags), cluster -> {
             cluster.lab.separate(cluster.node(3), cluster.node(4));
             cluster.launchAll();
             cluster.agents.forEach(agent -> agent.awaitEstablished(overlay, 1));
@@ -156,14 +142,14 @@ final class Cluster implements AutoCloseable {
         return agents.stream().map(Agent::log).collect(Collectors.joining("\n\n"));
     }
 
-    /** Waits until the flows towards this pod are installed on another node, without sending any packet. */
-    void awaitFlowsTo(TestPod pod, Node from) {
+    /** Waits until the kernel of another node knows the way to this pod, without sending any packet. */
+    void awaitWayTo(TestPod pod, Node from) {
         String mac = pod.mac();
         Await.until(
-                "flow to " + pod + " (" + mac + ") on " + from,
+                "way to " + pod + " (" + mac + ") on " + from,
                 Lab.COMMAND_LIMIT,
-                () -> String.join("\n", from.flows()),
-                () -> from.flows().stream().anyMatch(flow -> flow.contains(mac)));
+                () -> String.join("\n", from.ways()),
+                () -> from.ways().stream().anyMatch(way -> way.contains(mac)));
     }
 
     @Override

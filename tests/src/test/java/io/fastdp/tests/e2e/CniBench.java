@@ -46,7 +46,7 @@ class CniBench {
 
     @BeforeAll
     void start() {
-        lab = Lab.openOnAnyKernel();
+        lab = Lab.open();
         Node node = lab.node(1);
         socket = lab.directory(node.name()).resolve("cni.sock");
         agent = node.launch(List.of(node), "--ipalloc-init=consensus=1", "--cni-socket=" + socket);

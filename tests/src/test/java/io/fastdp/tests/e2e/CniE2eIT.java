@@ -37,14 +37,14 @@ class CniE2eIT {
 
     @Test
     void podsOfTwoNodesTalkAndNothingIsLeftOfThem() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             List<Node> nodes = List.of(lab.node(1), lab.node(2));
             Plugin one = initialise(nodes.get(0)).with("CNI_CONTAINERID", "1".repeat(64));
             Plugin two = initialise(nodes.get(1)).with("CNI_CONTAINERID", "2".repeat(64));
             List<Agent> agents = nodes.stream()
                     .map(node -> launch(node, nodes, "--host-rules=legacy"))
                     .toList();
-            agents.forEach(agent -> agent.awaitEstablished(Environment.overlay(), 1));
+            agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));
             // As an agent on Kubernetes does before its first pod.
             nodes.forEach(node -> node.fastdp("expose").orFail());
             List<Map<String, String>> before = footprints(nodes, agents);
@@ -85,7 +85,7 @@ class CniE2eIT {
 
     @Test
     void addressesMayComeFromAnotherPlugin() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             launch(node, List.of(node)).awaitReady();
             Answer status = install(node).with("CNI_COMMAND", "STATUS").call(NEWEST);
@@ -124,7 +124,7 @@ class CniE2eIT {
     @ParameterizedTest
     @ValueSource(strings = {"10.50.0.0/16", "10.40.128.0/17", "10.32.0.0/12"})
     void podsOfAClusterMadeAnewReachTheirHostWhoseBridgeWasLeft(String range) throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent before = launch(node, List.of(node), "--ipalloc-init=consensus=1", "--ipalloc-range=10.40.0.0/16");
             before.awaitReady();
@@ -147,7 +147,7 @@ class CniE2eIT {
 
     @Test
     void aPodIsGivenUpWithoutItsNamespaceAndWithoutTheAgent() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = launch(node, List.of(node), "--ipalloc-init=consensus=1");
             agent.awaitReady();
@@ -190,7 +190,7 @@ class CniE2eIT {
 
     @Test
     void whatIsNotAsItWasMadeIsFound() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             launch(node, List.of(node), "--ipalloc-init=consensus=1").awaitReady();
             Plugin plugin = install(node).with("CNI_CONTAINERID", "5".repeat(64));
@@ -235,7 +235,7 @@ class CniE2eIT {
 
     @Test
     void whatTheRuntimeKnowsNothingOfIsCleanedUp() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = launch(node, List.of(node), "--ipalloc-init=consensus=1");
             agent.awaitReady();
@@ -271,7 +271,7 @@ class CniE2eIT {
     @Test
     void callsAtOnceLeaveNothingThoughSomeAreKilled() throws Exception {
         int rounds = Environment.number("FASTDP_CNI_CALLS", 80) / AT_ONCE;
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = launch(node, List.of(node), "--ipalloc-init=consensus=1");
             agent.awaitReady();

@@ -49,7 +49,7 @@ class DatapathBridgeE2eIT {
         int vports = node.vports();
         TestPod pod = node.pod("one", "10.32.1.13/12");
         String mac = pod.mac();
-        cluster.awaitFlowsTo(pod, node);
+        cluster.awaitWayTo(pod, node);
 
         node.detach(pod);
 

@@ -14,7 +14,7 @@ class DoctorBench {
 
     @Test
     void tenNodes() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             List<Node> nodes = new ArrayList<>();
             for (int number = 1; number <= NODES; number++) {
                 // One by one: together they would take each other's processor until connections time out.

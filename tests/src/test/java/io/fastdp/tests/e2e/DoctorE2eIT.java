@@ -21,7 +21,7 @@ class DoctorE2eIT {
 
     @Test
     void eachFaultIsNamedFirstAndAHealthyNodeHasNone() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 Disk disk = Disk.mount(lab.directory("node01"))) {
             Node node = lab.node(1);
             Node other = lab.node(2);

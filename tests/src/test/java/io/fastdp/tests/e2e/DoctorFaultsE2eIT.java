@@ -22,7 +22,7 @@ class DoctorFaultsE2eIT {
 
     @Test
     void whileTheAgentRuns() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
             node.run("sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
@@ -51,7 +51,7 @@ class DoctorFaultsE2eIT {
     /** Of which some are of no harm while it mends them. */
     @Test
     void whileNoAgentRuns() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
             node.run("sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
@@ -79,7 +79,7 @@ class DoctorFaultsE2eIT {
     /** Of addresses: of two nodes that gave the same, and of one that is gone. */
     @Test
     void ofAddresses() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
             Agent agent = node.launch(List.of(other), FLAGS);

@@ -18,6 +18,9 @@ import org.junit.jupiter.api.Test;
 @FullKernel
 @Thorough
 class DoctorHostE2eIT {
+    /** Else VXLAN devices would forward, and a missing module be no fault. */
+    private static final String NO_TUNNELS = "--expect-npc";
+
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String HEALTHY = "Nothing is wrong";
     private static final String ADVICE = "run as root: ";
@@ -30,7 +33,7 @@ class DoctorHostE2eIT {
     @BeforeEach
     void openLab() {
         Environment.requireOwnKernel();
-        lab = Lab.openOnAnyKernel();
+        lab = Lab.open();
         Lab.ip("netns attach node01 1");
         host = lab.node(1);
         other = lab.node(2);
@@ -104,7 +107,7 @@ class DoctorHostE2eIT {
     void kernelWithoutOpenvswitchUntilItAppears() {
         HiddenModule hidden = HiddenModule.hide(lab.directory("empty"));
         try {
-            launch("sleeve");
+            launch("sleeve", NO_TUNNELS);
             expect("warning: the kernel module openvswitch is missing");
         } finally {
             hidden.close();
@@ -122,16 +125,16 @@ class DoctorHostE2eIT {
                 () -> "",
                 () -> Lab.shell("rmmod vport_vxlan vxlan").succeeded());
         try {
-            launch("sleeve");
+            launch("sleeve", NO_TUNNELS);
             expect("warning: the kernel module vport-vxlan is missing");
         } finally {
             shell("rm " + rule + " && modprobe vport-vxlan");
         }
     }
 
-    private void launch(String overlay) {
-        Agent agent = host.launch(List.of(other));
-        Agent neighbour = other.launch(List.of(host));
+    private void launch(String overlay, String... flags) {
+        Agent agent = host.launch(List.of(other), flags);
+        Agent neighbour = other.launch(List.of(host), flags);
         agent.awaitEstablished(overlay, 1);
         neighbour.awaitEstablished(overlay, 1);
         host.fastdp("expose").orFail();

@@ -98,7 +98,7 @@ class DoctorRealFaultsE2eIT {
     @Test
     void diskThatBecameReadOnly() {
         String fault = "the agent cannot save its state: Read-only file system; no pod gets an address";
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 BreakingDisk disk = BreakingDisk.mount(lab, lab.directory("node01"))) {
             Node node = lab.node(1);
             Agent agent = node.launch(List.of(), "--no-fastdp", ALONE);
@@ -118,7 +118,7 @@ class DoctorRealFaultsE2eIT {
 
     @Test
     void podWhoseInterfaceWasDeleted() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             node.launch(List.of(), "--no-fastdp", ALONE).awaitReady();
             TestPod inside = node.pod("inside");
@@ -138,7 +138,7 @@ class DoctorRealFaultsE2eIT {
     /** An agent that was told to keep none has left none. */
     @Test
     void hostWithoutRulesByChoice() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             node.run("sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
             Agent agent = node.launch(List.of(), "--no-fastdp", ALONE, "--host-rules=off");

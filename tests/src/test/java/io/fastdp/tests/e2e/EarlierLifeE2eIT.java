@@ -20,7 +20,7 @@ class EarlierLifeE2eIT {
     @ParameterizedTest
     @ValueSource(strings = {"10.50.0.0/16", "10.32.0.0/12"})
     void addressesOfAFormerRangeGoOnceNoPodUsesThem(String range) {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent =
                     node.launch(List.of(), "--no-fastdp", "--ipalloc-range=10.40.0.0/16", "--ipalloc-init=consensus=1");
@@ -53,7 +53,7 @@ class EarlierLifeE2eIT {
 
     @Test
     void aBridgeAddressOfAnotherClusterIsReplacedAndPodsAreReached() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node first = lab.node(1);
             Node second = lab.node(2);
             Agent owner = first.launch(List.of(), "--no-fastdp", "--ipalloc-init=consensus=1");

@@ -15,13 +15,20 @@ final class Environment {
         requireRoot();
     }
 
-    /** The best overlay that agents find here. */
-    static String overlay() {
-        return hasOpenvswitch() ? "fastdp" : "sleeve";
+    /** The overlay of agents with a password. */
+    static String encryptedOverlay() {
+        String addKey =
+                "ip xfrm state add src 192.0.2.1 dst 192.0.2.2 proto esp spi 256 aead 'rfc4106(gcm(aes))' 0x%s 128";
+        return Lab.shell("unshare -n " + addKey.formatted("1".repeat(72))).succeeded() ? "fastdp" : "sleeve";
     }
 
-    private static boolean hasOpenvswitch() {
+    static boolean hasOpenvswitch() {
         return Files.isDirectory(Path.of("/sys/module/openvswitch"));
+    }
+
+    /** Whether agents are to use VXLAN devices also where there is openvswitch. */
+    static boolean avoidsOpenvswitch() {
+        return "yes".equals(variable("FASTDP_E2E_NO_OPENVSWITCH", "no"));
     }
 
     /** Enough for nodes that do without openvswitch. */
@@ -31,13 +38,18 @@ final class Environment {
 
     /** A kernel that this lab alone uses, so that its modules may come and go. */
     static void requireOwnKernel() {
-        boolean isOwn = List.of("uml", "qemu").contains(variable("FASTDP_LAB_KERNEL", ""));
+        boolean isOwn = List.of("uml", "qemu").contains(kernel());
         Assumptions.assumeTrue(isOwn, "needs a kernel of its own");
+    }
+
+    /** Which kernel the lab has; empty outside of one. */
+    static String kernel() {
+        return variable("FASTDP_LAB_KERNEL", "");
     }
 
     /** Whether programs take five to ten times as long as on the machine's own kernel. */
     static boolean isEmulated() {
-        return "qemu".equals(variable("FASTDP_LAB_KERNEL", ""));
+        return "qemu".equals(kernel());
     }
 
     /** The program under test, as scripts/build leaves it. */
@@ -54,8 +66,7 @@ final class Environment {
 
     /** The folder with the programs of Kubernetes; skips a test where they cannot be had. */
     static Path kubernetes() {
-        Assumptions.assumeFalse(
-                "uml".equals(variable("FASTDP_LAB_KERNEL", "")), "no real Kubernetes in user-mode Linux");
+        Assumptions.assumeFalse("uml".equals(kernel()), "no real Kubernetes in user-mode Linux");
         String folder = variable("FASTDP_KUBERNETES", "");
         String missing = variable("FASTDP_KUBERNETES_MISSING", "FASTDP_KUBERNETES names no folder with kube-apiserver");
         Assumptions.assumeFalse(folder.isEmpty(), "no real Kubernetes: " + missing);

@@ -38,8 +38,8 @@ class FastdpBench extends PairMeasurements {
         for (int i = 1; i <= NEW_PAIRS; i++) {
             TestPod left = cluster.node(1).pod("left" + i, "10.32.3." + i + "/12");
             TestPod right = cluster.node(2).pod("right" + i, "10.32.4." + i + "/12");
-            cluster.awaitFlowsTo(left, cluster.node(2));
-            cluster.awaitFlowsTo(right, cluster.node(1));
+            cluster.awaitWayTo(left, cluster.node(2));
+            cluster.awaitWayTo(right, cluster.node(1));
             PingReport report = left.ping(right, 21, 0.05);
             ratios.add(report.first() / report.medianOfTheRest());
         }

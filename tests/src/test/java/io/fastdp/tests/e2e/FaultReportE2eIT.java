@@ -17,7 +17,7 @@ class FaultReportE2eIT {
 
     @Test
     void eventsAndBundleTellWhateverTheAgentDoes() throws Exception {
-        try (Cluster cluster = Cluster.startOnAnyKernel(2, "--password=" + PASSWORD)) {
+        try (Cluster cluster = Cluster.start(2, "--password=" + PASSWORD)) {
             Node node = cluster.node(1);
             Path folder = cluster.lab().directory(node.name());
             String prefix = "--db-prefix=" + folder.resolve("weave");
@@ -25,7 +25,7 @@ class FaultReportE2eIT {
             assertThat(bundle(node, folder.resolve("running"), prefix))
                     .contains("agent/status.txt\n", "kernel/routes.txt\n", "connection fully established")
                     .contains(
-                            Environment.overlay().equals("fastdp")
+                            Environment.hasOpenvswitch()
                                     ? "actions:set(tunnel("
                                     : "kernel/flows.txt is missing: the kernel has no openvswitch");
 

@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Traffic follows when pods and links change, and nothing piles up. */
+@EachKernel
 @SharedPair
 class FollowE2eIT {
 
@@ -18,7 +19,7 @@ class FollowE2eIT {
         Cluster cluster = pair.cluster();
         TestPod pod = cluster.node(2).pod("moving", "10.32.2.20/12");
         String mac = pod.mac();
-        cluster.awaitFlowsTo(pod, cluster.node(1));
+        cluster.awaitWayTo(pod, cluster.node(1));
         pair.left().awaitPing(pod, cluster::logs);
         cluster.node(2).detach(pod);
 
@@ -32,11 +33,12 @@ class FollowE2eIT {
         pair.right().awaitPing(moved, cluster::logs);
         Node old = cluster.node(2);
         Await.until(
-                "no flow to the old node",
+                "no way to the old node",
                 LIMIT,
                 cluster::logs,
-                () -> cluster.node(1).flows().stream()
-                        .noneMatch(flow -> flow.contains("dst=" + mac) && flow.contains("dst=" + old.address() + ",")));
+                () -> cluster.node(1).ways().stream()
+                        .noneMatch(way -> way.startsWith(mac)
+                                || (way.contains("dst=" + mac) && way.contains("dst=" + old.address() + ","))));
     }
 
     @Thorough
@@ -44,8 +46,8 @@ class FollowE2eIT {
     void linkFlapsLeaveNothingBehind(Pair pair) {
         Cluster cluster = pair.cluster();
         Node node = cluster.node(1);
-        int flows = node.flows().size();
-        int vports = node.vports();
+        int ways = node.ways().size();
+        List<String> devices = node.links();
         Agent.Weight before = cluster.agent(1).weight();
 
         String port = cluster.node(2).underlayPort();
@@ -54,11 +56,11 @@ class FollowE2eIT {
 
         pair.left().awaitPing(pair.right(), cluster::logs);
         Await.until(
-                "as many flows as before",
+                "as many ways as before",
                 LIMIT,
-                () -> String.join("\n", node.flows()),
-                () -> node.flows().size() == flows);
-        assertThat(node.vports()).isEqualTo(vports);
+                () -> String.join("\n", node.ways()),
+                () -> node.ways().size() == ways);
+        assertThat(node.links()).containsExactlyInAnyOrderElementsOf(devices);
         // The JVM may start a service thread or open a jar of its own late; a leak would be dozens.
         Agent.Weight after = cluster.agent(1).weight();
         assertThat(after.threads()).isLessThanOrEqualTo(before.threads() + 2);

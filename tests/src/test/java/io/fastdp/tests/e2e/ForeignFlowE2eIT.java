@@ -37,4 +37,18 @@ class ForeignFlowE2eIT {
                 .isEqualTo(1);
         ping.endWithoutLoss(cluster::logs);
     }
+
+    /** Its router ends at a flow for frames without an EtherType. */
+    @Test
+    void agentThatEndsLeavesNoFlowThatTheOriginalCannotRead(Pair pair) {
+        Cluster cluster = pair.cluster();
+        Node node = cluster.node(1);
+        assertThat(node.flows()).anyMatch(flow -> flow.contains("eth_type(0/0xffff)"));
+
+        cluster.agent(1).stop();
+
+        assertThat(node.flows()).isNotEmpty().noneMatch(flow -> flow.contains("eth_type(0/0xffff)"));
+        pair.left().awaitPing(pair.right(), cluster::logs);
+        cluster.relaunch(1).awaitEstablished("fastdp", 1);
+    }
 }

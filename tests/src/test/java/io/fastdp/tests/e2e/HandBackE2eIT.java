@@ -14,7 +14,7 @@ class HandBackE2eIT {
 
     @Test
     void nodeKeepsItsPodsAndTheOriginalGetsItsAddresses() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = node.launch(List.of(node), "--no-fastdp", "--host-rules=auto", "--ipalloc-init=consensus=1");
             agent.awaitReady();

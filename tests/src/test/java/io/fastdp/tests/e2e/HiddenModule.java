@@ -1,6 +1,7 @@
 package io.fastdp.tests.e2e;
 
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * Makes the lab's kernel one without openvswitch until closed: the modules are taken out, and neither the kernel nor anybody
@@ -18,17 +19,24 @@ final class HiddenModule implements AutoCloseable {
     }
 
     static HiddenModule hide(Path empty) {
+        return hide(empty, "vport_vxlan", "openvswitch");
+    }
+
+    /** The same with these modules instead. */
+    static HiddenModule hide(Path empty, String... modules) {
         Environment.requireOwnKernel();
         SharedPair.Network.close();
+        Lab.shell("modprobe -a vxlan sch_ingress cls_u32 act_mirred xfrm_user"); // none can be loaded later
         HiddenModule hidden =
                 new HiddenModule(Lab.shell("cat " + LOADER).output().strip());
         // Namespaces of earlier tests hold it for a moment longer than they can be seen.
         Await.until(
-                "openvswitch to be unused",
+                "modules to be unused",
                 Lab.COMMAND_LIMIT,
-                () -> Lab.shell("grep openvswitch /proc/modules").output(),
-                () -> Running.run(Lab.COMMAND_LIMIT, "rmmod", "vport_vxlan", "openvswitch")
-                        .succeeded());
+                () -> Lab.shell("cat /proc/modules").output(),
+                () -> Stream.of(modules)
+                        .allMatch(module -> Lab.shell("! grep -q '^" + module + " ' /proc/modules || rmmod " + module)
+                                .succeeded()));
         Lab.shell("echo /bin/false >" + LOADER + "; mount --bind " + empty + " " + MODULES);
         return hidden;
     }

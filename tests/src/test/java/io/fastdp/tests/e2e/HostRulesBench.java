@@ -14,7 +14,7 @@ class HostRulesBench {
 
     @Test
     void rulesAreRepaired() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = node.launch(List.of(), "--host-rules=legacy", "--ipalloc-init=consensus=1");
             agent.awaitReady();

@@ -28,7 +28,7 @@ class ImageBench {
     void sizeStartAndMemory() throws Exception {
         double megabytes = Files.size(OciImage.archive()) / 1e6;
         Figures.record(Subject.CONTAINERS, "image, compressed", megabytes, "MB", Goal.atMost(130));
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 FakeApiServer server = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
             OciImage image = OciImage.unpack(lab);
             List<Node> nodes = List.of(lab.node(1), lab.node(2));
@@ -43,7 +43,7 @@ class ImageBench {
                     Agent agent = Agent.of(nodes.get(1), second.process());
                     agent.awaitReady();
                     double ready = (System.nanoTime() - start) / 1e9;
-                    agent.awaitEstablished(Environment.overlay(), 1);
+                    agent.awaitEstablished("fastdp", 1);
                     plugIn(lab, nodes.get(1));
 
                     Figures.record(Subject.CONTAINERS, "container start to ready", ready, "s", Goal.atMost(3));

@@ -35,7 +35,7 @@ class ImageE2eIT {
         int size = 2;
         List<RuncContainer> containers = new ArrayList<>();
         List<Closeable> opened = new ArrayList<>();
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             OciImage image = OciImage.unpack(lab);
             assertThat(image.root().resolve("opt/java/conf/security/java.security"))
                     .content()
@@ -58,7 +58,7 @@ class ImageE2eIT {
             }
             for (Agent agent : agents) {
                 agent.awaitReady();
-                agent.awaitEstablished(Environment.overlay(), size - 1);
+                agent.awaitEstablished("fastdp", size - 1);
             }
             Await.until(
                     "list of both nodes",

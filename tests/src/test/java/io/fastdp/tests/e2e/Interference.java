@@ -15,19 +15,22 @@ final class Interference {
 
     private Interference() {}
 
+    /** The device by which the agent exchanges frames with the bridge. */
+    private static final String CAPTURE = "$(ls /sys/class/net | grep -x 'vethwe-\\(pcap\\|tunnels\\)')";
+
     /** On any kernel; {@code mac} is that of another node's pod. */
     static Map<String, String> withBridge(String mac) {
         Interference all = new Interference();
         all.add("bridge set down", "ip link set weave down");
         all.add("bridge given another MTU", "ip link set weave mtu 1200");
         all.add("setting of the bridge's neighbours changed", "sysctl -qw net.ipv4.neigh.weave.ucast_solicit=3");
-        all.add("setting of the agent's own device changed", "sysctl -qw net.ipv4.conf.vethwe-pcap.rp_filter=0");
+        all.add("setting of the agent's own device changed", "sysctl -qw net.ipv4.conf." + CAPTURE + ".rp_filter=0");
         all.add("addresses removed from the bridge", "ip address flush dev weave");
         all.add("route to the pods removed", "ip route del 10.32.0.0/12 dev weave");
         all.add("neighbours removed", "ip neigh flush dev weave nud permanent");
         all.add(
                 "forwarding entry of another node's pod removed",
-                "bridge fdb del " + mac + " dev vethwe-bridge master");
+                "bridge fdb del $(bridge fdb show br weave | grep -o '^" + mac + " dev [^ ]*') master");
         all.add("port to other nodes taken off the bridge", "ip link set vethwe-bridge nomaster");
         all.add("port to other nodes set down", "ip link set vethwe-bridge down");
         all.add("port to other nodes in hairpin mode", "bridge link set dev vethwe-bridge hairpin on");
@@ -49,7 +52,7 @@ final class Interference {
                         "ip -o -4 address show dev weave",
                         "ip route show dev weave",
                         "ip neigh show dev weave nud permanent",
-                        "sysctl net.ipv4.neigh.weave.ucast_solicit net.ipv4.conf.vethwe-pcap.rp_filter",
+                        "sysctl net.ipv4.neigh.weave.ucast_solicit net.ipv4.conf." + CAPTURE + ".rp_filter",
                         "bridge -d link show dev vethwe-bridge",
                         "bridge fdb show br weave | grep static"));
         return node.run("sh", "-c", listing)

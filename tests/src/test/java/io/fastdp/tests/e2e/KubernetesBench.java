@@ -37,7 +37,7 @@ class KubernetesBench {
 
     @BeforeAll
     void open() throws IOException {
-        lab = Lab.openOnAnyKernel();
+        lab = Lab.open();
         api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0);
     }
 
@@ -61,7 +61,7 @@ class KubernetesBench {
             agents.add(Agent.launchInPod(lab.node(number), api.uri().toString()));
         }
         double told = await("condition of every node", () -> api.patches().size() >= NODES);
-        agents.forEach(agent -> agent.awaitEstablished(Environment.overlay(), NODES - 1));
+        agents.forEach(agent -> agent.awaitEstablished("fastdp", NODES - 1));
 
         Figures.record(Subject.CLUSTER, "Kubernetes: 3 nodes have a network after", told, "s");
         double resident = agents.get(0).weight().residentMebibytes();

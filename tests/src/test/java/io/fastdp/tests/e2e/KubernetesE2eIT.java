@@ -27,7 +27,7 @@ class KubernetesE2eIT {
 
     @Test
     void spaceOfADeletedNodeComesBack() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
             List<Agent> agents = start(lab, api);
             Node lost = lab.node(NODES);
@@ -60,7 +60,7 @@ class KubernetesE2eIT {
     @Thorough
     @Test
     void agentThatOutlivesItsNodeKeepsItsSpace() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
             List<Agent> agents = start(lab, api);
             Node running = lab.node(NODES);
@@ -85,7 +85,7 @@ class KubernetesE2eIT {
     /** What an earlier cluster left on its bridge is the address of a node that it joins. */
     @Test
     void networkIsUpOnlyWithAnAddressThatNoOtherNodeHas() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
             Node first = lab.node(1);
             Node second = lab.node(2);
@@ -114,7 +114,7 @@ class KubernetesE2eIT {
     @Thorough
     @Test
     void podsTalkWhileTheApiServerFails() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
             List<Agent> agents = start(lab, api);
             TestPod left = lab.node(1).pod("pod1");

@@ -39,7 +39,7 @@ final class KubernetesNode implements Closeable {
     private int containers;
 
     KubernetesNode() throws IOException {
-        lab = Lab.openOnAnyKernel();
+        lab = Lab.open();
         api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0);
         node = lab.node(1);
         api.putNode(node.name(), node.address());
@@ -112,9 +112,13 @@ final class KubernetesNode implements Closeable {
         return policies < 0 ? page : page.substring(policies);
     }
 
+    /** Also for the agent that begins again with VXLAN devices when another controller has gone. */
     void awaitEnforced() {
         agent.awaitReady();
-        awaitStatus("Status: in force");
+        Await.until("policies in force", Lab.COMMAND_LIMIT, () -> status() + agent.log(), () -> {
+            String page = agent.http("/status").output();
+            return page.contains("Status: in force") && !page.contains("weave-npc would drop");
+        });
     }
 
     void awaitStatus(String text) {

@@ -53,16 +53,6 @@ final class Lab implements Connector.Ends, AutoCloseable {
 
     /** A lab whose underlay carries packets of at most {@code mtu} bytes. */
     static Lab open(int mtu) {
-        Environment.requireKernel();
-        return openOnAnyKernel(mtu);
-    }
-
-    /** The same for nodes that may do without openvswitch. */
-    static Lab openOnAnyKernel() {
-        return openOnAnyKernel(1500);
-    }
-
-    private static Lab openOnAnyKernel(int mtu) {
         Environment.requireRoot();
         SharedPair.Network.close();
         try {

@@ -88,7 +88,8 @@ final class LabRun {
             return true;
         }
         try {
-            Files.createDirectory(Environment.shared().resolve("begun-" + test.getSimpleName()));
+            Files.createDirectory(
+                    Environment.shared().resolve("begun-" + Environment.kernel() + "-" + test.getSimpleName()));
             return true;
         } catch (FileAlreadyExistsException e) {
             return false;
@@ -102,7 +103,7 @@ final class LabRun {
         if (Environment.part().isEmpty()) {
             return;
         }
-        Files.createDirectory(Environment.shared().resolve("ended-" + name));
+        Files.createDirectory(Environment.shared().resolve("ended-" + Environment.kernel() + "-" + name));
         long ended;
         try (DirectoryStream<Path> all = Files.newDirectoryStream(Environment.shared(), "ended-*")) {
             ended = StreamSupport.stream(all.spliterator(), false).count();
@@ -112,11 +113,12 @@ final class LabRun {
         double left = elapsed * (classes - ended) / ended / 60;
         output.printf(
                 Locale.ROOT,
-                "%3d of %d classes: %s %s in %.0f s%s%n",
+                "%3d of %d classes: %s %s on %s in %.0f s%s%n",
                 ended,
                 classes,
                 name,
                 passed ? "passed" : "FAILED",
+                Environment.kernel(),
                 seconds,
                 // The first few say little of the others.
                 ended < 5 ? "" : ", about %.0f min left".formatted(left));

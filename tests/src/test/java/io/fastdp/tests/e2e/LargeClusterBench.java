@@ -70,7 +70,7 @@ class LargeClusterBench {
         List<RemoteEndpoint> endpoints = IntStream.range(0, ENDPOINTS)
                 .mapToObj(LargeClusterBench::endpoint)
                 .toList();
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Lab.ip("-n %s link add weave type bridge", node.name());
             Lab.ip("-n %s link add router type veth peer name other", node.name());

@@ -19,7 +19,7 @@ class LaunchE2eIT {
 
     @BeforeEach
     void open() {
-        lab = Lab.openOnAnyKernel();
+        lab = Lab.open();
         node = lab.node(1);
         untouched = traces();
     }
@@ -88,7 +88,8 @@ class LaunchE2eIT {
         Outcome outcome = agent.stop();
 
         assertThat(outcome.status()).as(outcome.toString()).isZero();
-        assertThat(node.links()).contains("weave", "vethwe-bridge", "vethwe-pcap");
+        assertThat(node.links())
+                .contains("weave", "vethwe-bridge", Environment.hasOpenvswitch() ? "vethwe-pcap" : "vethwe-tunnels");
         one.awaitPing(two, agent::log);
     }
 

@@ -59,25 +59,31 @@ class MixedNodesE2eIT {
 
     @Thorough
     @Test
-    void agentsMoveToFastdpWhenTheModuleAppears() {
+    void agentsMoveToADatapathWhenTheModuleAppears() {
         try (HiddenModule hidden = HiddenModule.hide(nodes.lab().directory("empty"))) {
             nodes.start(2, Set.of());
-            nodes.awaitEstablished("sleeve");
+            nodes.awaitEstablished("fastdp");
             assertThat(nodes.agent(1).log())
                     .as("%s", hidden)
-                    .contains("Bridge type is bridge (this kernel has no openvswitch");
+                    .contains("Bridge type is vxlan (this kernel has no openvswitch");
             assertThat(nodes.agent(1).http("/status").output()).contains("waiting for 'modprobe openvswitch'");
             GroupFrames.awaitReach(nodes.pods());
 
             nodes.agent(1).stop();
             nodes.relaunch(Environment.program(), 1, false);
-            nodes.awaitEstablished("sleeve");
+            nodes.awaitEstablished("fastdp");
             GroupFrames.awaitReach(nodes.pods());
         }
 
+        nodes.agents()
+                .forEach(agent -> Await.until(
+                        "a datapath",
+                        Lab.COMMAND_LIMIT,
+                        agent::log,
+                        () -> agent.log().contains("Sniffing traffic on datapath")));
         nodes.awaitEstablished("fastdp");
-
         GroupFrames.awaitReach(nodes.pods());
+        assertThat(nodes.lab().node(1).links()).noneMatch(link -> link.startsWith("vethwe-x"));
         nodes.agents().forEach(agent -> assertThat(agent.log()).containsOnlyOnce("Bridge type is bridged_fastdp"));
     }
 }

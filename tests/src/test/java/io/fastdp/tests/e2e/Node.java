@@ -169,6 +169,19 @@ final class Node {
                 .toList());
     }
 
+    /** What leads frames to other nodes: the flows, or without a datapath the forwarding entries of VXLAN devices. */
+    List<String> ways() {
+        if (!links().contains("vethwe-tunnels")) {
+            return flows();
+        }
+        return run("bridge", "fdb", "show", "br", "weave")
+                .orFail()
+                .output()
+                .lines()
+                .filter(entry -> entry.contains(" dev vethwe-x") && !entry.endsWith("master weave permanent"))
+                .toList();
+    }
+
     /** How many vports the datapath has. */
     int vports() {
         return look(client -> client.vports().list(datapath(client).index()).size());
@@ -247,6 +260,7 @@ final class Node {
 
     // Not by ovs-dpctl: merely opening a datapath with it changes how upcalls are dispatched.
     private <T> T look(Look<T> look) {
+        Environment.requireKernel();
         try (NetworkNamespace opened = NetworkNamespace.ofPath(namespace());
                 OdpClient client = OdpClient.open(opened.kernel())) {
             return look.at(client);

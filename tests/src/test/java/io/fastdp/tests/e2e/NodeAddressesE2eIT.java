@@ -18,7 +18,7 @@ class NodeAddressesE2eIT {
 
     @Test
     void nodesThatReportOneAddressWaitForOthersAndNameEachOther() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
             List<Node> nodes = List.of(lab.node(1), lab.node(2));
             for (Node node : nodes) {
@@ -48,7 +48,7 @@ class NodeAddressesE2eIT {
 
     @Test
     void podsTalkAgainAfterAllNodesHaveMoved() throws IOException {
-        try (Lab lab = Lab.openOnAnyKernel();
+        try (Lab lab = Lab.open();
                 FakeApiServer api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0)) {
             List<Node> nodes = List.of(lab.node(1), lab.node(2));
             nodes.forEach(node -> api.putNode(node.name(), node.address()));

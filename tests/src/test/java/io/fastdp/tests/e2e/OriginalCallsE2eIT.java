@@ -16,7 +16,7 @@ class OriginalCallsE2eIT {
 
     @Test
     void commandsDoWhatTheyDidOrSayWhatToDoInstead() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             lab.addNamespace("container");
             long container =
@@ -43,7 +43,7 @@ class OriginalCallsE2eIT {
                 .filter(flag -> flag.outcome().equals("no effect"))
                 .map(CallTable::call)
                 .toList();
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Files.deleteIfExists(LOG);
 
@@ -70,7 +70,7 @@ class OriginalCallsE2eIT {
     private static void checkMetric(Node node, CallTable metric, SoftAssertions all) {
         boolean present = switch (metric.outcome()) {
             case "never" -> false;
-            case "with a datapath" -> Environment.overlay().equals("fastdp");
+            case "with a datapath" -> Environment.hasOpenvswitch();
             default -> true;
         };
         String names = asked(node, "GET /metrics")

@@ -31,6 +31,13 @@ final class OriginalRouter {
         return Agent.of(node, node.start("agent", command.toArray(String[]::new)));
     }
 
+    /** A pod on its bridge, as its plugin would attach one. */
+    static TestPod pod(Node node, String name, String cidr) {
+        TestPod pod = OriginalPeer.pod(node, name, cidr);
+        Lab.ip("-n %s link set %s master weave", node.name(), name);
+        return pod;
+    }
+
     /** Its image has these iptables, and user-mode Linux no others. */
     private static Path tools(Lab lab) {
         Path tools = lab.directory("original-tools");

@@ -11,7 +11,7 @@ class OtherBridgeE2eIT {
 
     @Test
     void containersOfAJoinedBridgeAreInTheNetworkAsThemselves() {
-        try (Cluster cluster = Cluster.startOnAnyKernel(2, "--host-rules=auto")) {
+        try (Cluster cluster = Cluster.start(2, "--host-rules=auto")) {
             Node node = cluster.node(1);
             TestPod beside = dockerContainer(node);
             TestPod near = node.pod("near", "10.32.1.1/12");

@@ -19,7 +19,7 @@ class PackageE2eIT {
 
     @Test
     void aHostJoinsIsUpgradedAndPurged() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
             Agent peer = other.launch(List.of(node, other));
@@ -33,7 +33,7 @@ class PackageE2eIT {
             assertThat(Systemd.run(node, tools, PROGRAM + "/bootstrap-node", "--flags", flags, other.address()))
                     .contains("started the service fastdp", "the agent runs")
                     .doesNotContain("installed /opt/fastdp");
-            peer.awaitEstablished(Environment.overlay(), 1);
+            peer.awaitEstablished("fastdp", 1);
             lab.addNamespace("left");
             TestPod left = TestPod.existing(
                     lab,

@@ -56,7 +56,7 @@ class PageBench {
     /** Of the recorder, and of the hour of a hundred nodes: in processes that differ from an agent by their main class only. */
     @Test
     void memoryOfRecorderAndLastHour() {
-        try (Cluster cluster = Cluster.startOnAnyKernel(1)) {
+        try (Cluster cluster = Cluster.start(1)) {
             cluster.agent(1).awaitAnswer();
             List<Octets> measured = new ArrayList<>();
             for (int i = 0; i < PROCESSES; i++) {
@@ -109,9 +109,9 @@ class PageBench {
 
     @Test
     void anAgentAtRest() throws IOException {
-        try (Cluster cluster = Cluster.startOnAnyKernel(2)) {
+        try (Cluster cluster = Cluster.start(2)) {
             Agent agent = cluster.agent(1);
-            agent.awaitEstablished(Environment.overlay(), 1);
+            agent.awaitEstablished("fastdp", 1);
             Await.pause(Duration.ofSeconds(IDLE_SECONDS / 4));
 
             Shares rest = Shares.measure(agent, () -> {});

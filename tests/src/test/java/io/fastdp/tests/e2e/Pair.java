@@ -19,20 +19,15 @@ record Pair(Cluster cluster, TestPod left, TestPod right) implements AutoCloseab
         return of(Cluster.start(underlay, 2, flags));
     }
 
-    /** Without a datapath, on any kernel. */
+    /** Without a fast path. */
     static Pair startBySleeve(String... flags) {
         return of(Cluster.startBySleeve(2, flags), pair -> pair.left.awaitPing(pair.right, pair.cluster.agent(1)::log));
     }
 
-    /** With VXLAN devices, on any kernel. */
-    static Pair startByTunnels() {
-        return of(Cluster.startByTunnels(2), pair -> pair.left.awaitPing(pair.right, pair.cluster::logs));
-    }
-
     private static Pair of(Cluster cluster) {
         return of(cluster, pair -> {
-            cluster.awaitFlowsTo(pair.left, cluster.node(2));
-            cluster.awaitFlowsTo(pair.right, cluster.node(1));
+            cluster.awaitWayTo(pair.left, cluster.node(2));
+            cluster.awaitWayTo(pair.right, cluster.node(1));
         });
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** The MTU of pods: found where nothing says it, followed when paths change, and told to pods that send too much. */
+@EachKernel
 @SharedPair
 class PathMtuE2eIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -51,6 +53,7 @@ class PathMtuE2eIT {
     @Thorough
     @Test
     void encryptedJumboFramesReachPods() {
+        Assumptions.assumeTrue(Environment.encryptedOverlay().equals("fastdp"), "needs a kernel with ESP");
         try (Pair pair = Pair.start(9000, SharedPair.PASSWORD)) {
             assertFullSize(pair, 8916);
             awaitStatus(pair.cluster().agent(1), "PodMTU: 8916 (path to 00:00:00:00:00:02(node02) by VXLAN in ESP)");

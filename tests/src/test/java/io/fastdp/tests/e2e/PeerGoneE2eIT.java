@@ -24,7 +24,7 @@ class PeerGoneE2eIT {
 
     @Test
     void spaceOfDeadNodesComesBack() {
-        try (Cluster cluster = Cluster.startOnAnyKernel(3)) {
+        try (Cluster cluster = Cluster.start(3)) {
             List<Agent> survivors = cluster.agents().subList(0, 2);
             Agent mortal = cluster.agent(3);
             for (int cycle = 0; cycle < CYCLES; cycle++) {
@@ -38,7 +38,7 @@ class PeerGoneE2eIT {
 
                 assertThat(used(survivors)).isEqualTo(used);
                 mortal = cluster.node(4 + cycle).launch(List.of(cluster.node(1), cluster.node(2)));
-                mortal.awaitEstablished(Environment.overlay(), 2);
+                mortal.awaitEstablished("fastdp", 2);
             }
             assertThat(survivors)
                     .allSatisfy(agent -> assertThat(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
+import io.fastdp.controller.threads.Threads;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.MeshEnvironment;
 import io.fastdp.mesh.connection.ByteStream;
@@ -15,6 +16,7 @@ import io.fastdp.mesh.connection.PeerConnection;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.mesh.topology.DescriptionChange;
 import io.fastdp.mesh.wire.ChangeCodec;
 import io.fastdp.mesh.wire.Features;
@@ -44,7 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * All peers of a {@link LargeMesh} but the first, played for one real agent: each dials it, describes itself, announces its pods,
- * and keeps a path by sleeve alive. They share one address and one UDP socket, and forward nothing.
+ * and keeps paths by sleeve and VXLAN alive. They share one address and their UDP sockets, and forward nothing.
  */
 final class PlayedCluster implements AutoCloseable {
     /** As fast as an agent accepts connections. */
@@ -52,12 +54,16 @@ final class PlayedCluster implements AutoCloseable {
 
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
     private static final int ETHERNET_HEADER = 14;
+    private static final int VXLAN_HEADER = 8;
+    private static final int HAS_VNI = 0x0800_0000;
+    private static final int SHORT_ID_BITS = 12;
 
     private final int size;
     private final InetSocketAddress agent;
     private final NettyTransport transport = NettyTransport.open();
     private final MeshScheduler loop = transport.scheduler();
     private final DatagramSocket socket = new DatagramSocket();
+    private final DatagramSocket vxlan = new DatagramSocket(MeshConfig.DEFAULT_PORT + 1);
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
 
     /** To be called in the namespace that the peers are in. */
@@ -69,9 +75,8 @@ final class PlayedCluster implements AutoCloseable {
             peers.put((long) number, peer);
             loop.schedule(APART.multipliedBy(number), peer::dial);
         }
-        Thread thread = new Thread(this::answerProbes, "played-sleeve");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("played-sleeve", this::answerProbes);
+        Threads.start("played-vxlan", this::answerHeartbeats);
     }
 
     /** One more pod comes to a peer. */
@@ -101,9 +106,32 @@ final class PlayedCluster implements AutoCloseable {
         }
     }
 
+    private void answerHeartbeats() {
+        DatagramPacket packet = new DatagramPacket(new byte[1 << 16], 1 << 16);
+        ByteBuffer octets = ByteBuffer.wrap(packet.getData());
+        try {
+            while (true) {
+                vxlan.receive(packet);
+                // Its short id is its number.
+                Peer peer = peers.get((long) (octets.getInt(Integer.BYTES) >>> (Byte.SIZE + SHORT_ID_BITS)));
+                if (peer != null && octets.getLong(VXLAN_HEADER) == 0) {
+                    loop.execute(peer::acknowledge);
+                }
+            }
+        } catch (IOException e) {
+            assertThat(vxlan.isClosed()).as(e.toString()).isTrue();
+        }
+    }
+
+    /** So many more pods come to each peer, all at once. */
+    void addPodsToEach(int count) {
+        loop.execute(() -> peers.values().forEach(peer -> peer.announce(peer.pods + count)));
+    }
+
     @Override
     public void close() {
         socket.close();
+        vxlan.close();
         transport.close();
     }
 
@@ -113,6 +141,11 @@ final class PlayedCluster implements AutoCloseable {
         private final EndpointGossip endpoints;
         private int pods;
         private boolean heard;
+        private boolean heardByVxlan;
+
+        /** That of the agent, if it offers the fast overlay. */
+        private Optional<ShortId> fast = Optional.empty();
+
         private PeerConnection connection;
 
         Peer(int number, int pods) {
@@ -128,7 +161,7 @@ final class PlayedCluster implements AutoCloseable {
                     LargeMesh.peer(number, size).summary(),
                     0,
                     false,
-                    Optional.of("sleeve"),
+                    Optional.of("fastdp sleeve"),
                     Map.of(MeshConfig.COMPARES_STATES, "1"));
             IntroductionSettings settings = new IntroductionSettings(
                     true,
@@ -142,6 +175,11 @@ final class PlayedCluster implements AutoCloseable {
 
         @Override
         public void onIntroduced(PeerConnection introduced, Introduced agentSays) {
+            Features theirs = agentSays.features();
+            if (theirs.overlays().orElse("").contains("fastdp")) {
+                fast = theirs.peer().shortId();
+            }
+
             beat(agentSays.features().connectionId());
 
             ChangeCodec.Entry whole = new ChangeCodec.Entry(DescriptionChange.of(LargeMesh.peer(number, size)), true);
@@ -158,10 +196,34 @@ final class PlayedCluster implements AutoCloseable {
             writer.append(1, SpecialFrame.heartbeat(connectionUid));
             try {
                 socket.send(new DatagramPacket(packet.array(), writer.end(), agent));
+                if (fast.isPresent()) {
+                    byte[] heartbeat = heartbeat(fast.get(), connectionUid);
+                    vxlan.send(
+                            new DatagramPacket(heartbeat, heartbeat.length, agent.getAddress(), vxlan.getLocalPort()));
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            loop.schedule(heard ? HEARTBEAT : APART, () -> beat(connectionUid));
+            loop.schedule(heard && (heardByVxlan || fast.isEmpty()) ? HEARTBEAT : APART, () -> beat(connectionUid));
+        }
+
+        private byte[] heartbeat(ShortId to, long connectionUid) {
+            int length = OriginalFastdp.MTU + ETHERNET_HEADER;
+            return ByteBuffer.allocate(VXLAN_HEADER + length)
+                    .putInt(HAS_VNI)
+                    .putInt((number | to.value() << SHORT_ID_BITS) << Byte.SIZE)
+                    .position(VXLAN_HEADER + ETHERNET_HEADER)
+                    .putLong(connectionUid)
+                    .putShort((short) length)
+                    .array();
+        }
+
+        /** A heartbeat has come by VXLAN. */
+        void acknowledge() {
+            if (!heardByVxlan) {
+                heardByVxlan = true;
+                connection.send(new ProtocolMessage.OverlayControl(0, 0, Octets.of(new byte[0])));
+            }
         }
 
         void answer(int length) {
@@ -174,7 +236,8 @@ final class PlayedCluster implements AutoCloseable {
         }
 
         private void tell(ControlMessage message) {
-            connection.send(new ProtocolMessage.OverlayControl(0, message.tag(), Octets.of(message.body())));
+            connection.send(new ProtocolMessage.OverlayControl(
+                    fast.isPresent() ? 1 : 0, message.tag(), Octets.of(message.body())));
         }
 
         void announce(int count) {

@@ -195,6 +195,7 @@ class PolicyAgentE2eIT {
                     () -> PolicyTakeoverE2eIT.leftovers(node)
                             + kubernetes.agent().log(),
                     () -> PolicyTakeoverE2eIT.leftovers(node).contains("-j WEAVE-NPC\n"));
+            awaitBridgeType(kubernetes.agent(), "bridge");
             assertThat(node.run("nft", "list", "tables").output()).doesNotContain("fastdp-policy");
             TestPod db = kubernetes.run("db-0");
             TestPod web = kubernetes.run("web-0");
@@ -202,10 +203,21 @@ class PolicyAgentE2eIT {
 
             kubernetes.api().delete("pods", "kube-system", "weave-net-x");
 
-            kubernetes.awaitStatus("Status: in force");
+            kubernetes.awaitEnforced();
+            awaitBridgeType(kubernetes.agent(), "vxlan");
             web.awaitPing(db, kubernetes::status);
             assertThat(kubernetes.run("other-0").reaches(db)).isFalse();
         }
+    }
+
+    /** A node without openvswitch has VXLAN devices only while {@code weave-npc} is not in charge. */
+    private static void awaitBridgeType(Agent agent, String type) {
+        String line = Environment.hasOpenvswitch() ? "Service: network-policy" : "BridgeType: " + type;
+        Await.until(
+                line,
+                Lab.COMMAND_LIMIT,
+                agent::log,
+                () -> agent.http("/status").output().contains(line));
     }
 
     /** By {@code kubectl rollout undo}: our tables would close the pods that come, of which they never hear. */
@@ -262,10 +274,15 @@ class PolicyAgentE2eIT {
                 kubernetes.awaitEnforced();
 
                 web.awaitPing(db, kubernetes::status);
+                String blocked = "shop/other-0 to shop/db-0, ingress isolated by shop/db: no rule matches";
+                Await.until(
+                        blocked,
+                        Lab.COMMAND_LIMIT,
+                        kubernetes.agent()::log,
+                        () -> kubernetes.agent().log().contains(blocked));
                 assertThat(refused.end()).as("of " + refused.tried()).isZero();
             }
-            assertThat(kubernetes.agent().log())
-                    .contains("shop/other-0 to shop/db-0, ingress isolated by shop/db: no rule matches");
+            assertThat(kubernetes.agent().log()).doesNotContain("ERRO");
         }
     }
 }

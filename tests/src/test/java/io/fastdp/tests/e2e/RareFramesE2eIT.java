@@ -35,8 +35,8 @@ class RareFramesE2eIT {
                     cluster,
                     cluster.node(1).pod("one", "10.32.1.11/12"),
                     cluster.node(2).pod("two", "10.32.2.11/12"));
-            cluster.awaitFlowsTo(ends.one, cluster.node(2));
-            cluster.awaitFlowsTo(ends.two, cluster.node(1));
+            cluster.awaitWayTo(ends.one, cluster.node(2));
+            cluster.awaitWayTo(ends.two, cluster.node(1));
             return ends;
         }
 

@@ -46,7 +46,7 @@ class RealKubernetesE2eIT {
               ingress: [{from: [{podSelector: {matchLabels: {app: client}}}]}]
             """;
 
-    private final Lab lab = Lab.openOnAnyKernel();
+    private final Lab lab = Lab.open();
     private RealKubernetes kubernetes;
 
     @BeforeEach
@@ -82,6 +82,7 @@ class RealKubernetesE2eIT {
         kubernetes.awaitVerdicts(isolated);
 
         deleteManifest();
+        acrossNodes.endWithoutLoss(kubernetes::logs);
         onOneNode.endWithoutLoss(kubernetes::logs);
     }
 

@@ -23,8 +23,8 @@ class RelayE2eIT {
         one = cluster.node(1).pod("one", "10.32.1.1/12");
         two = cluster.node(2).pod("two", "10.32.2.1/12");
         three = cluster.node(3).pod("three", "10.32.3.1/12");
-        cluster.awaitFlowsTo(three, cluster.node(1));
-        cluster.awaitFlowsTo(one, cluster.node(3));
+        cluster.awaitWayTo(three, cluster.node(1));
+        cluster.awaitWayTo(one, cluster.node(3));
     }
 
     @AfterAll

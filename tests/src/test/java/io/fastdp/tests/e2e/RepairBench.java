@@ -14,7 +14,7 @@ class RepairBench {
 
     @Test
     void changesOfTheHost() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
             Agent agent = node.launch(List.of(node, other), FLAGS);
@@ -42,7 +42,7 @@ class RepairBench {
     @Test
     void changesOfRules() {
         for (String kept : List.of("legacy", "nftables")) {
-            try (Lab lab = Lab.openOnAnyKernel()) {
+            try (Lab lab = Lab.open()) {
                 Node node = lab.node(1);
                 Agent agent =
                         node.launch(List.of(), "--no-fastdp", "--host-rules=" + kept, "--ipalloc-init=consensus=1");

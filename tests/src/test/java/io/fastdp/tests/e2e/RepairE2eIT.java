@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Other programs and people change what the agent made; it is as before soon, and pods talk. */
 @AnyKernel
@@ -12,16 +13,17 @@ class RepairE2eIT {
     /** It looks every few seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    @Test
-    void whatIsTakenAwayOrChangedIsBackAndTold() {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+    @ParameterizedTest
+    @CsvSource({"--no-fastdp, sleeve", "--no-openvswitch, fastdp"})
+    void whatIsTakenAwayOrChangedIsBackAndTold(String type, String overlay) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Node other = lab.node(2);
             // Which follows the path else, a moment after the start.
             String mtu = "--mtu=1400";
-            Agent agent = node.launch(List.of(node, other), "--no-fastdp", mtu);
-            other.launch(List.of(node, other), "--no-fastdp", mtu).awaitEstablished("sleeve", 1);
-            agent.awaitEstablished("sleeve", 1);
+            Agent agent = node.launch(List.of(node, other), type, mtu);
+            other.launch(List.of(node, other), type, mtu).awaitEstablished(overlay, 1);
+            agent.awaitEstablished(overlay, 1);
             node.fastdp("expose", "10.32.0.100/12").orFail();
             TestPod one = node.pod("one", "10.32.1.1/12");
             TestPod two = other.pod("two", "10.32.2.1/12");
@@ -46,6 +48,11 @@ class RepairE2eIT {
             assertThat(agent.log()).contains("Another program changed weave; it is as before");
 
             whileItIsChangedAgainAndAgainTheStatusSaysSo(node, agent);
+            node.run("ip", "link", "del", "vethwe-bridge").orFail();
+            Await.until("the pair", LIMIT, agent::log, () -> node.links().contains("vethwe-bridge"));
+            agent.awaitReady();
+            one.awaitPing(two, agent::log);
+
             node.run("ip", "link", "del", "weave").orFail();
 
             Await.until("the bridge", LIMIT, agent::log, () -> node.links().contains("weave"));

@@ -31,7 +31,7 @@ class ReplaceWeaveNetE2eIT {
 
     @Test
     void itsAddressesAreKeptInAndBack() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Path tools = Systemd.tools(lab);
             Path docker = Files.writeString(tools.resolve("docker"), DOCKER.formatted(RANGE));

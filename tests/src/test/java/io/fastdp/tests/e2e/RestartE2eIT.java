@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * An agent ends and comes back; containers do not notice. Frames in ESP are the subject of {@link EncryptedE2eIT}, those by sleeve of
  * {@link SleeveOnlyE2eIT}.
  */
+@EachKernel
 @SharedPair
 class RestartE2eIT {
 
@@ -24,7 +25,7 @@ class RestartE2eIT {
         Cluster cluster = pair.cluster();
         Agent other = cluster.agent(2);
         SteadyPing ping = SteadyPing.start(pair.left(), pair.right());
-        int flows = cluster.node(1).flows().size();
+        int ways = cluster.node(1).ways().size();
 
         cluster.agent(1).kill();
         Await.until(
@@ -37,7 +38,7 @@ class RestartE2eIT {
                                 + " frames are still sent.*")));
         Await.pause(Duration.ofSeconds(SECONDS_DEAD));
         ping.awaitAnswers(20, cluster::logs);
-        assertThat(cluster.node(1).flows()).as("flows without an agent").hasSize(flows);
+        assertThat(cluster.node(1).ways()).as("without an agent").hasSize(ways);
 
         cluster.relaunch(1).awaitEstablished("fastdp", 1);
 
@@ -48,20 +49,6 @@ class RestartE2eIT {
                 () -> !other.connections().contains(" held "));
         ping.awaitAnswers(20, cluster::logs);
         ping.endWithoutLoss(cluster::logs);
-    }
-
-    /** Its router ends at a flow for frames without an EtherType. */
-    @Test
-    void agentThatEndsLeavesNoFlowThatTheOriginalCannotRead(Pair pair) {
-        Cluster cluster = pair.cluster();
-        Node node = cluster.node(1);
-        assertThat(node.flows()).anyMatch(flow -> flow.contains("eth_type(0/0xffff)"));
-
-        cluster.agent(1).stop();
-
-        assertThat(node.flows()).isNotEmpty().noneMatch(flow -> flow.contains("eth_type(0/0xffff)"));
-        pair.left().awaitPing(pair.right(), cluster::logs);
-        cluster.relaunch(1).awaitEstablished("fastdp", 1);
     }
 
     @Thorough

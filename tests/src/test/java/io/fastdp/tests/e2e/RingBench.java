@@ -21,7 +21,7 @@ class RingBench {
 
     @Test
     void spaceOfDeadNodes() {
-        try (Cluster cluster = Cluster.startOnAnyKernel(3)) {
+        try (Cluster cluster = Cluster.start(3)) {
             List<Agent> survivors = cluster.agents().subList(0, 2);
             Agent mortal = cluster.agent(3);
             double heard = 0;
@@ -41,7 +41,7 @@ class RingBench {
                 }
                 dead.lab().remove(dead);
                 mortal = cluster.node(4 + death).launch(List.of(cluster.node(1), cluster.node(2)));
-                mortal.awaitEstablished(Environment.overlay(), 2);
+                mortal.awaitEstablished("fastdp", 2);
             }
             record("space of a dead node is back after", heard, Goal.atMost(60));
             if (DEATHS > 1) {

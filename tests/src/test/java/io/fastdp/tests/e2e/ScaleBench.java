@@ -52,13 +52,10 @@ class ScaleBench {
     @ParameterizedTest
     @ValueSource(ints = {10, 100, 500})
     void oneAgentAmongPlayedOnes(int size) {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            String seeds = IntStream.rangeClosed(1, size)
-                    .mapToObj(number -> PeerName.of(number).toString())
-                    .collect(Collectors.joining(","));
-            Agent agent = node.launch(List.of(), "--no-fastdp", "--no-discovery", "--ipalloc-init=seed=" + seeds);
-            agent.awaitAnswer();
+            Agent agent = launchFirst(node, size, "--no-fastdp");
+
             try (PlayedCluster others = lab.node(2).inside(() -> new PlayedCluster(node, size, PODS))) {
                 Await.until(
                         "all pods",
@@ -71,6 +68,59 @@ class ScaleBench {
                         .hasSize(size - 1);
             }
         }
+    }
+
+    private static Agent launchFirst(Node node, int size, String type) {
+        String seeds = IntStream.rangeClosed(1, size)
+                .mapToObj(number -> PeerName.of(number).toString())
+                .collect(Collectors.joining(","));
+        Agent agent = node.launch(List.of(), type, "--no-discovery", "--ipalloc-init=seed=" + seeds);
+        agent.awaitAnswer();
+        return agent;
+    }
+
+    @Test
+    void vxlanDevicesForPlayedAgents() {
+        int size = 501;
+        int pods = 20;
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Agent agent = launchFirst(node, size, "--no-openvswitch");
+            try (PlayedCluster others = lab.node(2).inside(() -> new PlayedCluster(node, size, 1))) {
+                Await.until("a device for each", Duration.ofMinutes(3), agent::log, () -> {
+                    Await.pause(Duration.ofSeconds(2));
+                    return entries(node) == size - 1;
+                });
+                String what = "VXLAN devices for 500 peers: ";
+                Figures.record(Subject.NODES, what + "processor time until all are there", seconds(agent), "s");
+                Await.pause(Duration.ofSeconds(15));
+
+                others.addPodsToEach(pods);
+                Duration added = Await.until(
+                        "all pods", Lab.COMMAND_LIMIT, agent::log, () -> entries(node) == (size - 1L) * (pods + 1));
+
+                Figures.record(
+                        Subject.NODES, what + "10 000 pods are added in", added.toMillis() / 1e3, "s", Goal.atMost(2));
+                Await.pause(Duration.ofSeconds(15));
+                double before = seconds(agent);
+                Await.pause(Duration.ofMinutes(1));
+                Figures.record(
+                        Subject.NODES,
+                        what + "share of a processor at rest",
+                        (seconds(agent) - before) / 60 * 100,
+                        "%");
+                Figures.record(Subject.NODES, what + "memory", agent.weight().residentMebibytes(), "MiB");
+                assertThat(agent.connections().lines().filter(line -> line.contains("established fastdp")))
+                        .hasSize(size - 1);
+            }
+        }
+    }
+
+    /** Containers that the bridge knows behind VXLAN devices. */
+    private static long entries(Node node) {
+        return node.ways().stream()
+                .filter(way -> way.contains(" master weave static"))
+                .count();
     }
 
     private static void measure(Agent agent, PlayedCluster others, int size) {
@@ -117,7 +167,7 @@ class ScaleBench {
     @ParameterizedTest
     @ValueSource(ints = {20, 40})
     void realAgentsStartAtOnce(int size) {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             List<Node> nodes =
                     IntStream.rangeClosed(1, size).mapToObj(lab::node).toList();
             long start = System.nanoTime();

@@ -16,7 +16,7 @@ class SleeveOnlyE2eIT {
 
     @BeforeEach
     void open() {
-        nodes = new MixedNodes(Lab.openOnAnyKernel());
+        nodes = new MixedNodes(Lab.open());
     }
 
     @AfterEach

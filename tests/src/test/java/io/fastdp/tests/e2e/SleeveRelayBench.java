@@ -9,7 +9,7 @@ class SleeveRelayBench {
 
     @Test
     void tcpThroughRelay() {
-        try (MixedNodes nodes = new MixedNodes(Lab.openOnAnyKernel())) {
+        try (MixedNodes nodes = new MixedNodes(Lab.open())) {
             nodes.startLine(Set.of(1, 2, 3));
             nodes.pod(1).awaitPing(nodes.pod(3), nodes.agent(2)::log);
             TcpPath.serveIperf(nodes.pod(3));

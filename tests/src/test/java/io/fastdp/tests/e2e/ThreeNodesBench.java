@@ -38,8 +38,8 @@ class ThreeNodesBench {
         cluster = Cluster.start(3);
         one = cluster.node(1).pod("one", "10.32.1.1/12");
         two = cluster.node(2).pod("two", "10.32.2.1/12");
-        cluster.awaitFlowsTo(one, cluster.node(2));
-        cluster.awaitFlowsTo(two, cluster.node(1));
+        cluster.awaitWayTo(one, cluster.node(2));
+        cluster.awaitWayTo(two, cluster.node(1));
     }
 
     @AfterAll
@@ -137,7 +137,7 @@ class ThreeNodesBench {
     void tenThousandEndpoints() throws IOException {
         cluster.agent(3).stop();
         TestPod crowd = cluster.node(2).pod("crowd", "10.32.2.2/12");
-        cluster.awaitFlowsTo(crowd, cluster.node(1));
+        cluster.awaitWayTo(crowd, cluster.node(1));
         Agent agent = cluster.agent(1);
         double residentBefore = agent.weight().residentMebibytes();
         long start = System.nanoTime();

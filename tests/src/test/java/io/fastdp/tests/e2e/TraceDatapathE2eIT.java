@@ -28,7 +28,7 @@ class TraceDatapathE2eIT {
         Node other = pair.cluster().node(2);
         List<TestPod> near = List.of(pair.left(), node.pod("near", "10.32.1.2/12"));
         List<TestPod> far = List.of(pair.right(), other.pod("far", "10.32.2.2/12"));
-        far.forEach(pod -> pair.cluster().awaitFlowsTo(pod, node));
+        far.forEach(pod -> pair.cluster().awaitWayTo(pod, node));
         Stream.concat(near.stream(), far.stream()).forEach(TestPod::addIpv6);
 
         assertThat(new TraceSituations(node, other, near, far, List.of(), random -> {})

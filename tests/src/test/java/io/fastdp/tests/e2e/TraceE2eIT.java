@@ -47,8 +47,8 @@ class TraceE2eIT {
             KubernetesNode other = new KubernetesNode(cluster);
             cluster.launch();
             other.launch();
-            cluster.agent().awaitEstablished(Environment.overlay(), 1);
-            other.agent().awaitEstablished(Environment.overlay(), 1);
+            cluster.agent().awaitEstablished("fastdp", 1);
+            other.agent().awaitEstablished("fastdp", 1);
             TestPod client = cluster.run("web-0");
             List<TestPod> servers = List.of(cluster.run("db-0"), cluster.run("db-1"), other.run("db-2"));
             Service service = new Service("10.96.0.1", servers);
@@ -124,7 +124,7 @@ class TraceE2eIT {
             List<TestPod> far = new ArrayList<>();
             for (KubernetesNode each : List.of(first, second)) {
                 each.awaitEnforced();
-                each.agent().awaitEstablished(Environment.overlay(), 1);
+                each.agent().awaitEstablished("fastdp", 1);
             }
             for (String app : APPS) {
                 near.add(run(first, app + "-0"));

@@ -182,7 +182,7 @@ record TraceSituations(
     /** The programs for the rules that this kernel has. */
     private static String iptables(String rule, boolean ipv6) {
         return (ipv6 ? "ip6tables" : "iptables")
-                + (Environment.overlay().equals("fastdp") && !Environment.isEmulated() ? "-legacy " : " ")
+                + (Environment.hasOpenvswitch() && !Environment.isEmulated() ? "-legacy " : " ")
                 + rule;
     }
 

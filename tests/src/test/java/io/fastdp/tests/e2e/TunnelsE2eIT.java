@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,14 +10,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /** Nodes whose kernel forwards by VXLAN devices, without openvswitch. Each test starts two or three agents. */
 @AnyKernel
 class TunnelsE2eIT {
+    /** Names the variable with the path of a program that knows no VXLAN devices. */
+    private static final String EARLIER = "FASTDP_E2E_EARLIER";
+
     private static final String TUNNELS = "--no-openvswitch";
     private static final String SLEEVE = "--no-fastdp";
 
-    private final Lab lab = Lab.openOnAnyKernel();
+    private final Lab lab = Lab.open();
     private final Map<Integer, Agent> agents = new TreeMap<>();
     private final List<TestPod> pods = new ArrayList<>();
 
@@ -33,6 +38,8 @@ class TunnelsE2eIT {
         GroupFrames.assertEachOnce(pods);
         assertThat(agents.get(1).http("/status").output())
                 .contains("BridgeType: vxlan (started with --no-openvswitch)");
+        assertThat(agents.get(1).http("/status/page").output()).contains("vxlan (started with --no-openvswitch)");
+        assertThat(agents.get(1).metric("fastdp_vxlan_devices_working")).isOne();
         Await.until("the saved path", Lab.COMMAND_LIMIT, this::logs, () -> isSaved(1, 2) && isSaved(2, 1));
 
         SteadyPing ping = SteadyPing.start(pod(1), pod(2));
@@ -164,6 +171,24 @@ class TunnelsE2eIT {
 
         lab.node(2).fastdp("reset").orFail();
         assertThat(lab.node(2).links()).noneMatch(link -> link.startsWith("vethwe"));
+    }
+
+    @Test
+    @EnabledIfEnvironmentVariable(named = EARLIER, matches = ".+")
+    void earlierReleaseFindsNoTunnelsAfterAKill() {
+        start(TUNNELS, TUNNELS);
+        awaitEstablished(1, "fastdp", 1);
+        awaitCarried(1, 2);
+
+        agents.get(2).kill();
+        agents.put(2, Agent.launch(Path.of(System.getenv(EARLIER)), lab.node(2), List.of(lab.node(1))));
+
+        awaitEstablished(2, "", 1);
+        awaitCarried(1, 2);
+        assertThat(tunnels(2)).isEmpty();
+        assertThat(agents.get(2).metric("fastdp_endpoints{where=\"local\"}"))
+                .isEqualTo(agents.get(1).metric("fastdp_endpoints{where=\"local\"}"));
+        assertThat(logs()).doesNotContain("moved from here");
     }
 
     private void startLine(String... types) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class VerifyE2eIT {
     @Test
     void blockedPairIsFoundAndNothingStays() {
-        try (Cluster cluster = Cluster.startOnAnyKernel(3, "--host-rules=auto")) {
+        try (Cluster cluster = Cluster.start(3, "--host-rules=auto")) {
             Node node = cluster.node(1);
             node.run("sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
             node.fastdp("expose").orFail();

@@ -12,7 +12,7 @@ class WeaveCommandE2eIT {
 
     @Test
     void launchLeavesAnAgentBehindThatStopEnds() throws Exception {
-        try (Lab lab = Lab.openOnAnyKernel()) {
+        try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             String[] launch = {
                 "launch",

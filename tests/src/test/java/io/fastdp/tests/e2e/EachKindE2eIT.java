@@ -1,0 +1,50 @@
+package io.fastdp.tests.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Nodes of every kind in one mesh, on a kernel that has openvswitch and ESP. Each test starts three agents in user-mode Linux. */
+class EachKindE2eIT {
+    private final EachKind mesh = new EachKind();
+
+    @AfterEach
+    void close() {
+        mesh.close();
+    }
+
+    @Test
+    void withAPasswordAllTalkAndNoFrameLeavesInTheClear() {
+        Running plain = mesh.node(1).capture("udp port 6784");
+        Running esp = mesh.node(1).capture("esp");
+
+        assertAllTalk(List.of(SharedPair.PASSWORD));
+
+        assertThat(Node.packets(esp)).isNotEmpty();
+        assertThat(Node.packets(plain)).isEmpty();
+    }
+
+    @Thorough
+    @Test
+    void withoutAPasswordAllTalk() {
+        assertAllTalk(List.of());
+    }
+
+    private void assertAllTalk(List<String> flags) {
+        mesh.start(flags);
+
+        List<TestPod> pods = mesh.pods();
+        for (int from = 0; from < pods.size(); from++) {
+            for (TestPod to : pods.subList(from + 1, pods.size())) {
+                pods.get(from).awaitPing(to, mesh::logs);
+                pods.get(from).awaitTcp(to, mesh::logs);
+            }
+        }
+        GroupFrames.assertEachOnce(pods);
+        assertThat(mesh.node(0).links()).contains("datapath");
+        assertThat(mesh.node(1).ways())
+                .anyMatch(way -> way.startsWith(pods.get(0).mac() + " dev vethwe-x"));
+    }
+}
