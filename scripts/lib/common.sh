@@ -43,6 +43,7 @@ install_packages() (
         rm -f "$log"
         # Nor does one begin with the next boot.
         case " $* " in *" prometheus "*) systemctl disable prometheus >/dev/null 2>&1 || : ;; esac
+        case " $* " in *" docker.io "*) systemctl disable docker.service docker.socket >/dev/null 2>&1 || : ;; esac
         case " $* " in *" network-manager "*) systemctl disable NetworkManager NetworkManager-wait-online >/dev/null 2>&1 || : ;; esac
     else
         tail -n 20 "$log" >&2

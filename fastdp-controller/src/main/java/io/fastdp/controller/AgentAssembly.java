@@ -35,6 +35,7 @@ import io.fastdp.controller.http.HttpApi;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.UpcallClaim;
 import io.fastdp.controller.mtu.PodMtuKeeper;
+import io.fastdp.controller.names.NameService;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.questions.Questions;
 import io.fastdp.controller.recorder.ForwardingChanges;
@@ -120,6 +121,8 @@ final class AgentAssembly {
         NodeDevices node = NodeDevices.open(config, self, kernel, parts, containers.writeLock(), clock);
         BridgePlan plan = node.plan();
         boolean fresh = node.setup().detect(plan.bridge(), plan.datapath()) == BridgeType.NONE;
+        // Its lock tells of another agent, whose devices must not be changed.
+        Optional<AllocationStore> store = fresh ? Optional.empty() : openStore();
         try {
             encryption.closePort();
             BridgeState bridge = node.setup().ensure(plan);
@@ -133,7 +136,7 @@ final class AgentAssembly {
                             ? "Communication between peers via untrusted networks is encrypted."
                             : "Communication between peers is unencrypted.");
             LOG.info("Our name is {}({})", self, config.identity().nickName());
-            return assemble(node, bridge, api);
+            return assemble(node, bridge, fresh ? openStore() : store, api);
         } catch (IOException | RuntimeException e) {
             if (fresh) {
                 parts.close();
@@ -152,8 +155,8 @@ final class AgentAssembly {
         }
     }
 
-    private RunningAgent assemble(NodeDevices node, BridgeState bridge, HttpApi api) throws IOException {
-        Optional<AllocationStore> store = openStore();
+    private RunningAgent assemble(NodeDevices node, BridgeState bridge, Optional<AllocationStore> store, HttpApi api)
+            throws IOException {
         StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + "state.json"));
         Optional<RunningDatapath> datapath = datapath(bridge, node.upcalls());
         Function<RouteNetlink, Attacher> attachers = attachers(datapath, node.upcalls());
@@ -283,6 +286,7 @@ final class AgentAssembly {
                         queue,
                         moves,
                         forwarder.overlay()::renewals),
+                names(mesh),
                 new HostOfPolicies(
                         kernel,
                         host.bridge().type(),
@@ -457,6 +461,12 @@ final class AgentAssembly {
                     ports,
                     new AnnouncedAddresses(loop::state, programmer, host::search)));
         }
+    }
+
+    private Optional<NameService> names(Mesh mesh) {
+        return config.names()
+                .map(options -> parts.add(
+                        NameService.start(options, self, mesh, config.identity().dbPrefix())));
     }
 
     private DeviceKeeper devices(NodeDevices node, BridgeState bridge, Mesh mesh) {

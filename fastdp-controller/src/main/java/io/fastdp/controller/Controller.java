@@ -12,6 +12,7 @@ import io.fastdp.controller.cni.RebootLeftovers;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.controller.docker.DockerHost;
 import io.fastdp.controller.doctor.Doctor;
 import io.fastdp.controller.doctor.FindingsAnswerer;
 import io.fastdp.controller.http.DoctorPages;
@@ -193,6 +194,12 @@ public final class Controller {
             board.running(agent);
             api.beginHistory();
             answerOthers(agent, findings, board);
+            if (config.docker().isPresent()) {
+                board.withDocker(
+                        parts.add(DockerHost.start(
+                                config.docker().get(), agent.attachments(), agent.plugging(), agent.names()))
+                                ::problems);
+            }
             if (config.listeners().cni().isPresent()) {
                 parts.add(CniSocket.open(config.listeners().cni().get(), agent.attachments(), board::added));
                 parts.add(RebootLeftovers.start(

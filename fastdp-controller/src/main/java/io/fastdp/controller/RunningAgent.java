@@ -3,6 +3,7 @@ package io.fastdp.controller;
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.bridge.Exposing;
 import io.fastdp.controller.bridge.Plugging;
+import io.fastdp.controller.names.NameService;
 import io.fastdp.controller.policy.PolicyHost;
 import io.fastdp.controller.questions.Questions;
 import io.fastdp.mesh.Mesh;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
  * @param attachments attaches containers and this host
  * @param plugging joins other bridges
  * @param exposing the addresses of the bridge and the host's rules
+ * @param names the name server, if it is on
  * @param policyHost this node for network policies
  * @param hang why the agent loop hangs, if it does
  * @param leave hands the addresses over, tells the peers that this node leaves for good, and ends the agent
@@ -28,6 +30,7 @@ record RunningAgent(
         Exposing exposing,
         StatusView status,
         CounterView counters,
+        Optional<NameService> names,
         PolicyHost policyHost,
         Supplier<Optional<String>> hang,
         Runnable leave) {}

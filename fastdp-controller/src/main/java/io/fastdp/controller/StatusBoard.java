@@ -7,6 +7,8 @@ import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.controller.names.NameService;
+import io.fastdp.controller.names.NameStatus;
 import io.fastdp.controller.policy.PolicyControl;
 import io.fastdp.controller.policy.PolicyStatus;
 import io.fastdp.controller.questions.Questions;
@@ -35,6 +37,8 @@ final class StatusBoard implements AgentControl {
 
     private final AtomicReference<Optional<PolicyControl>> policies = new AtomicReference<>(Optional.empty());
 
+    private volatile Supplier<List<String>> docker = List::of;
+
     /**
      * Of an agent that does not run yet.
      *
@@ -58,6 +62,11 @@ final class StatusBoard implements AgentControl {
         policies.set(Optional.of(enforced));
     }
 
+    /** From now on these are among the problems. */
+    void withDocker(Supplier<List<String>> problems) {
+        docker = problems;
+    }
+
     private Optional<RunningAgent> agent() {
         Optional<RunningAgent> current = agent.get();
         return current == null ? Optional.empty() : current;
@@ -72,10 +81,17 @@ final class StatusBoard implements AgentControl {
 
     private AgentStatus status(RunningAgent running) {
         Optional<PolicyStatus> enforced = policies().map(PolicyControl::status);
-        AgentStatus plain = running.status().status(version);
+        AgentStatus own = running.status().status(version);
+        Optional<NameStatus> names = running.names().map(NameService::status);
+        AgentStatus plain = names.map(own::with).orElse(own);
         AgentStatus status = enforced.map(plain::with)
                 .orElse(plain)
-                .withProblems(Stream.concat(plain.problems().stream(), companion.problems(plain).stream())
+                .withProblems(Stream.of(
+                                plain.problems(),
+                                companion.problems(plain),
+                                names.map(NameStatus::problems).orElse(List.of()),
+                                docker.get())
+                        .flatMap(List::stream)
                         .toList());
         return running.status()
                 .trouble()
@@ -103,6 +119,11 @@ final class StatusBoard implements AgentControl {
     @Override
     public Optional<PolicyControl> policies() {
         return Objects.requireNonNull(policies.get());
+    }
+
+    @Override
+    public Optional<NameService> names() {
+        return agent().flatMap(RunningAgent::names);
     }
 
     @Override

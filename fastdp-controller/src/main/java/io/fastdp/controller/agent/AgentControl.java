@@ -1,6 +1,7 @@
 package io.fastdp.controller.agent;
 
 import io.fastdp.controller.bridge.Attachments;
+import io.fastdp.controller.names.NameService;
 import io.fastdp.controller.policy.PolicyControl;
 import io.fastdp.controller.questions.Questions;
 import io.fastdp.ipam.service.AddressControl;
@@ -26,6 +27,11 @@ public interface AgentControl {
 
     /** Network policies, if this agent enforces them. */
     default Optional<PolicyControl> policies() {
+        return Optional.empty();
+    }
+
+    /** The name server, if it is on. */
+    default Optional<NameService> names() {
         return Optional.empty();
     }
 

@@ -1,6 +1,7 @@
 package io.fastdp.controller.agent;
 
 import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.names.NameStatus;
 import io.fastdp.controller.policy.PolicyStatus;
 import io.fastdp.controller.rules.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
  * @param problems what was logged as a failure and still holds, a line each
  * @param parts what the agent has on this host, if it said so
  * @param policies Kubernetes' network policies, if the agent enforces them
+ * @param names the name server, if it is on
  */
 public record AgentStatus(
         String version,
@@ -34,7 +36,8 @@ public record AgentStatus(
         Optional<RulesStatus> rules,
         List<String> problems,
         Optional<HostParts> parts,
-        Optional<PolicyStatus> policies) {
+        Optional<PolicyStatus> policies,
+        Optional<NameStatus> names) {
 
     /** Copies the lines. */
     public AgentStatus {
@@ -55,6 +58,7 @@ public record AgentStatus(
                 Optional.empty(),
                 List.of(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -67,6 +71,7 @@ public record AgentStatus(
         private List<String> problems;
         private Optional<HostParts> parts;
         private Optional<PolicyStatus> policies;
+        private Optional<NameStatus> names;
 
         Copy(AgentStatus of) {
             ready = of.ready;
@@ -76,6 +81,7 @@ public record AgentStatus(
             problems = of.problems;
             parts = of.parts;
             policies = of.policies;
+            names = of.names;
         }
     }
 
@@ -93,7 +99,8 @@ public record AgentStatus(
                 copy.rules,
                 copy.problems,
                 copy.parts,
-                copy.policies);
+                copy.policies,
+                copy.names);
     }
 
     /** The same with address allocation. */
@@ -127,6 +134,11 @@ public record AgentStatus(
     /** The same of an agent that enforces network policies. */
     public AgentStatus with(PolicyStatus status) {
         return with(copy -> copy.policies = Optional.of(status));
+    }
+
+    /** The same of an agent with a name server. */
+    public AgentStatus with(NameStatus status) {
+        return with(copy -> copy.names = Optional.of(status));
     }
 
     /** What is shown before the agent has published anything. */

@@ -309,6 +309,10 @@ public final class Attacher {
         });
     }
 
+    OfferedPairs offered() throws IOException {
+        return new OfferedPairs(route, bridge(), plug);
+    }
+
     /** Gives the bridge an address, and announces it; returns whether it is new. */
     public boolean expose(Cidr address) throws BridgeException {
         return told("expose " + bridge + " as " + address, () -> {

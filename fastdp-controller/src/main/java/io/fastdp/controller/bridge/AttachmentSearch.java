@@ -61,7 +61,7 @@ public final class AttachmentSearch {
     /** The host ends of containers' interfaces on a bridge. */
     public List<Link> ports(Link bridge) throws NetlinkException {
         return route.links().portsOf(bridge.index()).stream()
-                .filter(port -> port.name().startsWith(DeviceNames.PREFIX)
+                .filter(port -> DeviceNames.isOurs(port)
                         && !port.name().equals(DeviceNames.ROUTER_PORT)
                         && !port.name().equals(DeviceNames.SLEEVE_PORT)
                         && !DeviceNames.isJoin(port)

@@ -115,7 +115,7 @@ public final class DeviceKeeper {
         }
         trouble = cutOff ? Optional.of("another program changed " + String.join(", ", changed)) : Optional.empty();
         restoreSettings(found.keySet());
-        if (changed.stream().anyMatch(mending::isDue) && (mendOwn(changed, found.keySet()) || stopped)) {
+        if (changed.stream().anyMatch(mending::isDue) && (mendOwn(changed) || stopped)) {
             return !stopped;
         }
         if (made.routerPort().isPresent() && found.containsKey(plan.get().bridge())) {
@@ -170,10 +170,10 @@ public final class DeviceKeeper {
     }
 
     /** Repairs the agent's devices. Returns whether they are the same ones as before; if not, the agent restarts. */
-    private boolean mendOwn(Set<String> changed, Set<String> found) throws IOException {
+    private boolean mendOwn(Set<String> changed) throws IOException {
         boolean same;
         try {
-            same = hasItsType(found) && setup.ensure(plan.get().as(made.type())).isOn(made);
+            same = hasItsType() && setup.ensure(plan.get().as(made.type())).isOn(made);
         } catch (BridgeException e) {
             String failure = ", and it cannot be mended: " + e.getMessage();
             if (!failure.equals(reported)) {
@@ -206,17 +206,9 @@ public final class DeviceKeeper {
                 .collect(Collectors.toMap(Link::name, link -> link));
     }
 
-    /**
-     * Without the datapath or the parent of the tunnels, the remaining devices are another type of bridge, which only a starting
-     * agent may change.
-     */
-    private boolean hasItsType(Set<String> found) {
-        if (made.hasTunnels()) {
-            return found.contains(made.captureName());
-        }
-        return made.fastdp().isEmpty()
-                || made.routerPort().isEmpty()
-                || found.contains(made.fastdp().get().name());
+    /** Without one of them the remaining devices may be another type of bridge, which only a starting agent may change. */
+    private boolean hasItsType() throws BridgeException {
+        return setup.detect(plan.get().bridge(), plan.get().datapath()) == made.type();
     }
 
     /** Attaches containers again that are on no bridge, or whose host end is down. */

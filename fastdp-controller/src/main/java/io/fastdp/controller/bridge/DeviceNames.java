@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 
 /** Names of the links that the agent creates. Operators know them, and the reset removes links by these names. */
 public final class DeviceNames {
@@ -40,6 +41,14 @@ public final class DeviceNames {
 
     /** Host ends of containers' interfaces. */
     static final String CONTAINER_PREFIX = "vethwepl";
+
+    /** The other end, until Docker moves it into its container. */
+    private static final String INNER_PREFIX = "vethwepg";
+
+    /** Host ends that the Docker plugin of Weave Net made, with so many characters of the endpoint's id. */
+    private static final String PLUGIN_PREFIX = "vethwl";
+
+    private static final int PLUGIN_ID_LENGTH = 9;
 
     private static final String JOIN_PREFIX = "vethwebl";
     private static final String JOINED_PREFIX = "vethwebg";
@@ -79,12 +88,28 @@ public final class DeviceNames {
 
     /** Whether a link is the host end of a container's interface, or of a pair to another bridge; attached or not. */
     static boolean isPort(Link link) {
-        return link.name().startsWith(CONTAINER_PREFIX) || isJoin(link);
+        return isContainerPort(link) || isJoin(link);
     }
 
     /** Whether a link is the host end of a container's interface; attached or not. */
     public static boolean isContainerPort(Link link) {
-        return link.name().startsWith(CONTAINER_PREFIX);
+        return link.name().startsWith(CONTAINER_PREFIX) || link.name().startsWith(PLUGIN_PREFIX);
+    }
+
+    /** Whether a link is one that an agent keeps, and that a reset removes. */
+    static boolean isOurs(Link link) {
+        return link.name().startsWith(PREFIX) || isContainerPort(link);
+    }
+
+    /** The host end of an endpoint of Docker: as the agent names it, and as Weave Net did. */
+    public static List<String> ofEndpoint(String id) {
+        return List.of(
+                CONTAINER_PREFIX + id.substring(0, ID_LENGTH), PLUGIN_PREFIX + id.substring(0, PLUGIN_ID_LENGTH));
+    }
+
+    /** Its other end, while that is on the host. */
+    public static String innerOfEndpoint(String id) {
+        return INNER_PREFIX + id.substring(0, ID_LENGTH);
     }
 
     /** Whether a link leads to another bridge. */

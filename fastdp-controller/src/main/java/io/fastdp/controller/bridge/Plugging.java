@@ -3,6 +3,7 @@ package io.fastdp.controller.bridge;
 import io.fastdp.controller.bridge.BridgePorts.Plugged;
 import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -191,6 +192,20 @@ public final class Plugging implements BridgePorts, Closeable {
     @Override
     public CompletionStage<Boolean> hide(Cidr address) {
         return withRules(attacher -> host.exposing().hide(attacher, address));
+    }
+
+    /** Attaches an endpoint of Docker, which then finds its interface as {@link DeviceNames#innerOfEndpoint}. */
+    public CompletionStage<Attachment> offer(String endpoint, String identifier, Cidr address, MacAddress mac) {
+        return run(attacher -> {
+            Attachment made = attacher.offered().make(endpoint, identifier, address, mac);
+            host.attached().plugged(made);
+            return made;
+        });
+    }
+
+    /** The identifiers of the interfaces that are in a container. */
+    public CompletionStage<Set<String>> inContainers() {
+        return run(attacher -> attacher.offered().inContainers());
     }
 
     /** Joins another Linux bridge of this host to the network, with all that is on it; false if it was joined. */

@@ -114,7 +114,7 @@ public final class Reset {
     private static void removeOwnLinks(RouteNetlink route, List<String> removed) throws NetlinkException {
         for (Link link : route.links().list()) {
             // Deleting one end of a pair also deletes the other.
-            if (link.name().startsWith(DeviceNames.PREFIX) && route.links().delete(link.index())) {
+            if (DeviceNames.isOurs(link) && route.links().delete(link.index())) {
                 removed.add(link.name());
             }
         }

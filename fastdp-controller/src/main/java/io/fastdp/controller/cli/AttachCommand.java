@@ -1,10 +1,11 @@
 package io.fastdp.controller.cli;
 
+import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.bridge.WantedAddress;
+import io.fastdp.controller.cli.AgentClient.Reply;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
-import io.fastdp.controller.config.NotBuiltIn;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,9 +43,23 @@ final class AttachCommand extends PlugCommand {
         Arguments read = Arguments.parse(
                 arguments, Set.of("--timeout", "-h"), Set.of("--without-masquerade"), AttachUsage.EXPOSE);
         Optional<Duration> limit = Patience.limit(read.option("--timeout"));
-        read.option("-h").ifPresent(name -> console.err().println(name + " is not registered: " + NotBuiltIn.NAMES));
-        return guarded(
-                () -> attach(new PlugTarget.Host(!read.has("--without-masquerade")), wanted(read.words()), limit));
+        return guarded(() -> {
+            Reply exposed = new PlugTarget.Host(!read.has("--without-masquerade"))
+                    .attach(agent, wanted(read.words()), addresses.patience(limit));
+            if (exposed.isSuccess() && read.option("-h").isPresent()) {
+                name(exposed.body().lines().toList(), read.option("-h").get());
+            }
+            return answers.addresses(exposed);
+        });
+    }
+
+    /** The host is exposed all the same if that fails. */
+    private void name(List<String> exposed, String name) {
+        try {
+            NameCommands.change(agent, "PUT", Attachments.EXPOSED, exposed, Optional.of(name));
+        } catch (IOException e) {
+            console.err().println(name + " is not registered: " + e.getMessage());
+        }
     }
 
     /** As the agent reads them; checked here, too, so that a slip is told before anything is asked. */

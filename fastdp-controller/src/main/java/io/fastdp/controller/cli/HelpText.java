@@ -17,8 +17,8 @@ final class HelpText {
           attach | detach [ADDRESS/LENGTH] NAMESPACE [--ifname ethwe]
           expose | hide [ADDRESS/LENGTH] give this host an address, or take it away
           policy [explain | check]       why connections are blocked (policy --help)
-          ps [ID ...]                    who is plugged in, with which addresses
-          ip allocate | claim | lookup | free | list      (ip --help)
+          ps [ID ...] | ip allocate | claim | lookup | free | list      addresses
+          dns-add | dns-remove | dns-lookup | dns-args      names of containers
           prime [--timeout TIME]         wait until the addresses are divided
           rmpeer [--gone] PEER ...       take over the addresses of lost nodes
         Look into the past and the kernel (no agent needed)
@@ -46,6 +46,7 @@ final class HelpText {
             case "trace" -> TraceCommand.USAGE + "\n";
             case "expose" -> AttachUsage.EXPOSE + "\n";
             case "hide" -> AttachUsage.HIDE + "\n";
+            case "dns-add", "dns-remove", "dns-lookup", "dns-args" -> NameCommands.USAGE + "\n";
             case "ip" -> IpCommand.USAGE + "\n";
             case "ps" -> PsCommand.USAGE + "\n";
             case "policy" -> PolicyCommand.USAGE + "\n";

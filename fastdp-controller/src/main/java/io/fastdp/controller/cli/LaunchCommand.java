@@ -121,6 +121,8 @@ public final class LaunchCommand {
                 config.datapath(),
                 config.listeners(),
                 config.ipam(),
+                config.names(),
+                config.docker(),
                 config.log(),
                 config.given(),
                 config.withoutEffect());

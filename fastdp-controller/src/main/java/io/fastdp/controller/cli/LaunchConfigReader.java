@@ -55,7 +55,16 @@ final class LaunchConfigReader {
         LaunchConfig.Log log = log();
         checkAws();
         return new LaunchConfig(
-                identity(hostName), mesh(), datapath(), listeners(), ipam(), log, values.shown(), withoutEffect());
+                identity(hostName),
+                mesh(),
+                datapath(),
+                listeners(),
+                ipam(),
+                DockerFlags.names(values),
+                DockerFlags.docker(values),
+                log,
+                values.shown(),
+                withoutEffect());
     }
 
     private LaunchConfig.Log log() throws FlagException {
@@ -283,6 +292,7 @@ final class LaunchConfigReader {
                         + flag.topic().reason());
             }
         }
+        DockerFlags.withoutEffect(values).ifPresent(lines::add);
         values.variablesWithoutEffect()
                 .forEach(name -> lines.add("Variable " + name + " has no effect yet: " + Topic.DOCKER.reason()));
         return lines;

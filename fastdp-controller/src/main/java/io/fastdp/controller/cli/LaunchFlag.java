@@ -1,5 +1,6 @@
 package io.fastdp.controller.cli;
 
+import io.fastdp.controller.config.NotBuiltIn;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,11 +27,16 @@ enum LaunchFlag {
     CONN_LIMIT("conn-limit", Kind.NUMBER, "0", Topic.ACTIVE, "maximum number of connections, 0 = unlimited"),
     DATAPATH("datapath", Kind.TEXT, "", Topic.ACTIVE, "name of the Open vSwitch datapath"),
     DB_PREFIX("db-prefix", Kind.TEXT, "/weavedb/weave", Topic.ACTIVE, "prefix of the state files"),
-    DNS_DOMAIN("dns-domain", Kind.TEXT, "weave.local.", Topic.DNS, "domain served by the name server"),
-    DNS_FALLBACK_TIMEOUT("dns-fallback-timeout", Kind.DURATION, "5s", Topic.DNS, "timeout of upstream name servers"),
-    DNS_LISTEN_ADDRESS("dns-listen-address", Kind.TEXT, "0.0.0.0:53", Topic.DNS, "where the name server listens"),
-    DNS_TTL("dns-ttl", Kind.NUMBER, "1", Topic.DNS, "time to live of answers in seconds"),
-    DOCKER_API("docker-api", Kind.TEXT, "unix:///var/run/docker.sock", Topic.DOCKER, "Docker API, blank = none"),
+    DNS_DOMAIN("dns-domain", Kind.TEXT, "weave.local.", Topic.ACTIVE, "domain served by the name server"),
+    DNS_FALLBACK_TIMEOUT("dns-fallback-timeout", Kind.DURATION, "5s", Topic.ACTIVE, "timeout of upstream name servers"),
+    DNS_LISTEN_ADDRESS(
+            "dns-listen-address",
+            Kind.TEXT,
+            "0.0.0.0:53",
+            Topic.ACTIVE,
+            "of the name server; with Docker on its bridge"),
+    DNS_TTL("dns-ttl", Kind.NUMBER, "1", Topic.ACTIVE, "time to live of answers in seconds"),
+    DOCKER_API("docker-api", Kind.TEXT, "unix:///var/run/docker.sock", Topic.ACTIVE, "Docker API, blank = none"),
     DOCKER_BRIDGE("docker-bridge", Kind.TEXT, "", Topic.ACTIVE, "Docker's bridge, to be shielded"),
     EXPECT_NPC("expect-npc", Kind.SWITCH, "false", Topic.ACTIVE, "install the hooks of network policy"),
     H("H", Kind.LIST, "", Topic.PROXY, "address the Docker proxy listens on, repeatable"),
@@ -63,9 +69,9 @@ enum LaunchFlag {
     NAME("name", Kind.TEXT, "", Topic.ACTIVE, "peer name, blank = derived from bridge or machine id"),
     NICKNAME("nickname", Kind.TEXT, "", Topic.ACTIVE, "display name, blank = host name"),
     NO_BRIDGED_FASTDP("no-bridged-fastdp", Kind.SWITCH, "false", Topic.ACTIVE, "the datapath itself is the bridge"),
-    NO_DEFAULT_IPALLOC("no-default-ipalloc", Kind.SWITCH, "false", Topic.PROXY, "no address without WEAVE_CIDR"),
+    NO_DEFAULT_IPALLOC("no-default-ipalloc", Kind.SWITCH, "false", Topic.AS_IS, "no address without WEAVE_CIDR"),
     NO_DISCOVERY("no-discovery", Kind.SWITCH, "false", Topic.ACTIVE, "do not connect to peers learned from others"),
-    NO_DNS("no-dns", Kind.SWITCH, "false", Topic.AS_IS, "no name server (there is none yet)"),
+    NO_DNS("no-dns", Kind.SWITCH, "false", Topic.ACTIVE, "no name server"),
     NO_FASTDP("no-fastdp", Kind.SWITCH, "false", Topic.ACTIVE, "no kernel datapath, sleeve only"),
     NO_MASQ_LOCAL(
             "no-masq-local",
@@ -73,7 +79,7 @@ enum LaunchFlag {
             "false",
             Topic.ACTIVE,
             "keep client addresses towards containers of this node"),
-    NO_MULTICAST_ROUTE("no-multicast-route", Kind.SWITCH, "false", Topic.PROXY, "no multicast route in containers"),
+    NO_MULTICAST_ROUTE("no-multicast-route", Kind.SWITCH, "false", Topic.ACTIVE, "no multicast route in containers"),
     NO_OPENVSWITCH("no-openvswitch", Kind.SWITCH, "false", Topic.ACTIVE, "VXLAN devices instead of a datapath"),
     NO_REWRITE_HOSTS("no-rewrite-hosts", Kind.SWITCH, "false", Topic.PROXY, "leave /etc/hosts of containers alone"),
     PASSWORD("password", Kind.SECRET, "", Topic.ACTIVE, "shared secret, enables encryption"),
@@ -85,7 +91,7 @@ enum LaunchFlag {
             Topic.CLOUD,
             "the retired discovery service"),
     PKT_DEBUG("pkt-debug", Kind.SWITCH, "false", Topic.DIAGNOSTICS, "log each packet"),
-    PLUGIN("plugin", Kind.SWITCH, "false", Topic.PLUGIN, "run the legacy Docker plugin"),
+    PLUGIN("plugin", Kind.SWITCH, "false", Topic.ACTIVE, "answer Docker's network plugin"),
     PLUGIN_MESH_SOCKET(
             "plugin-mesh-socket",
             Kind.TEXT,
@@ -101,7 +107,7 @@ enum LaunchFlag {
     PROFILE("profile", Kind.TEXT, "", Topic.DIAGNOSTICS, "directory for a CPU profile"),
     PROXY("proxy", Kind.SWITCH, "false", Topic.PROXY, "run the Docker proxy"),
     REKEY_AFTER("rekey-after", Kind.DURATION, "8h", Topic.ACTIVE, "age at which keys for encrypted frames are renewed"),
-    RESOLV_CONF("resolv-conf", Kind.TEXT, "", Topic.DNS, "where upstream name servers are read from"),
+    RESOLV_CONF("resolv-conf", Kind.TEXT, "", Topic.ACTIVE, "where upstream name servers are read from"),
     RESUME("resume", Kind.SWITCH, "false", Topic.ACTIVE, "use the saved peer list"),
     REWRITE_INSPECT("rewrite-inspect", Kind.SWITCH, "false", Topic.PROXY, "show our address in docker inspect"),
     STATUS_ADDR("status-addr", Kind.TEXT, "", Topic.ACTIVE, "read-only pages and metrics, blank = off"),
@@ -164,12 +170,12 @@ enum LaunchFlag {
         CAPTURE("frames are captured without the pcap library's buffer"),
         CLOUD("the discovery service no longer exists"),
         DIAGNOSTICS("use 'fastdp datapath monitor' and --log-level=debug"),
-        DNS("the name server is not built in"),
-        DOCKER("the Docker API is not used"),
-        PLUGIN("the Docker plugins are not built in"),
+
+        DOCKER("the agent runs in no container, and finds Docker by --docker-api"),
+        PLUGIN("fastdp-docker holds the sockets of the plugin, and there is none for swarms"),
         POLICY_SETS("network policies need neither sets of a fixed size nor the name of a port"),
         PROCESSES("processes are looked up in /proc"),
-        PROXY("the Docker proxy is not built in");
+        PROXY(NotBuiltIn.PROXY);
 
         private final String reason;
 

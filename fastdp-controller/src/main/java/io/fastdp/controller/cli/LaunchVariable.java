@@ -20,7 +20,6 @@ enum LaunchVariable {
 
     /** Those by which the original ran its containers, and found Docker. */
     private static final List<String> OF_DOCKER = List.of(
-            "DOCKER_HOST",
             "DOCKER_CLIENT_HOST",
             "DOCKER_CLIENT_ARGS",
             "DOCKER_API_VERSION",

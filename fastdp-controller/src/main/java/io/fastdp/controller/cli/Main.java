@@ -8,6 +8,7 @@ import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.controller.config.NotBuiltIn;
 import io.fastdp.controller.kubernetes.ClusterMember;
 import io.fastdp.controller.kubernetes.KubernetesCluster;
 import io.fastdp.controller.log.LogOutput;
@@ -71,7 +72,9 @@ public final class Main {
             return Console.FAILED;
         }
         // With a name after it, scripts for the original mean one to register.
-        boolean named = command.equals("expose") && rest.indexOf("-h") >= 0 && rest.indexOf("-h") + 1 < rest.size();
+        boolean named = List.of("expose", "dns-add", "dns-remove").contains(command)
+                && rest.indexOf("-h") >= 0
+                && rest.indexOf("-h") + 1 < rest.size();
         boolean asksForHelp = rest.contains("--help") || (rest.contains("-h") && !named);
         if (asksForHelp || List.of("help", "--help", "-h").contains(command)) {
             console.out().print(HelpText.of(command));
@@ -126,6 +129,9 @@ public final class Main {
             case "hide" -> new DetachCommand(client(), console).hide(arguments);
             case "attach-bridge" -> new JoinCommand(client(), console).attach(arguments, environment);
             case "detach-bridge" -> new JoinCommand(client(), console).detach(arguments, environment);
+            case "dns-add", "dns-remove", "dns-lookup", "dns-args" ->
+                new NameCommands(client(), environment, console).run(command, arguments);
+            case "env", "config" -> withoutProxy();
             case "ip" -> new IpCommand(addresses(), console).run(arguments);
             case "policy" -> new PolicyCommand(this::client, System.in, console).run(arguments);
             case "ps" -> new PsCommand(addresses(), PluggedIn.ofHost(), console).run(arguments);
@@ -163,6 +169,12 @@ public final class Main {
             case "docker-bridge-ip" -> new BridgeCommands(console).dockerAddress(arguments, environment);
             default -> throw new UsageException(MissingCommands.answer(command));
         };
+    }
+
+    /** Prints no setting, so that {@code eval $(weave env)} and {@code docker $(weave config)} go on with Docker itself. */
+    private int withoutProxy() {
+        console.err().println(NotBuiltIn.PROXY);
+        return Console.OK;
     }
 
     /** The original started a container by its name. */

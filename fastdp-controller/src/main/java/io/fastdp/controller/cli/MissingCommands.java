@@ -25,6 +25,10 @@ final class MissingCommands {
             "detach",
             "expose",
             "hide",
+            "dns-add",
+            "dns-remove",
+            "dns-lookup",
+            "dns-args",
             "policy",
             "ps",
             "ip",
@@ -58,8 +62,7 @@ final class MissingCommands {
 
     private static String instead(String command) {
         return switch (command) {
-            case "dns-add", "dns-remove", "dns-lookup", "dns-args" -> NotBuiltIn.NAMES;
-            case "env", "config", "run", "restart" -> NotBuiltIn.DOCKER;
+            case "run", "restart" -> NotBuiltIn.DOCKER;
             case "launch-proxy", "stop-proxy", "launch-plugin", "stop-plugin" -> NotBuiltIn.DOCKER;
             case "launch-router" -> "use 'fastdp launch'";
             case "stop-router" -> "use 'fastdp stop'";

@@ -2,20 +2,17 @@ package io.fastdp.controller.cni;
 
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.cni.CniException.Code;
+import io.fastdp.controller.threads.LocalSocket;
 import io.fastdp.controller.threads.Threads;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousCloseException;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,7 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,9 +40,6 @@ public final class CniSocket implements Closeable {
 
     /** A call is sent at once, so a slower sender has failed. */
     private static final int PATIENCE_SECONDS = 10;
-
-    /** Pause after a failed accept; the kernel keeps the connection. */
-    static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Path path;
     private final ServerSocketChannel server;
@@ -69,55 +62,16 @@ public final class CniSocket implements Closeable {
      * @throws IOException the message names the path and the reason
      */
     public static CniSocket open(Path path, Attachments network, Consumer<Duration> added) throws IOException {
-        ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-        try {
-            Path directory = path.toAbsolutePath().getParent();
-            if (directory != null) {
-                Files.createDirectories(directory);
-            }
-            Files.deleteIfExists(path);
-            server.bind(UnixDomainSocketAddress.of(path), MOST_CALLS);
-            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-        } catch (IOException | RuntimeException e) {
-            server.close();
-            throw new IOException("--cni-socket: cannot listen on " + path + ": " + e.getMessage(), e);
-        }
+        ServerSocketChannel server = LocalSocket.open(path, "--cni-socket");
+
         CniSocket socket = new CniSocket(path, server, network, added);
         Threads.start("fastdp-cni", () -> {
             socket.plugin.prepare();
             socket.missed.makeUp(socket.plugin);
-            accept(server::accept, socket::take);
+            LocalSocket.accept(server::accept, socket::take);
         });
         LOG.info("Listening for CNI calls on {}", path);
         return socket;
-    }
-
-    /** Provides connections. */
-    interface Source {
-        /** Waits for the next connection. */
-        SocketChannel next() throws IOException;
-    }
-
-    /**
-     * Accepts connections until the source is closed. After a failure, such as a lack of descriptors, it pauses and
-     * tries again.
-     */
-    static void accept(Source source, Consumer<SocketChannel> taker) {
-        boolean failing = false;
-        while (true) {
-            try {
-                taker.accept(source.next());
-                failing = false;
-            } catch (ClosedChannelException e) {
-                return;
-            } catch (IOException e) {
-                if (!failing) {
-                    LOG.warn("CNI calls have to wait: {}", e.getMessage());
-                }
-                failing = true;
-                LockSupport.parkNanos(PAUSE.toNanos());
-            }
-        }
     }
 
     private void take(SocketChannel call) {

@@ -17,6 +17,8 @@ import java.util.TreeMap;
  * @param datapath bridge, devices and MTU
  * @param listeners HTTP listeners
  * @param ipam address allocation
+ * @param names the name server, if it is on
+ * @param docker absent if Docker is not asked
  * @param log the log
  * @param given the options that were set, by flag name, with secrets replaced by {@code <redacted>}
  * @param withoutEffect options that were set and are accepted, but have no effect
@@ -27,6 +29,8 @@ public record LaunchConfig(
         DatapathOptions datapath,
         Listeners listeners,
         Ipam ipam,
+        Optional<NameOptions> names,
+        Optional<DockerOptions> docker,
         Log log,
         SortedMap<String, String> given,
         List<String> withoutEffect) {
@@ -40,12 +44,14 @@ public record LaunchConfig(
     /** The same configuration with further peers to connect to. */
     public LaunchConfig withMorePeers(List<String> peers) {
         MeshOptions connected = mesh.with(mesh.targets().withMore(peers));
-        return new LaunchConfig(identity, connected, datapath, listeners, ipam, log, given, withoutEffect);
+        return new LaunchConfig(
+                identity, connected, datapath, listeners, ipam, names, docker, log, given, withoutEffect);
     }
 
     /** The same configuration with other hooks of a policy controller. */
     public LaunchConfig with(PolicyHooks hooks) {
-        return new LaunchConfig(identity, mesh, datapath.with(hooks), listeners, ipam, log, given, withoutEffect);
+        return new LaunchConfig(
+                identity, mesh, datapath.with(hooks), listeners, ipam, names, docker, log, given, withoutEffect);
     }
 
     /** The line printed once at start: {@code Command line options: map[name:value …]}, without secrets. */

@@ -14,6 +14,7 @@ import io.fastdp.kubernetes.api.ApiAccess;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ public final class Doctor {
             new FileCheck(),
             new AddressCheck(),
             new PodCheck(),
+            new DockerCheck(),
             new ClusterCheck(),
             new AgentCheck(),
             new LoadCheck());
@@ -127,17 +129,14 @@ public final class Doctor {
         Filter filter = filter(look, parts, pages);
         Map<String, String> refusals =
                 look.read("packet filter", Map.of(), () -> JoinedBridges.refusals(devices.joined()));
-        HostFiles onDisk = look.read(
-                "files",
-                new HostFiles(
-                        parts.dbPrefix(), Optional.empty(), Long.MAX_VALUE, List.of(), Optional.empty(), Map.of()),
-                () -> files.read(parts.dbPrefix(), holders, look));
+        HostFiles onDisk = files(look, files, parts.dbPrefix(), holders);
         Optional<String> cluster = place.kubernetes().isEmpty()
                 ? Optional.empty()
                 : look.read(
                         "API server",
                         Optional.empty(),
                         new ClusterReader(place.kubernetes().get()));
+        DockerCheck.Seen docker = docker(look, pages);
         look.last(SHORTEST);
         // A pod that is being attached has half an interface for a moment, which is longer on a busy host.
         Devices settled = devices.areSettled()
@@ -156,7 +155,19 @@ public final class Doctor {
         AgentPages end = pages.end();
         Load busy = load.end(look.isLate());
         return new Readings(
-                end, service, settled, ends, duplicates, filter, refusals, host, onDisk, cluster, busy, look.unseen());
+                end,
+                service,
+                settled,
+                ends,
+                duplicates,
+                filter,
+                refusals,
+                host,
+                onDisk,
+                cluster,
+                docker,
+                busy,
+                look.unseen());
     }
 
     /** Begins to look for what other nodes send, while everything else is read. */
@@ -193,5 +204,20 @@ public final class Doctor {
                 "packet filter",
                 nothing,
                 () -> FilterReader.read(parts, pages.port(), pages.connections(), place.root()));
+    }
+
+    private DockerCheck.Seen docker(Look look, AgentReader pages) {
+        Optional<Agent> answering =
+                Optional.of(agent).filter(any -> pages.parts().isPresent());
+        return Files.exists(place.root().resolve("run/docker"))
+                ? look.read("Docker", DockerCheck.Seen.NOTHING, () -> DockerCheck.read(place.root(), answering))
+                : DockerCheck.Seen.NOTHING;
+    }
+
+    private static HostFiles files(Look look, FileReader files, String prefix, List<String> holders) {
+        return look.read(
+                "files",
+                new HostFiles(prefix, Optional.empty(), Long.MAX_VALUE, List.of(), Optional.empty(), Map.of()),
+                () -> files.read(prefix, holders, look));
     }
 }

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
  * @param host settings and tables of the kernel
  * @param files of this host
  * @param cluster why the API server is of no use, if this is a node of Kubernetes
+ * @param docker what concerns Docker
  * @param load of the processors
  * @param unseen a line each
  */
@@ -43,6 +44,7 @@ public record Readings(
         Host host,
         HostFiles files,
         Optional<String> cluster,
+        DockerCheck.Seen docker,
         Load load,
         List<String> unseen) {
 

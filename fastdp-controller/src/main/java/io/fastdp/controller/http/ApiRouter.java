@@ -72,6 +72,11 @@ final class ApiRouter {
         if (surface.offersControl() && PolicyPages.knows(path)) {
             return PolicyPages.answer(agent, request);
         }
+        if (surface.offersControl() && NamePages.knows(path)) {
+            return done(agent.names()
+                    .map(names -> NamePages.answer(names, request))
+                    .orElseGet(() -> ApiResponse.error(404, NotBuiltIn.NAMES)));
+        }
         if (surface.offersControl() && path.equals(QuestionPage.PATH)) {
             return QuestionPage.answer(agent, request);
         }
@@ -82,7 +87,6 @@ final class ApiRouter {
     private static ApiResponse missing(String path) {
         int end = path.indexOf('/', 1);
         return switch (end < 0 ? path : path.substring(0, end)) {
-            case "/name", "/domain", "/dns-address", "/dns-address-port" -> ApiResponse.error(404, NotBuiltIn.NAMES);
             case "/proxyaddrs" -> ApiResponse.error(404, NotBuiltIn.DOCKER);
             case "/debug" -> ApiResponse.error(404, "this process is seen into with 'jcmd PID help', which a JDK has");
             default -> ApiResponse.notFound();
@@ -107,7 +111,12 @@ final class ApiRouter {
             case "/status/peers" -> reading(request, this::peers);
             case "/status/ipam" ->
                 agent.status().ipam().isPresent() ? page(request, StatusText::ipam) : reading(request, ApiRouter::off);
-            case "/status/dns" -> reading(request, ApiRouter::off);
+            case "/status/dns" ->
+                reading(
+                        request,
+                        () -> agent.names()
+                                .map(names -> ApiResponse.ok(NamePages.text(names.status())))
+                                .orElseGet(ApiRouter::off));
             default -> done(ApiResponse.notFound());
         };
     }

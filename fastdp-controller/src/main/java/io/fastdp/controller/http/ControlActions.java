@@ -114,6 +114,11 @@ final class ControlActions {
         return onAddress(
                 request,
                 address -> onBridge(ports -> ports.hide(address))
+                        .whenComplete((was, failure) -> agent.names()
+                                .filter(any -> failure == null)
+                                .ifPresent(names -> names.table()
+                                        .remove(each -> each.container().equals(Attachments.EXPOSED)
+                                                && each.address().equals(address.address()))))
                         .thenApply(
                                 was -> ApiResponse.ok((was ? address.address().getHostAddress() : "") + "\n"))
                         .exceptionally(ControlActions::failed));

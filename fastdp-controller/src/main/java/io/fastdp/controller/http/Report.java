@@ -29,7 +29,7 @@ final class Report {
     private Report() {}
 
     static Fields of(AgentStatus status) {
-        return of(status, status.router(), status.datapath());
+        return of(status, status.router(), status.datapath(), true);
     }
 
     /** Without peers, broadcast routes, flows and all MAC addresses but the given ones: they are most of it in a large network. */
@@ -50,16 +50,17 @@ final class Report {
                 : status.datapath().macs().stream()
                         .filter(each -> macs.contains(each.mac()))
                         .toList();
-        return of(status, few, new DatapathStatus(false, "", false, "", List.of(), List::of, 0, asked));
+        return of(status, few, new DatapathStatus(false, "", false, "", List.of(), List::of, 0, asked), false);
     }
 
-    private static Fields of(AgentStatus status, RouterStatus router, DatapathStatus datapath) {
+    private static Fields of(AgentStatus status, RouterStatus router, DatapathStatus datapath, boolean tables) {
         Fields report = new Fields()
                 .with("Ready", status.ready())
                 .with("Version", status.version())
                 .with("VersionCheck", versionCheck(status.versionCheck()))
                 .with("Router", router(router, datapath));
         status.ipam().ifPresent(ipam -> report.with("IPAM", IpamPages.report(ipam)));
+        status.names().ifPresent(names -> report.with("DNS", NamePages.report(names, tables)));
         status.parts()
                 .ifPresent(parts -> report.with(
                         "Host",

@@ -73,6 +73,14 @@ final class StatusText {
             line(page, "Range", ipam.range().toString());
             line(page, "DefaultSubnet", ipam.defaultSubnet().toString());
         });
+        status.names().ifPresent(names -> {
+            page.append('\n');
+            line(page, "Service", "dns");
+            line(page, "Domain", names.domain());
+            line(page, "Upstream", list(names.upstream()));
+            line(page, "TTL", Integer.toString(names.ttl()));
+            line(page, "Entries", Integer.toString(names.live()));
+        });
         status.policies().ifPresent(policies -> {
             page.append('\n');
             line(page, "Service", "network-policy");

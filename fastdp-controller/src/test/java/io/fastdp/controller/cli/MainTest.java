@@ -164,11 +164,7 @@ class MainTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "dns-add, there is no name server yet",
-        "run, plug it in by 'fastdp attach'",
-        "launch-router, use 'fastdp launch'"
-    })
+    @CsvSource({"run, plug it in by 'fastdp attach'", "launch-router, use 'fastdp launch'"})
     void commandsOfTheOriginalThatAreMissingSayWhatToDoInstead(String command, String instead) {
         int status = run("", command, "-h", "x");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.controller.bridge.FakeBridge;
+import io.fastdp.controller.threads.LocalSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -69,13 +70,13 @@ class CniSocketTest {
                 .iterator();
         long start = System.nanoTime();
 
-        CniSocket.accept(
+        LocalSocket.accept(
                 () -> {
                     throw failures.next();
                 },
                 call -> {});
 
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(CniSocket.PAUSE);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(LocalSocket.PAUSE);
         assertThat(failures.hasNext()).isFalse();
     }
 

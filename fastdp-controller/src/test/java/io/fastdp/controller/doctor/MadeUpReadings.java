@@ -192,6 +192,7 @@ final class MadeUpReadings {
                 new Host(settings, grown, neighbours),
                 files,
                 cluster,
+                DockerCheck.Seen.NOTHING,
                 load,
                 List.of());
     }

@@ -2,9 +2,16 @@ package io.fastdp.controller.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.agent.AgentStatus;
+import io.fastdp.controller.agent.DatapathStatus;
+import io.fastdp.controller.agent.RouterStatus;
+import io.fastdp.controller.agent.VersionCheck;
+import io.fastdp.controller.names.NameStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -16,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class MetricsDocumentTest {
     private static final Path PAGE = Path.of("../docs/operations.md");
     private static final Pattern LISTED = Pattern.compile(
-            "`((?:weave_connection|weave_flows|weave_ip|weave_max_ips|weavenpc_|fastdp_|process_)[a-z_]*)[`{]");
+            "`((?:weave_connection|weave_dns|weave_flows|weave_ip|weave_max_ips|weavenpc_|fastdp_|process_)[a-z_]*)[`{]");
 
     @Test
     void theOperationsPageListsExactlyTheMetricsThatExist() throws IOException {
@@ -25,6 +32,13 @@ class MetricsDocumentTest {
                 MetricsPageTest.counters(),
                 MetricsPageTest.PROCESS);
 
+        DatapathStatus tunnels =
+                new DatapathStatus(false, "no openvswitch", true, "", List.of(), List::of, 0, List.of());
+        NameStatus names = new NameStatus("weave.local.", Optional.empty(), List.of(), 1, 0, 0, List::of, List.of());
+        metrics += MetricsPage.text(
+                new AgentStatus("1", true, VersionCheck.DISABLED, RouterStatus.EMPTY, tunnels).with(names),
+                MetricsPageTest.counters(),
+                MetricsPageTest.PROCESS);
         Set<String> listed = LISTED.matcher(Files.readString(PAGE))
                 .results()
                 .map(result -> result.group(1))

@@ -91,8 +91,9 @@ class ArchitectureTest {
         layeredArchitecture()
                 .consideringOnlyDependenciesInAnyPackage("io.fastdp.controller..")
                 .layer("node")
-                .definedBy(ofAgent(
-                        "config log threads endpoints forwarding state rules bridge kernel overlay mtu addressing"))
+                .definedBy(
+                        ofAgent(
+                                "config log threads endpoints forwarding state rules bridge kernel overlay mtu addressing names docker"))
                 .layer("diagnosis")
                 .definedBy(ofAgent("questions hostpath doctor trace verify recorder bundle"))
                 .whereLayer("node")

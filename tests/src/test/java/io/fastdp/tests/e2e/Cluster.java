@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A lab whose nodes run agents that know each other. */
 final class Cluster implements AutoCloseable {
@@ -28,7 +29,10 @@ final class Cluster implements AutoCloseable {
 
     /** The same on an underlay that carries packets of at most {@code mtu} bytes. */
     static Cluster start(int mtu, int size, String... flags) {
-        return start(new Cluster(Lab.open(mtu), size, flags), cluster -> cluster.launchAll("fastdp"));
+        boolean encrypts = Stream.of(flags).anyMatch(flag -> flag.startsWith("--password="));
+        return start(
+                new Cluster(Lab.open(mtu), size, flags),
+                cluster -> cluster.launchAll(encrypts ? Environment.encryptedOverlay() : "fastdp"));
     }
 
     /** The same without a fast datapath. */

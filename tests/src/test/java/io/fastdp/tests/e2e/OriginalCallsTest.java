@@ -90,6 +90,8 @@ class OriginalCallsTest {
                 config.datapath(),
                 config.listeners(),
                 config.ipam(),
+                config.names(),
+                config.docker(),
                 config.log(),
                 Collections.emptySortedMap(),
                 List.of());

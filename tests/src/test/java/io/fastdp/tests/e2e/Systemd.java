@@ -27,6 +27,12 @@ final class Systemd {
                 setsid setpriv --no-new-privs --bounding-set "-all,$left" sh -c "exec $(of ExecStart)" >/run/agent.log 2>&1 &
                 echo $! >$pid
             }
+            holder() { pgrep --ns $$ --nslist net -x fastdp-docker; }
+            case $* in
+                is-active*fastdp-docker) holder >/dev/null; exit ;;
+                enable*fastdp-docker) exec /opt/fastdp/bin/fastdp-docker ;;
+                disable*fastdp-docker) kill $(holder); exit ;;
+            esac
             case $1 in
                 is-active) runs ;;
                 enable | start) runs || start ;;

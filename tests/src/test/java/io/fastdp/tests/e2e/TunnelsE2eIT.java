@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /** Nodes whose kernel forwards by VXLAN devices, without openvswitch. Each test starts two or three agents. */
 @AnyKernel
@@ -173,9 +173,10 @@ class TunnelsE2eIT {
         assertThat(lab.node(2).links()).noneMatch(link -> link.startsWith("vethwe"));
     }
 
+    @Thorough
     @Test
-    @EnabledIfEnvironmentVariable(named = EARLIER, matches = ".+")
     void earlierReleaseFindsNoTunnelsAfterAKill() {
+        Assumptions.assumeTrue(System.getenv(EARLIER) != null, "needs an earlier release in " + EARLIER);
         start(TUNNELS, TUNNELS);
         awaitEstablished(1, "fastdp", 1);
         awaitCarried(1, 2);

@@ -15,7 +15,7 @@ class VerifyE2eIT {
             Node node = cluster.node(1);
             node.run("sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
             node.fastdp("expose").orFail();
-            List<String> links = node.links();
+            List<String> links = links(node);
             String addresses = cluster.agent(2).addresses();
 
             Outcome well = node.fastdp("verify");
@@ -35,28 +35,35 @@ class VerifyE2eIT {
                     .as(blocked::toString)
                     .startsWith("fault: node02 and node03 do not reach each other\nTo do:");
             assertThat(blocked.status()).isOne();
-            assertThat(node.links()).isEqualTo(links);
+            assertThat(links(node)).isEqualTo(links);
             assertThat(cluster.agent(2).addresses()).isEqualTo(addresses);
 
             Node other = cluster.node(2);
-            links = other.links();
+            links = links(other);
             interrupt(node, other, command -> Lab.shell("kill -INT " + command.pid()));
             awaitEnd(other, links);
             interrupt(node, other, command -> cluster.agent(1).kill());
             awaitEnd(other, links);
-            assertThat(node.links()).noneMatch(link -> link.startsWith("vethwepl"));
+            assertThat(links(node)).noneMatch(link -> link.startsWith("vethwepl"));
         }
+    }
+
+    /** Without those for peers and detours, which follow the mesh. */
+    private static List<String> links(Node node) {
+        return node.links().stream()
+                .filter(link -> !link.startsWith("vethwe-x") && !link.equals("vethwe-relays"))
+                .toList();
     }
 
     /** Begins a test, and does this when the other node has its endpoint. */
     private static void interrupt(Node node, Node other, Consumer<Running> end) {
-        int links = other.links().size();
+        int links = links(other).size();
         Running command = node.start("verify", Environment.program().toString(), "verify");
         Await.until(
                 "endpoint",
                 Lab.COMMAND_LIMIT,
                 command::errors,
-                () -> other.links().size() > links);
+                () -> links(other).size() > links);
         end.accept(command);
     }
 
@@ -64,8 +71,8 @@ class VerifyE2eIT {
         Await.until(
                 "end of the endpoint",
                 Lab.COMMAND_LIMIT,
-                () -> node.links().toString(),
-                () -> node.links().equals(links));
+                () -> links(node).toString(),
+                () -> links(node).equals(links));
     }
 
     /** Agents notice it after a minute, and then find a detour. */

@@ -1,0 +1,98 @@
+package io.fastdp.controller.docker;
+
+import io.fastdp.controller.bridge.WantedAddress;
+import io.fastdp.controller.names.DomainNames;
+import io.fastdp.kubernetes.api.Json;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What Docker tells of a container. Immutable.
+ *
+ * @param fields the answer to an inspection
+ */
+record Container(Map<String, Object> fields) {
+    private static final String VARIABLE = "WEAVE_CIDR=";
+
+    /** What Docker records if the plugin, or the agent behind it, was away. */
+    private static final Pattern PLUGIN_WAS_AWAY = Pattern.compile(PluginCalls.NOT_READY
+            + "|plugin \"?(fastdp|weavemesh|weave)\\b|plugins(/|%2F)(fastdp|weavemesh|weave)\\.sock");
+
+    String id() {
+        return Json.text(fields, "Id");
+    }
+
+    String name() {
+        return Json.text(fields, "Name").replaceFirst("^/", "");
+    }
+
+    /** 0 while it does not run. */
+    int process() {
+        return Json.number(Json.object(fields, "State"), "Pid");
+    }
+
+    /** Whether Docker would keep it running, but has given up for lack of its network. */
+    boolean awaitsPlugin() {
+        String policy = Json.text(Json.object(Json.object(fields, "HostConfig"), "RestartPolicy"), "Name");
+        return process() == 0
+                && !List.of("", "no").contains(policy)
+                && PLUGIN_WAS_AWAY
+                        .matcher(Json.text(Json.object(fields, "State"), "Error"))
+                        .find();
+    }
+
+    /** Its endpoints, one for each network. */
+    List<Map<String, Object>> endpoints() {
+        Map<String, Object> networks = Json.object(Json.object(fields, "NetworkSettings"), "Networks");
+        return networks.keySet().stream()
+                .map(network -> Json.object(networks, network))
+                .toList();
+    }
+
+    /** Its name, host name and service, and its aliases at an endpoint; those that DNS can carry. */
+    Set<String> names(Map<String, Object> endpoint, String domain) {
+        Map<String, Object> config = Json.object(fields, "Config");
+        String host = Json.text(config, "Hostname");
+        String whole = host + "." + Json.text(config, "Domainname");
+        Stream<String> own = Stream.of(
+                name(),
+                DomainNames.isIn(whole, domain) ? whole : host,
+                Json.text(Json.object(config, "Labels"), "com.docker.compose.service"));
+        return Stream.concat(own, texts(endpoint, "Aliases"))
+                .map(name -> DomainNames.qualified(name, domain))
+                .filter(DomainNames::isValid)
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * The addresses that it asks for by its environment; none if it does not.
+     *
+     * @throws IllegalArgumentException with a line for the operator
+     */
+    List<WantedAddress> wanted() {
+        Optional<String> value = texts(Json.object(fields, "Config"), "Env")
+                .filter(each -> each.startsWith(VARIABLE))
+                .map(each -> each.substring(VARIABLE.length()).strip())
+                .reduce((first, last) -> last);
+        if (value.isEmpty() || value.get().equals("none")) {
+            return List.of();
+        }
+        String mode = Json.text(Json.object(fields, "HostConfig"), "NetworkMode");
+        if (!List.of("", "none", "default", "bridge").contains(mode)) {
+            throw new IllegalArgumentException(
+                    "Leaving container alone because the container has '--net=" + mode + "'");
+        }
+        return value.get().isEmpty()
+                ? List.of(WantedAddress.ANY)
+                : Stream.of(value.get().split("\\s+")).map(WantedAddress::parse).toList();
+    }
+
+    private static Stream<String> texts(Map<String, Object> of, String field) {
+        return of.get(field) instanceof List<?> list ? list.stream().map(String::valueOf) : Stream.empty();
+    }
+}

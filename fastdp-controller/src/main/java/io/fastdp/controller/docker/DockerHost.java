@@ -1,0 +1,246 @@
+package io.fastdp.controller.docker;
+
+import com.google.common.primitives.Bytes;
+import io.fastdp.controller.bridge.Attachments;
+import io.fastdp.controller.bridge.Plugging;
+import io.fastdp.controller.config.DockerOptions;
+import io.fastdp.controller.names.NameService;
+import io.fastdp.controller.threads.LocalSocket;
+import io.fastdp.controller.threads.Threads;
+import io.fastdp.kubernetes.api.Json;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.channels.Channels;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The agent on a host with Docker. {@code fastdp-docker-events} waits for Docker and its events, {@code fastdp-docker} handles
+ * them, and {@code fastdp-docker-call} answers what the program {@code fastdp-docker} passes on: a line {@code DRIVER METHOD}, then
+ * Docker's JSON. Calls never wait for Docker, which may hold a lock until they are answered.
+ */
+public final class DockerHost implements Closeable {
+    /** Ours, and those of Weave Net. */
+    public static final List<String> DRIVERS = List.of("fastdp", "weavemesh", "weave");
+
+    /** Where {@code fastdp-docker} finds the agent. */
+    public static final Path CALLS = Path.of("/run/fastdp/docker.sock");
+
+    private static final String EVENTS = "/events?filters="
+            + URLEncoder.encode(
+                    "{\"type\":[\"container\",\"network\"],\"event\":[\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}",
+                    StandardCharsets.UTF_8);
+
+    private static final int THREADS = 32;
+    private static final int LARGEST_CALL = 1 << 20;
+    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration SWEEP = Duration.ofSeconds(10);
+    private static final Duration RESTART = Duration.ofSeconds(3);
+    private static final Logger LOG = LoggerFactory.getLogger(DockerHost.class);
+
+    private final DockerOptions options;
+    private final DockerApi docker;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-docker"));
+    private final ExecutorService calls = Threads.pool("fastdp-docker-call", THREADS, Integer.MAX_VALUE);
+    private final Containers containers;
+    private final Endpoints endpoints;
+    private final PluginCalls plugin;
+    private final Thread events = Threads.of("fastdp-docker-events", this::follow);
+    private final AtomicBoolean restartIsDue = new AtomicBoolean();
+    private Optional<ServerSocketChannel> socket = Optional.empty();
+    private volatile Optional<String> away = Optional.empty();
+
+    private DockerHost(DockerOptions options, Attachments network, Plugging plugging, Optional<NameService> names) {
+        this.options = options;
+        this.docker = new DockerApi(options.api());
+        this.containers = new Containers(docker, network, names, options.multicast(), thread);
+        this.endpoints = new Endpoints(network, plugging);
+        this.plugin = new PluginCalls(endpoints, options.multicast());
+    }
+
+    /**
+     * Begins, whether Docker runs or not.
+     *
+     * @throws IOException the socket for calls cannot be opened
+     */
+    public static DockerHost start(
+            DockerOptions options, Attachments network, Plugging plugging, Optional<NameService> names)
+            throws IOException {
+        DockerHost host = new DockerHost(options, network, plugging, names);
+        if (options.plugin()) {
+            ServerSocketChannel server = LocalSocket.open(CALLS, "--plugin");
+            host.socket = Optional.of(server);
+            Threads.start(
+                    "fastdp-docker-plugin",
+                    () -> LocalSocket.accept(server::accept, call -> host.calls.execute(() -> host.serve(call))));
+            var unused = host.thread.scheduleWithFixedDelay(
+                    () -> host.calls.execute(() -> attempt(host.endpoints::sweep)),
+                    0,
+                    SWEEP.toMillis(),
+                    TimeUnit.MILLISECONDS);
+            LOG.info("Listening for calls of Docker's network plugin on {}", CALLS);
+        }
+        host.events.start();
+        return host;
+    }
+
+    /** What is wrong, a line each. */
+    public List<String> problems() {
+        return Stream.concat(away.stream(), containers.problems().stream().sorted())
+                .toList();
+    }
+
+    private void serve(SocketChannel call) {
+        try (call) {
+            byte[] message = Channels.newInputStream(call).readNBytes(LARGEST_CALL);
+            int end = Math.max(0, Bytes.indexOf(message, (byte) '\n'));
+            String[] head = (new String(message, 0, end, StandardCharsets.UTF_8) + " ").split(" ", -1);
+            Map<String, Object> answer =
+                    plugin.answer(head[0], head[1], Arrays.copyOfRange(message, end, message.length));
+            String failure = Json.text(answer, "Err") + Json.text(answer, "Error");
+            if (!failure.isEmpty()) {
+                LOG.warn("Docker's call {} failed: {}", head[1], failure);
+            }
+            if (failure.contains(PluginCalls.NOT_READY)) {
+                restartLater();
+            }
+            Channels.newOutputStream(call).write(Json.write(answer));
+        } catch (IOException e) {
+            restartLater(); // its caller has told Docker that the agent does not answer
+        }
+    }
+
+    /** Reads everything after each new connection, and after each failure. */
+    private void follow() {
+        while (!thread.isShutdown()) {
+            try (DockerApi.Answer stream = docker.follow(EVENTS)) {
+                await(containers::readAll);
+                LOG.info("Following Docker at {}", options.api());
+                away = Optional.empty();
+                calls.execute(() -> attempt(this::restart));
+                restartLater(); // Docker may not have recorded a failure yet
+                while (true) {
+                    Map<String, Object> event = stream.next();
+                    await(() -> handle(event));
+                }
+            } catch (IOException | RejectedExecutionException e) {
+                String line = "Docker does not answer at " + options.api() + " (" + e.getMessage()
+                        + "), so the names of its containers stay as they are";
+                if (away.isEmpty() && !thread.isShutdown()) {
+                    LOG.warn("{}", line);
+                }
+                away = Optional.of(line);
+                LockSupport.parkNanos(RETRY.toNanos());
+            }
+        }
+    }
+
+    private void handle(Map<String, Object> event) throws IOException {
+        Map<String, Object> actor = Json.object(event, "Actor");
+        boolean ofNetwork = Json.text(event, "Type").equals("network");
+        String id = ofNetwork ? Json.text(Json.object(actor, "Attributes"), "container") : Json.text(actor, "ID");
+        if (!id.matches("[0-9a-f]+")) {
+            return;
+        }
+        switch (Json.text(event, "Action")) {
+            case "die" -> containers.ended(id);
+            case "destroy" -> {
+                containers.ended(id);
+                containers.release(id);
+            }
+            default -> containers.read(id);
+        }
+    }
+
+    /** Work that may fail. */
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    private void await(Work work) throws IOException {
+        try {
+            thread.submit(() -> {
+                        work.run();
+                        return true;
+                    })
+                    .get();
+        } catch (ExecutionException e) {
+            throw new IOException(
+                    e.getCause() instanceof IOException failure ? failure.getMessage() : e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the agent ends", e);
+        }
+    }
+
+    private static void attempt(Work work) {
+        try {
+            work.run();
+        } catch (IOException | RejectedExecutionException e) {
+            LOG.debug("Left for the next time: {}", e.getMessage());
+        }
+    }
+
+    private void restartLater() {
+        if (!restartIsDue.getAndSet(true) && !thread.isShutdown()) {
+            var unused = thread.schedule(
+                    () -> {
+                        restartIsDue.set(false);
+                        calls.execute(() -> attempt(this::restart));
+                    },
+                    RESTART.toMillis(),
+                    TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Starts the containers that Docker has given up on because the plugin was away; one after the other, so that calls find a thread. */
+    private void restart() throws IOException {
+        if (!options.plugin()) {
+            return;
+        }
+        for (Map<String, Object> listed : docker.list("/containers/json?all=1")) {
+            String path = "/containers/" + Json.text(listed, "Id");
+            Optional<Container> waiting = Json.text(listed, "State").equals("running")
+                    ? Optional.empty()
+                    : docker.object(path + "/json").map(Container::new).filter(Container::awaitsPlugin);
+            if (waiting.isPresent()) {
+                LOG.info(
+                        "Starting container {}, which Docker could not start without its network",
+                        waiting.get().name());
+                attempt(() -> docker.post(path + "/start"));
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        thread.shutdownNow();
+        events.interrupt();
+        if (socket.isPresent()) {
+            socket.get().close();
+            Files.deleteIfExists(CALLS);
+        }
+        calls.shutdownNow();
+    }
+}

@@ -1,0 +1,125 @@
+package io.fastdp.controller.doctor;
+
+import io.fastdp.controller.docker.DockerApi;
+import io.fastdp.controller.docker.DockerHost;
+import io.fastdp.controller.doctor.Finding.Severity;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.kubernetes.api.Json;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What keeps Docker from the network and its names. */
+final class DockerCheck implements Check {
+    private static final String SETTINGS = "etc/docker/daemon.json";
+    private static final String PLUGINS = "run/docker/plugins";
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /**
+     * What was seen of Docker. Immutable.
+     *
+     * @param dead sockets of the plugin at which nothing listens
+     * @param lacksSocket whether the agent waits for calls of the plugin, and nothing holds its socket
+     * @param unasked the address of the agent's name server, if Docker's settings do not name it first
+     * @param overlaps networks of other drivers within the agent's range, as {@code NAME (SUBNET)}
+     */
+    record Seen(List<String> dead, boolean lacksSocket, Optional<String> unasked, List<String> overlaps) {
+        /** Of a host without Docker. */
+        static final Seen NOTHING = new Seen(List.of(), false, Optional.empty(), List.of());
+    }
+
+    /** Blocks on Docker and the agent, if this host has Docker. */
+    static Seen read(Path root, Optional<Doctor.Agent> agent) throws IOException {
+        List<Path> sockets = DockerHost.DRIVERS.stream()
+                .map(driver -> root.resolve(PLUGINS).resolve(driver + ".sock"))
+                .toList();
+        List<String> dead = sockets.stream()
+                .filter(each -> Files.exists(each) && !listens(each))
+                .map(Path::toString)
+                .toList();
+        Path api = root.resolve("run/docker.sock");
+        if (agent.isEmpty() || !listens(api)) {
+            return new Seen(dead, false, Optional.empty(), List.of());
+        }
+        Map<String, Object> report =
+                Json.read(agent.get().get(Doctor.Agent.REPORT).getBytes(StandardCharsets.UTF_8));
+        boolean isPlugin = Files.exists(root.resolve(DockerHost.CALLS.toString().substring(1)));
+        String server = Json.text(Json.object(report, "DNS"), "Address");
+        String range = Json.text(Json.object(report, "IPAM"), "Range");
+        boolean isUnasked = server.endsWith(":53")
+                && !server.startsWith("0.0.0.0")
+                && !server.equals(firstServer(root.resolve(SETTINGS)) + ":53");
+        return new Seen(
+                dead,
+                isPlugin && !Files.exists(sockets.get(0)),
+                Optional.of(server.replace(":53", "")).filter(any -> isUnasked),
+                isPlugin && !range.isEmpty() ? overlaps(new DockerApi(api, PATIENCE), Cidr.parse(range)) : List.of());
+    }
+
+    private static boolean listens(Path socket) {
+        try (SocketChannel probe = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            return probe.isConnected();
+        } catch (IOException e) {
+            return !(e instanceof ConnectException) && Files.exists(socket); // no right to connect says nothing
+        }
+    }
+
+    private static String firstServer(Path settings) throws IOException {
+        String text = Files.exists(settings) ? Files.readString(settings) : "";
+        return !text.isBlank()
+                        && Json.read(text.getBytes(StandardCharsets.UTF_8)).get("dns") instanceof List<?> servers
+                        && !servers.isEmpty()
+                ? String.valueOf(servers.get(0))
+                : "";
+    }
+
+    private static List<String> overlaps(DockerApi docker, Cidr range) throws IOException {
+        return docker.list("/networks").stream()
+                .filter(network -> !DockerHost.DRIVERS.contains(Json.text(network, "Driver")))
+                .flatMap(network -> Json.objects(Json.object(network, "IPAM"), "Config").stream()
+                        .map(pool -> Json.text(pool, "Subnet"))
+                        .filter(subnet -> subnet.matches("[0-9.]+/\\d+")
+                                && Cidr.parse(subnet).overlaps(range))
+                        .map(subnet -> Json.text(network, "Name") + " (" + subnet + ")"))
+                .toList();
+    }
+
+    @Override
+    public List<Finding> of(Readings seen) {
+        Seen docker = seen.docker();
+        List<Finding> found = new ArrayList<>();
+        String start = "'systemctl enable --now fastdp-docker', or run fastdp-docker";
+        if (!docker.dead().isEmpty()) {
+            found.add(Finding.of(
+                    Severity.ERROR,
+                    "a socket of Docker's network plugin is left over, so that Docker's commands wait for it",
+                    start + "; if Docker is to do without, remove the sockets",
+                    docker.dead().toArray(String[]::new)));
+        } else if (docker.lacksSocket()) {
+            found.add(Finding.of(
+                    Severity.ERROR, "Docker does not find the network plugin: fastdp-docker does not run", start));
+        }
+        docker.unasked()
+                .ifPresent(address -> found.add(Finding.of(
+                        Severity.WARNING,
+                        "Docker does not ask the agent for names, so that containers find none of other hosts",
+                        "write \"dns\": [\"" + address + "\", THE HOST'S SERVER] into /" + SETTINGS
+                                + " and restart Docker, or use 'docker run $(fastdp dns-args)'")));
+        docker.overlaps()
+                .forEach(network -> found.add(Finding.of(
+                        Severity.ERROR,
+                        "Docker's network " + network
+                                + " overlaps with the range, so that addresses of both are reached on one side only",
+                        "create it again with another --subnet")));
+        return found;
+    }
+}
