@@ -10,6 +10,7 @@ import io.fastdp.controller.bundle.BundleAnswerer;
 import io.fastdp.controller.cni.CniSocket;
 import io.fastdp.controller.cni.RebootLeftovers;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.docker.DockerHost;
@@ -22,6 +23,7 @@ import io.fastdp.controller.questions.Answerer;
 import io.fastdp.controller.questions.Questions;
 import io.fastdp.controller.recorder.EventFile;
 import io.fastdp.controller.recorder.FlightRecorder;
+import io.fastdp.controller.rules.HostRulesKeeper;
 import io.fastdp.controller.rules.RulesRemoval;
 import io.fastdp.controller.trace.CaptureWitness;
 import io.fastdp.controller.trace.TraceWitness;
@@ -195,11 +197,9 @@ public final class Controller {
             api.beginHistory();
             answerOthers(agent, findings, board);
             if (config.docker().isPresent()) {
-                board.withDocker(
-                        parts.add(DockerHost.start(
-                                config.docker().get(), agent.attachments(), agent.plugging(), agent.names()))
-                                ::problems);
+                board.withDocker(docker(config.docker().get(), agent)::problems);
             }
+
             if (config.listeners().cni().isPresent()) {
                 parts.add(CniSocket.open(config.listeners().cni().get(), agent.attachments(), board::added));
                 parts.add(RebootLeftovers.start(
@@ -209,6 +209,11 @@ public final class Controller {
             throw new IOException(e.getMessage(), e);
         }
         parts.add(companion.begin(board, failure -> end(Ending.failed(failure))));
+    }
+
+    private DockerHost docker(DockerOptions options, RunningAgent agent) throws IOException {
+        Runnable started = () -> agent.exposing().keeper().ifPresent(HostRulesKeeper::changed);
+        return parts.add(DockerHost.start(options, agent.attachments(), agent.plugging(), agent.names(), started));
     }
 
     /** The API server is not asked: what comes of its silence is among the agent's own problems. */

@@ -59,11 +59,13 @@ final class Containers {
         private Container container;
         private List<Inet4Address> attached = List.of();
         private Optional<Future<?>> attaching = Optional.empty();
-        private Set<Name> named;
+        private Set<Name> named = Set.of();
 
-        Running(Container container, Set<Name> named) {
+        /** Networks that it has left since it was read. */
+        private final Set<String> left = new HashSet<>();
+
+        Running(Container container) {
             this.container = container;
-            this.named = named;
         }
     }
 
@@ -129,12 +131,22 @@ final class Containers {
             readNetwork(Json.text(endpoint, "NetworkID"));
         }
         if (run == null) {
-            run = new Running(found.get(), Set.of());
+            run = new Running(found.get());
             running.put(id, run);
             attach(run);
         }
         run.container = found.get();
+        run.left.clear();
         name(run);
+    }
+
+    /** It has left a network. Docker is not asked, since it may be ending. */
+    void disconnected(String id, String networkId) {
+        Running run = running.get(id);
+        if (run != null) {
+            run.left.add(networkId);
+            name(run);
+        }
     }
 
     private void readNetwork(String id) throws IOException {
@@ -205,7 +217,8 @@ final class Containers {
                 address -> container.names(Map.of(), domain).forEach(name -> wanted.add(new Name(name, address))));
         for (Map<String, Object> endpoint : container.endpoints()) {
             String address = Json.text(endpoint, "IPAddress");
-            if (!address.isEmpty() && isOurNetwork.getOrDefault(Json.text(endpoint, "NetworkID"), false)) {
+            String id = Json.text(endpoint, "NetworkID");
+            if (!address.isEmpty() && isOurNetwork.getOrDefault(id, false) && !run.left.contains(id)) {
                 container
                         .names(endpoint, domain)
                         .forEach(name -> wanted.add(new Name(name, Cidr.parseAddress(address))));

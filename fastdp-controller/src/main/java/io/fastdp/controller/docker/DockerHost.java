@@ -9,6 +9,7 @@ import io.fastdp.controller.threads.LocalSocket;
 import io.fastdp.controller.threads.Threads;
 import io.fastdp.kubernetes.api.Json;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.channels.Channels;
@@ -17,6 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -54,12 +56,16 @@ public final class DockerHost implements Closeable {
     private static final int THREADS = 32;
     private static final int LARGEST_CALL = 1 << 20;
     private static final Duration RETRY = Duration.ofMillis(500);
+    /** Longer than systemd lets Docker take to end. */
+    private static final Duration ENDING = Duration.ofMinutes(2);
+
     private static final Duration SWEEP = Duration.ofSeconds(10);
     private static final Duration RESTART = Duration.ofSeconds(3);
     private static final Logger LOG = LoggerFactory.getLogger(DockerHost.class);
 
     private final DockerOptions options;
     private final DockerApi docker;
+    private final Runnable started;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-docker"));
     private final ExecutorService calls = Threads.pool("fastdp-docker-call", THREADS, Integer.MAX_VALUE);
@@ -71,8 +77,14 @@ public final class DockerHost implements Closeable {
     private Optional<ServerSocketChannel> socket = Optional.empty();
     private volatile Optional<String> away = Optional.empty();
 
-    private DockerHost(DockerOptions options, Attachments network, Plugging plugging, Optional<NameService> names) {
+    private DockerHost(
+            DockerOptions options,
+            Attachments network,
+            Plugging plugging,
+            Optional<NameService> names,
+            Runnable started) {
         this.options = options;
+        this.started = started;
         this.docker = new DockerApi(options.api());
         this.containers = new Containers(docker, network, names, options.multicast(), thread);
         this.endpoints = new Endpoints(network, plugging);
@@ -82,12 +94,17 @@ public final class DockerHost implements Closeable {
     /**
      * Begins, whether Docker runs or not.
      *
+     * @param started runs when Docker answers, which may have changed the packet filter at its start
      * @throws IOException the socket for calls cannot be opened
      */
     public static DockerHost start(
-            DockerOptions options, Attachments network, Plugging plugging, Optional<NameService> names)
+            DockerOptions options,
+            Attachments network,
+            Plugging plugging,
+            Optional<NameService> names,
+            Runnable started)
             throws IOException {
-        DockerHost host = new DockerHost(options, network, plugging, names);
+        DockerHost host = new DockerHost(options, network, plugging, names, started);
         if (options.plugin()) {
             ServerSocketChannel server = LocalSocket.open(CALLS, "--plugin");
             host.socket = Optional.of(server);
@@ -134,7 +151,10 @@ public final class DockerHost implements Closeable {
     /** Reads everything after each new connection, and after each failure. */
     private void follow() {
         while (!thread.isShutdown()) {
+            Optional<FileTime> daemon = Optional.empty();
             try (DockerApi.Answer stream = docker.follow(EVENTS)) {
+                started.run();
+                daemon = daemonStart();
                 await(containers::readAll);
                 LOG.info("Following Docker at {}", options.api());
                 away = Optional.empty();
@@ -152,7 +172,28 @@ public final class DockerHost implements Closeable {
                 }
                 away = Optional.of(line);
                 LockSupport.parkNanos(RETRY.toNanos());
+                daemon.filter(any -> e instanceof EOFException).ifPresent(this::awaitNextDaemon);
             }
+        }
+    }
+
+    /** Where systemd holds Docker's socket, a connection would start a Docker that the operator has stopped. */
+    private void awaitNextDaemon(FileTime last) {
+        long end = System.nanoTime() + ENDING.toNanos();
+        while (!thread.isShutdown()
+                && daemonStart()
+                        .filter(now -> !now.equals(last) || System.nanoTime() - end > 0)
+                        .isEmpty()) {
+            LockSupport.parkNanos(RETRY.toNanos());
+        }
+    }
+
+    /** When Docker wrote the file with its process id; empty if there is none at the usual place. */
+    private Optional<FileTime> daemonStart() {
+        try {
+            return Optional.of(Files.getLastModifiedTime(options.api().resolveSibling("docker.pid")));
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 
@@ -165,6 +206,7 @@ public final class DockerHost implements Closeable {
         }
         switch (Json.text(event, "Action")) {
             case "die" -> containers.ended(id);
+            case "disconnect" -> containers.disconnected(id, Json.text(actor, "ID"));
             case "destroy" -> {
                 containers.ended(id);
                 containers.release(id);

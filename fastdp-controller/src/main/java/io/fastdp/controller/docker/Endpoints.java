@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -68,9 +69,7 @@ final class Endpoints {
 
     /** A free address of a range. */
     Inet4Address assign(Cidr range) throws IOException {
-        return assign(
-                HOLDER + String.format("%012x", ThreadLocalRandom.current().nextLong(1L << 48)),
-                new WantedAddress.Free(Optional.of(range)));
+        return assign(new WantedAddress.Free(Optional.of(range)));
     }
 
     /** One particular address, which a container that ended without an agent may still have. */
@@ -81,22 +80,25 @@ final class Endpoints {
                 && !await(plugging.inContainers()).contains(holder.get())) {
             free(holder.get());
         }
-        return assign(
-                HOLDER + String.format("%012x", ThreadLocalRandom.current().nextLong(1L << 48)),
-                new WantedAddress.Fixed(address, false));
+        return assign(new WantedAddress.Fixed(address, false));
     }
 
-    private Inet4Address assign(String holder, WantedAddress wanted) throws IOException {
+    private Inet4Address assign(WantedAddress wanted) throws IOException {
+        String holder =
+                HOLDER + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong(), 12);
         Inet4Address address = await(network.assign(holder, wanted).answer()).address();
         fresh.put(address, holder);
         return address;
     }
 
-    /** Keeps an address that Docker has claimed, although no container gets it. */
-    void reserve(Cidr address) throws IOException {
-        release(address.address());
-        await(network.assign(RESERVED + address.address().getHostAddress(), new WantedAddress.Fixed(address, false))
-                .answer());
+    /** Keeps an address from containers. All hosts of a network ask, and one of them gets it. */
+    void reserve(Cidr address) {
+        try {
+            await(network.assign(RESERVED + address.address().getHostAddress(), new WantedAddress.Fixed(address, false))
+                    .answer());
+        } catch (IOException e) {
+            LOG.info("{} is not reserved on this node: {}", address, e.getMessage());
+        }
     }
 
     /** Weave Net's plugin filed addresses under their own text. */

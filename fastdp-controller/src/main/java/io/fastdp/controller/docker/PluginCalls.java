@@ -48,6 +48,10 @@ final class PluginCalls {
     private final Cache<String, String> routed =
             CacheBuilder.newBuilder().expireAfterWrite(Duration.ofMinutes(2)).build();
 
+    /** Pools whose network is being created. An address that Docker then asks for is one to keep from containers. */
+    private final Cache<String, Boolean> creating =
+            CacheBuilder.newBuilder().expireAfterWrite(AT_ONCE).build();
+
     /** Until when a further request for the default subnet belongs to the same network. */
     private final AtomicLong defaultUntil = new AtomicLong(System.nanoTime());
 
@@ -114,14 +118,10 @@ final class PluginCalls {
             throw new IOException(
                     range + " is outside of fastdp's range: use --subnet " + status.range() + ", or a part of it");
         }
+        String id = "weave-" + subnet + "-" + range;
+        creating.put(id, true);
         // With a gateway in the answer Docker spends no address on one.
-        return Map.of(
-                "PoolID",
-                "weave-" + subnet + "-" + range,
-                "Pool",
-                subnet.toString(),
-                "Data",
-                Map.of(GATEWAY, subnet.toString()));
+        return Map.of("PoolID", id, "Pool", subnet.toString(), "Data", Map.of(GATEWAY, subnet.toString()));
     }
 
     private Map<String, Object> address(Map<String, Object> call) throws IOException {
@@ -139,6 +139,9 @@ final class PluginCalls {
                     : Cidr.parseAddress(given); // the same on all hosts, and not used
         } else if (given.isEmpty()) {
             address = endpoints.assign(Cidr.parse(pool.group(2)));
+        } else if (creating.getIfPresent(pool.group()) != null) {
+            address = Cidr.parseAddress(given);
+            endpoints.reserve(new Cidr(address, subnet.prefixLength()));
         } else {
             address = endpoints.claim(new Cidr(Cidr.parseAddress(given), subnet.prefixLength()));
         }
@@ -148,6 +151,7 @@ final class PluginCalls {
     /** Networks of the driver {@code weave} have their addresses from a store that all hosts share. */
     private void network(String driver, Map<String, Object> call) throws IOException {
         defaultUntil.set(System.nanoTime());
+        creating.invalidateAll();
         if (driver.equals("weave")) {
             return;
         }
@@ -157,9 +161,6 @@ final class PluginCalls {
                         "Docker would give the same addresses on each host: type 'docker network create -d " + driver
                                 + " --ipam-driver " + driver + " --subnet "
                                 + endpoints.allocator().status().defaultSubnet() + " NAME'");
-            }
-            for (Object reserved : Json.object(pool, "AuxAddresses").values()) {
-                endpoints.reserve(Cidr.parse(String.valueOf(reserved)));
             }
         }
     }

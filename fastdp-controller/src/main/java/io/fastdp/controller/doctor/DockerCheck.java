@@ -47,7 +47,8 @@ final class DockerCheck implements Check {
                 .map(Path::toString)
                 .toList();
         Path api = root.resolve("run/docker.sock");
-        if (agent.isEmpty() || !listens(api)) {
+        // By systemd's socket a connection would start a Docker that is stopped.
+        if (agent.isEmpty() || !Files.exists(api.resolveSibling("docker.pid")) || !listens(api)) {
             return new Seen(dead, false, Optional.empty(), List.of());
         }
         Map<String, Object> report =

@@ -55,11 +55,15 @@ final class NameServer implements AutoCloseable {
         this.upstream = upstream;
     }
 
-    /** Listens; not to be called on the loop. */
-    static NameServer open(EventLoopGroup loop, InetSocketAddress address, Resolver resolver, Upstream upstream)
+    /**
+     * Listens; not to be called on the loop.
+     *
+     * @param isEverywhere whether it is one of a server on each address of this host
+     */
+    static NameServer open(
+            EventLoopGroup loop, InetSocketAddress address, boolean isEverywhere, Resolver resolver, Upstream upstream)
             throws IOException {
-        NameServer server =
-                new NameServer(resolver, upstream, address.getAddress().isAnyLocalAddress());
+        NameServer server = new NameServer(resolver, upstream, isEverywhere);
         server.await(new Bootstrap()
                 .group(loop)
                 .channel(NioDatagramChannel.class)

@@ -1,5 +1,6 @@
 package io.fastdp.controller.names;
 
+import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NameOptions;
@@ -15,15 +16,19 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,13 +49,15 @@ public final class NameService implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-names"));
 
+    private final Upstream forwarder;
+
     private volatile Optional<InetSocketAddress> address = Optional.empty();
     private volatile List<InetAddress> servers = List.of();
     private volatile Optional<String> deaf = Optional.empty();
     private volatile Optional<String> unread = Optional.empty();
 
     /** Guarded by this, as the next one. */
-    private Optional<NameServer> server = Optional.empty();
+    private final Map<InetSocketAddress, NameServer> listening = new HashMap<>();
 
     private long savedChanges;
 
@@ -58,6 +65,7 @@ public final class NameService implements AutoCloseable {
         this.options = options;
         this.table = table;
         this.saved = saved;
+        this.forwarder = new Upstream(loop, options.fallbackTimeout(), this::upstream);
     }
 
     /** Opens the channel, before the mesh starts. Never fails: {@link #status} says what is in the way. */
@@ -107,17 +115,12 @@ public final class NameService implements AutoCloseable {
     private void listen() {
         try {
             InetSocketAddress wanted = wantedAddress();
-            if (address.filter(wanted::equals).isEmpty() && !thread.isShutdown()) {
-                server.ifPresent(NameServer::close);
-                address = Optional.empty();
-                server = Optional.of(NameServer.open(
-                        loop,
-                        wanted,
-                        new Resolver(table, options),
-                        new Upstream(loop, options.fallbackTimeout(), this::upstream)));
+            listenAt(wanted);
+            if (address.filter(wanted::equals).isEmpty()) {
                 address = Optional.of(wanted);
                 LOG.info("Listening for DNS queries on {}:{}", wanted.getHostString(), wanted.getPort());
             }
+
             deaf = Optional.empty();
         } catch (IOException e) {
             String line = "the name server does not listen: " + e.getMessage()
@@ -126,6 +129,34 @@ public final class NameService implements AutoCloseable {
                 LOG.warn("For the time being {}", line);
             }
             deaf = Optional.of(line);
+        }
+    }
+
+    /** A socket for each address: one for all would answer from another address than the one that was asked. */
+    private void listenAt(InetSocketAddress wanted) throws IOException {
+        boolean isEverywhere = wanted.getAddress().isAnyLocalAddress();
+        Set<InetSocketAddress> all = isEverywhere
+                ? NetworkInterface.networkInterfaces()
+                        .flatMap(NetworkInterface::inetAddresses)
+                        .filter(Inet4Address.class::isInstance)
+                        .map(each -> new InetSocketAddress(each, wanted.getPort()))
+                        .collect(Collectors.toSet())
+                : Set.of(wanted);
+        Maps.filterKeys(listening, each -> !all.contains(each)).values().forEach(NameServer::close);
+        listening.keySet().retainAll(all);
+        List<String> failures = new ArrayList<>();
+        for (InetSocketAddress each : all) {
+            try {
+                if (!listening.containsKey(each) && !thread.isShutdown()) {
+                    listening.put(
+                            each, NameServer.open(loop, each, isEverywhere, new Resolver(table, options), forwarder));
+                }
+            } catch (IOException e) {
+                failures.add(each.getHostString() + ":" + each.getPort() + ": " + e.getMessage());
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join(", ", failures));
         }
     }
 
@@ -149,26 +180,12 @@ public final class NameService implements AutoCloseable {
             servers =
                     Upstream.serversIn(new String(Files.readAllBytes(options.resolvConf()), StandardCharsets.UTF_8))
                             .stream()
-                            .filter(each -> !isOwn(each))
+                            .filter(each -> !listening.containsKey(new InetSocketAddress(each, DNS_PORT)))
                             .toList();
             unread = Optional.empty();
         } catch (IOException e) {
             unread = Optional.of("the host's name servers are not known: cannot read " + options.resolvConf() + ": "
                     + IoReason.of(e));
-        }
-    }
-
-    private boolean isOwn(InetAddress other) {
-        try {
-            InetSocketAddress own =
-                    address.filter(at -> at.getPort() == DNS_PORT).orElse(null);
-            return own != null
-                    && (own.getAddress().equals(other)
-                            || (own.getAddress().isAnyLocalAddress()
-                                    && (other.isLoopbackAddress()
-                                            || NetworkInterface.getByInetAddress(other) != null)));
-        } catch (SocketException e) {
-            return false; // a query that comes back ends at the limit of waiting ones
         }
     }
 
@@ -197,7 +214,7 @@ public final class NameService implements AutoCloseable {
     public synchronized void close() {
         thread.shutdown();
         save();
-        server.ifPresent(NameServer::close);
+        listening.values().forEach(NameServer::close);
         var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 }

@@ -58,6 +58,12 @@ class DockerE2eIT {
                     "from " + address);
         }
 
+        two.shell("nsenter -n -t $(docker inspect -f {{.State.Pid}} web) iperf3 -s -D -1")
+                .orFail();
+        one.await(
+                "nsenter -n -t $(docker inspect -f {{.State.Pid}} client) iperf3 -u -n 10K -c " + address,
+                "(0%)  receiver");
+
         two.docker("rm -f web");
 
         one.awaitName("web");
@@ -79,9 +85,11 @@ class DockerE2eIT {
 
     @Test
     void addressesFollowTheOptionsOfNetworksAndContainers() {
-        one.docker(
-                CREATE
-                        + "--subnet 10.33.0.0/16 --ip-range 10.33.7.0/24 --gateway 10.33.0.1 --aux-address printer=10.33.7.9 second");
+        for (DockerNode host : List.of(one, two)) {
+            host.docker(
+                    CREATE
+                            + "--subnet 10.33.0.0/16 --ip-range 10.33.7.0/24 --gateway 10.33.0.1 --aux-address printer=10.33.7.9 second");
+        }
         one.docker(
                 "create --name both --stop-timeout 0 --network lab --ip 10.32.9.9 --mac-address 02:00:00:00:09:09 box sleep 600");
         one.docker("network connect second both");
@@ -98,6 +106,7 @@ class DockerE2eIT {
                         .errors())
                 .contains("10.32.9.9");
         one.docker("network disconnect second client");
+        one.awaitName("client", one.address("client"));
     }
 
     @Test

@@ -21,7 +21,7 @@ final class DockerNode {
 
     private static final String BOOT = """
             mount -t tmpfs tmpfs /run && mkdir -p /etc/docker && mount --bind "$1/etc" /etc/docker && mount --bind "$1/resolv.conf" /etc/resolv.conf
-            ip link set lo up
+            ip link set lo up && sysctl -qw net.ipv4.ip_forward=0
             echo booted
             while :; do sleep 3600 & wait; done
             """;
@@ -87,7 +87,10 @@ final class DockerNode {
         node.links().stream()
                 .filter(link -> !List.of("lo", "eth0").contains(link))
                 .forEach(link -> node.run("ip", "link", "del", link));
-        node.run("sh", "-c", "ip xfrm policy flush; nft flush ruleset; iptables-legacy -F; iptables-legacy -t nat -F");
+        node.run(
+                "sh",
+                "-c",
+                "sysctl -w net.ipv4.ip_forward=0; ip xfrm policy flush; nft flush ruleset; iptables-legacy -F; iptables-legacy -t nat -F");
     }
 
     private ProcessHandle init() {

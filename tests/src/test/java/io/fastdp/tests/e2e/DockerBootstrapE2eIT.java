@@ -1,0 +1,41 @@
+package io.fastdp.tests.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The README's commands on a host with a real Docker; systemd is made up, the service's flags and capabilities are real. */
+@AnyKernel
+class DockerBootstrapE2eIT {
+    @Test
+    void containersFindEachOtherByNameAfterThreeCommands() throws IOException {
+        try (Lab lab = Lab.open()) {
+            DockerNode host = new DockerNode(lab.node(1), List.of(lab.node(1)));
+            host.killAgent();
+            host.shell("pkill -x fastdp-docker; rm /etc/docker/daemon.json").orFail();
+            host.stopDocker();
+            host.startDocker();
+            host.awaitDocker();
+            host.shell("mkdir -p /run/systemd/system").orFail(); // not earlier: Docker would ask it for control groups
+            String bootstrap = "PATH=" + Systemd.tools(lab) + ":$PATH "
+                    + Environment.installation().resolve("bootstrap-node");
+
+            Outcome installed = host.shell(
+                    bootstrap + " --docker --flags --name=" + host.node().peerName());
+            host.docker(DockerE2eIT.CREATE + "--subnet 10.32.0.0/12 lab");
+            host.run("web", "--network lab $(fastdp dns-args)");
+
+            assertThat(installed.orFail().output())
+                    .contains("started the service fastdp-docker", "{\"dns\": [\"" + DockerNode.BRIDGE + "\"");
+            host.await("docker exec web wget -qO- http://web.weave.local", "hello");
+            assertThat(host.shell(bootstrap).output()).endsWith("nothing to do\n");
+            host.docker("rm -f web");
+            assertThat(host.shell(bootstrap + " --uninstall").orFail().output())
+                    .contains("stopped the service fastdp-docker");
+            assertThat(host.shell("ls /run/docker/plugins /etc/systemd/system").output())
+                    .doesNotContain("fastdp");
+        }
+    }
+}
