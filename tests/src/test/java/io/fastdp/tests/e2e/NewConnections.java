@@ -19,12 +19,14 @@ final class NewConnections implements Closeable {
     private final NetworkNamespace destination;
     private final DatagramChannel receiver;
     private final Thread thread;
+    private final String ends;
     private final AtomicInteger tried = new AtomicInteger();
     private final Set<Integer> arrived = new HashSet<>();
     private volatile boolean isOver;
 
     /** @param port of the destination, which no other has */
     NewConnections(TestPod from, TestPod to, int port) throws IOException {
+        ends = from + " to " + to;
         source = NetworkNamespace.ofPath(from.namespace());
         destination = NetworkNamespace.ofPath(to.namespace());
         receiver = destination.call(() -> DatagramChannel.open().bind(new InetSocketAddress(port)));
@@ -64,6 +66,12 @@ final class NewConnections implements Closeable {
     void awaitMore(int count) {
         int wanted = tried.get() + count;
         Await.until(count + " datagrams", Lab.COMMAND_LIMIT, () -> tried + " sent", () -> tried.get() >= wanted);
+    }
+
+    /** Its ends, and after {@link #end} the numbers of the first datagrams that arrived. */
+    @Override
+    public String toString() {
+        return ends + ": " + arrived.stream().sorted().limit(10).toList() + " of " + tried;
     }
 
     /** How many were sent. */

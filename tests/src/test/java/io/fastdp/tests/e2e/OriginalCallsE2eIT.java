@@ -47,7 +47,12 @@ class OriginalCallsE2eIT {
             Node node = lab.node(1);
             Files.deleteIfExists(LOG);
 
-            typed(node, 0, "weave launch --ipalloc-init=consensus=1 '" + String.join("' '", idle) + "' 172.17.0.12")
+            // --proxy has Docker followed, if there is one.
+            typed(
+                            node,
+                            0,
+                            "weave launch --docker-api= --ipalloc-init=consensus=1 '" + String.join("' '", idle)
+                                    + "' 172.17.0.12")
                     .orFail();
 
             String log = Files.readString(LOG);

@@ -68,7 +68,7 @@ class PolicyChangesE2eIT {
         void assertRight() throws Exception {
             long sum = dropped;
             for (NewConnections each : forbidden) {
-                assertThat(each.end()).as("of %d, seed %d", each.tried(), SEED).isZero();
+                assertThat(each.end()).as("%s, seed %d", each, SEED).isZero();
                 sum += each.tried();
             }
             for (NewConnections each : List.of(allowed, unconcerned)) {
