@@ -3,7 +3,7 @@
  * a socket that refuses connections, and for ever for a silent one; so this process starts before Docker, outlives agents, and
  * answers every call in time. It answers by itself what needs no agent, and what an agent that was away makes good later.
  *
- * usage: fastdp-docker [PLUGIN-FOLDER AGENT-SOCKET]    returns when the sockets listen; a child goes on
+ * usage: fastdp-docker    returns when the sockets listen; a child goes on
  *
  * Request to the agent: "DRIVER METHOD\n" and Docker's JSON. Answer: the JSON for Docker.
  */
@@ -27,7 +27,7 @@ enum { LIMIT = 1 << 20, ANSWER_SECONDS = 8, RELEASE_SECONDS = 2, DRIVERS = 3 };
 /* Ours, and those of Weave Net, whose networks go on working. */
 static const char *const drivers[DRIVERS] = {"fastdp", "weavemesh", "weave"};
 
-static const char *folder = "/run/docker/plugins", *agent = "/run/fastdp/docker.sock";
+static const char *const folder = "/run/docker/plugins", *const agent = "/run/fastdp/docker.sock";
 static char request[LIMIT + 1], answer[LIMIT + 1];
 static volatile sig_atomic_t ending;
 
@@ -65,12 +65,10 @@ static void catch(int number) { sigaction(number, &(struct sigaction){.sa_handle
 static struct sockaddr_un address_of(const char *driver)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
-    int length = driver ? snprintf(address.sun_path, sizeof address.sun_path, "%s/%s.sock", folder, driver)
-                        : snprintf(address.sun_path, sizeof address.sun_path, "%s", agent);
-    if (length >= (int)sizeof address.sun_path) {
-        errno = ENAMETOOLONG;
-        fail("use", driver ? folder : agent);
-    }
+    if (driver)
+        snprintf(address.sun_path, sizeof address.sun_path, "%s/%s.sock", folder, driver);
+    else
+        strcpy(address.sun_path, agent);
     return address;
 }
 
@@ -182,15 +180,11 @@ static int listen_for(const char *driver)
 
 int main(int count, char **words)
 {
-    if (count == 3 && *words[1]) {
-        folder = words[1];
-        agent = words[2];
-    } else if (count != 1) {
-        fputs("usage: fastdp-docker [PLUGIN-FOLDER AGENT-SOCKET]\n", stderr);
+    if (count != 1) {
+        fprintf(stderr, "usage: %s\n", words[0]);
         return 2;
     }
     umask(077);
-    address_of(NULL);
     make_folders();
     int lock = open(folder, O_RDONLY | O_DIRECTORY);
     if (lock < 0)

@@ -296,7 +296,7 @@ final class AgentAssembly {
                             work.run();
                         }),
                         host.exposing().keeper(),
-                        () -> host.node().hooks().ifChanged(() -> beginAgain(mesh)),
+                        () -> host.node().hooks().ifChanged(restart(mesh)),
                         allocator,
                         mesh,
                         state,
@@ -442,7 +442,7 @@ final class AgentAssembly {
             Picture now = loop.state().picture();
             gossip.prune(peer -> now.peer(peer).isEmpty());
         });
-        Runnable again = () -> beginAgain(forwarder.mesh());
+        Runnable again = restart(forwarder.mesh());
         BridgeState bridge = host.bridge();
         if (bridge.awaitsOpenvswitch()) {
             programmer.every(AwaitedModule.INTERVAL, "openvswitch", new AwaitedModule(kernel, again));
@@ -470,12 +470,11 @@ final class AgentAssembly {
     }
 
     private DeviceKeeper devices(NodeDevices node, BridgeState bridge, Mesh mesh) {
-        return new DeviceKeeper(
-                node.setup(), node.route(), node::plan, bridge, new Mending(clock), () -> beginAgain(mesh));
+        return new DeviceKeeper(node.setup(), node.route(), node::plan, bridge, new Mending(clock), restart(mesh));
     }
 
-    private void beginAgain(Mesh mesh) {
-        ending.accept(Controller.Ending.again(mesh.status().targets()));
+    private Runnable restart(Mesh mesh) {
+        return new Upkeep.Restart(() -> mesh.status().targets(), ending);
     }
 
     private long nonZero() {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -48,6 +49,14 @@ final class Upkeep {
                 repairs.forEach(each -> programmer.later(AFTER_ALARM, each.what(), run.apply(each)));
             }
         });
+    }
+
+    /** Has the agent begin again with the peers that it dials at that moment. */
+    record Restart(Supplier<List<String>> peers, Consumer<Controller.Ending> ending) implements Runnable {
+        @Override
+        public void run() {
+            ending.accept(Controller.Ending.again(peers.get()));
+        }
     }
 
     /**

@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.testing.FakeOvsKernel;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An agent without openvswitch, on a kernel that gets it or does not. */
 class AwaitedModuleTest {
-    private final AtomicInteger restarts = new AtomicInteger();
+    private static final List<String> PEERS = List.of("192.0.2.1", "node2:6783");
 
+    private final List<Controller.Ending> endings = new ArrayList<>();
     private FakeOvsKernel kernel = new FakeOvsKernel();
     private final Upkeep.AwaitedModule awaited =
-            new Upkeep.AwaitedModule(protocol -> kernel.open(protocol), restarts::incrementAndGet);
+            new Upkeep.AwaitedModule(protocol -> kernel.open(protocol), new Upkeep.Restart(() -> PEERS, endings::add));
 
     @Test
     void withoutTheModuleTheAgentGoesOn() throws NetlinkException {
@@ -22,19 +24,19 @@ class AwaitedModuleTest {
         awaited.run();
         awaited.run();
 
-        assertThat(restarts).hasValue(0);
+        assertThat(endings).isEmpty();
         assertThat(kernel.openSockets()).isZero();
     }
 
     @Test
-    void withTheModuleItBeginsAgain() throws NetlinkException {
+    void withTheModuleItBeginsAgainWithItsPeers() throws NetlinkException {
         kernel.unloadModule();
         awaited.run();
         kernel = new FakeOvsKernel();
 
         awaited.run();
 
-        assertThat(restarts).hasValue(1);
+        assertThat(endings).containsExactly(Controller.Ending.again(PEERS));
         assertThat(kernel.openSockets()).isZero();
     }
 }

@@ -2,22 +2,24 @@ package io.fastdp.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class BrokenAllocatorTest {
     @Test
     void theAgentBeginsAgainOnlyAfterAFault() {
         AtomicBoolean broken = new AtomicBoolean();
-        AtomicInteger restarts = new AtomicInteger();
-        Upkeep.BrokenAllocator allocator = new Upkeep.BrokenAllocator(broken::get, restarts::incrementAndGet);
+        List<Controller.Ending> endings = new ArrayList<>();
+        Upkeep.BrokenAllocator allocator =
+                new Upkeep.BrokenAllocator(broken::get, new Upkeep.Restart(() -> List.of("192.0.2.1"), endings::add));
 
         allocator.look();
-        assertThat(restarts).hasValue(0);
+        assertThat(endings).isEmpty();
         broken.set(true);
         allocator.look();
 
-        assertThat(restarts).hasValue(1);
+        assertThat(endings).containsExactly(Controller.Ending.again(List.of("192.0.2.1")));
     }
 }

@@ -20,7 +20,6 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.Inet4Address;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -100,11 +99,7 @@ public final class Exposing implements AutoCloseable {
 
     private static Optional<Inet4Address> addressOf(String device) {
         try {
-            return Optional.ofNullable(NetworkInterface.getByName(device)).stream()
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .filter(Inet4Address.class::isInstance)
-                    .map(Inet4Address.class::cast)
-                    .findFirst();
+            return DeviceAddress.of(device);
         } catch (SocketException e) {
             LOG.warn("The address of {} is not known: {}", device, e.getMessage());
             return Optional.empty();

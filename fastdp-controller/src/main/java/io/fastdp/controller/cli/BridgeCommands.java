@@ -1,14 +1,13 @@
 package io.fastdp.controller.cli;
 
 import io.fastdp.controller.bridge.BridgeSetup;
+import io.fastdp.controller.bridge.DeviceAddress;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.Inet4Address;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,10 +49,7 @@ final class BridgeCommands {
             throw new UsageException(DOCKER);
         }
         String bridge = dockerBridge(environment);
-        Optional<InetAddress> address = Optional.ofNullable(NetworkInterface.getByName(bridge)).stream()
-                .flatMap(NetworkInterface::inetAddresses)
-                .filter(Inet4Address.class::isInstance)
-                .findFirst();
+        Optional<Inet4Address> address = DeviceAddress.of(bridge);
         if (address.isEmpty()) {
             return console.failed(
                     "there is no device " + bridge + " with an IPv4 address; DOCKER_BRIDGE names another");

@@ -18,6 +18,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -168,9 +169,7 @@ final class VerifyCommand {
     }
 
     private static Set<String> heard(Reply reply) {
-        return reply.answer().get("heard") instanceof List<?> list
-                ? list.stream().map(String::valueOf).collect(Collectors.toSet())
-                : Set.of();
+        return new HashSet<>(Json.texts(reply.answer(), "heard"));
     }
 
     /**

@@ -19,9 +19,11 @@ import java.util.stream.Stream;
 record Container(Map<String, Object> fields) {
     private static final String VARIABLE = "WEAVE_CIDR=";
 
+    private static final String DRIVER = "(" + String.join("|", DockerHost.DRIVERS) + ")";
+
     /** What Docker records if the plugin, or the agent behind it, was away. */
-    private static final Pattern PLUGIN_WAS_AWAY = Pattern.compile(PluginCalls.NOT_READY
-            + "|plugin \"?(fastdp|weavemesh|weave)\\b|plugins(/|%2F)(fastdp|weavemesh|weave)\\.sock");
+    private static final Pattern PLUGIN_WAS_AWAY =
+            Pattern.compile(PluginCalls.NOT_READY + "|plugin \"?" + DRIVER + "\\b|plugins(/|%2F)" + DRIVER + "\\.sock");
 
     String id() {
         return Json.text(fields, "Id");
@@ -63,7 +65,7 @@ record Container(Map<String, Object> fields) {
                 name(),
                 DomainNames.isIn(whole, domain) ? whole : host,
                 Json.text(Json.object(config, "Labels"), "com.docker.compose.service"));
-        return Stream.concat(own, texts(endpoint, "Aliases"))
+        return Stream.concat(own, Json.texts(endpoint, "Aliases").stream())
                 .map(name -> DomainNames.qualified(name, domain))
                 .filter(DomainNames::isValid)
                 .collect(Collectors.toSet());
@@ -75,7 +77,7 @@ record Container(Map<String, Object> fields) {
      * @throws IllegalArgumentException with a line for the operator
      */
     List<WantedAddress> wanted() {
-        Optional<String> value = texts(Json.object(fields, "Config"), "Env")
+        Optional<String> value = Json.texts(Json.object(fields, "Config"), "Env").stream()
                 .filter(each -> each.startsWith(VARIABLE))
                 .map(each -> each.substring(VARIABLE.length()).strip())
                 .reduce((first, last) -> last);
@@ -90,9 +92,5 @@ record Container(Map<String, Object> fields) {
         return value.get().isEmpty()
                 ? List.of(WantedAddress.ANY)
                 : Stream.of(value.get().split("\\s+")).map(WantedAddress::parse).toList();
-    }
-
-    private static Stream<String> texts(Map<String, Object> of, String field) {
-        return of.get(field) instanceof List<?> list ? list.stream().map(String::valueOf) : Stream.empty();
     }
 }

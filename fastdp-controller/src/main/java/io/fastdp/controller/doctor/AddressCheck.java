@@ -25,7 +25,7 @@ final class AddressCheck implements Check {
         List<Finding> found = new ArrayList<>();
         Map<String, Object> addresses = seen.agent().addresses();
         overlap(seen).ifPresent(found::add);
-        List<String> yielding = texts(addresses, "LosingRanges");
+        List<String> yielding = Json.texts(addresses, "LosingRanges");
         List<Map<String, Object>> clashes = Json.objects(addresses, "Clashes");
         clashes.forEach(clash -> found.add(clash(clash, !yielding.isEmpty())));
         seen.duplicates().stream()
@@ -39,12 +39,6 @@ final class AddressCheck implements Check {
         }
         waiting(seen).ifPresent(found::add);
         return found;
-    }
-
-    private static List<String> texts(Map<String, Object> of, String field) {
-        return of.get(field) instanceof List<?> list
-                ? list.stream().map(String::valueOf).toList()
-                : List.of();
     }
 
     private static Optional<Finding> overlap(Readings seen) {
@@ -144,8 +138,8 @@ final class AddressCheck implements Check {
     }
 
     private static Optional<Finding> waiting(Readings seen) {
-        List<String> before = texts(Json.object(seen.agent().earlier(), "IPAM"), "PendingAllocates");
-        List<String> waiting = texts(seen.agent().addresses(), "PendingAllocates").stream()
+        List<String> before = Json.texts(Json.object(seen.agent().earlier(), "IPAM"), "PendingAllocates");
+        List<String> waiting = Json.texts(seen.agent().addresses(), "PendingAllocates").stream()
                 .filter(before::contains)
                 .toList();
         return waiting.isEmpty()

@@ -77,6 +77,11 @@ final class AgentReader {
                         Json.text(host, "Bridge"), Json.text(host, "Datapath"), Json.text(host, "DBPrefix")));
     }
 
+    /** As it was when the look began; empty without an agent of this release. */
+    Map<String, Object> firstReport() {
+        return parts().isPresent() ? earlier : Map.of();
+    }
+
     /** As they were when the look began. */
     List<AgentPages.Connection> connections() {
         return AgentPages.connections(earlier);

@@ -37,8 +37,12 @@ final class DockerCheck implements Check {
         static final Seen NOTHING = new Seen(List.of(), false, Optional.empty(), List.of());
     }
 
-    /** Blocks on Docker and the agent, if this host has Docker. */
-    static Seen read(Path root, Optional<Doctor.Agent> agent) throws IOException {
+    /**
+     * Blocks on Docker, if this host has it.
+     *
+     * @param report the agent's; empty if there is none
+     */
+    static Seen read(Path root, Map<String, Object> report) throws IOException {
         List<Path> sockets = DockerHost.DRIVERS.stream()
                 .map(driver -> root.resolve(PLUGINS).resolve(driver + ".sock"))
                 .toList();
@@ -48,11 +52,9 @@ final class DockerCheck implements Check {
                 .toList();
         Path api = root.resolve("run/docker.sock");
         // By systemd's socket a connection would start a Docker that is stopped.
-        if (agent.isEmpty() || !Files.exists(api.resolveSibling("docker.pid")) || !listens(api)) {
+        if (report.isEmpty() || !Files.exists(api.resolveSibling("docker.pid")) || !listens(api)) {
             return new Seen(dead, false, Optional.empty(), List.of());
         }
-        Map<String, Object> report =
-                Json.read(agent.get().get(Doctor.Agent.REPORT).getBytes(StandardCharsets.UTF_8));
         boolean isPlugin = Files.exists(root.resolve(DockerHost.CALLS.toString().substring(1)));
         String server = Json.text(Json.object(report, "DNS"), "Address");
         String range = Json.text(Json.object(report, "IPAM"), "Range");
@@ -76,11 +78,9 @@ final class DockerCheck implements Check {
 
     private static String firstServer(Path settings) throws IOException {
         String text = Files.exists(settings) ? Files.readString(settings) : "";
-        return !text.isBlank()
-                        && Json.read(text.getBytes(StandardCharsets.UTF_8)).get("dns") instanceof List<?> servers
-                        && !servers.isEmpty()
-                ? String.valueOf(servers.get(0))
-                : "";
+        List<String> servers =
+                text.isBlank() ? List.of() : Json.texts(Json.read(text.getBytes(StandardCharsets.UTF_8)), "dns");
+        return servers.isEmpty() ? "" : servers.get(0);
     }
 
     private static List<String> overlaps(DockerApi docker, Cidr range) throws IOException {

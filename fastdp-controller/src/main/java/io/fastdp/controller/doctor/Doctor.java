@@ -207,10 +207,9 @@ public final class Doctor {
     }
 
     private DockerCheck.Seen docker(Look look, AgentReader pages) {
-        Optional<Agent> answering =
-                Optional.of(agent).filter(any -> pages.parts().isPresent());
         return Files.exists(place.root().resolve("run/docker"))
-                ? look.read("Docker", DockerCheck.Seen.NOTHING, () -> DockerCheck.read(place.root(), answering))
+                ? look.read(
+                        "Docker", DockerCheck.Seen.NOTHING, () -> DockerCheck.read(place.root(), pages.firstReport()))
                 : DockerCheck.Seen.NOTHING;
     }
 

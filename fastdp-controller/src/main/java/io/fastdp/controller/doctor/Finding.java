@@ -97,9 +97,7 @@ public record Finding(
     }
 
     private static List<String> texts(Map<String, Object> fields, String name) {
-        return fields.get(name) instanceof List<?> list
-                ? list.stream().limit(MOST_TEXTS).map(String::valueOf).toList()
-                : List.of();
+        return Json.texts(fields, name).stream().limit(MOST_TEXTS).toList();
     }
 
     /** Names of peers and pods are anybody's: a terminal would obey what is no letter, and text that runs backwards misleads. */

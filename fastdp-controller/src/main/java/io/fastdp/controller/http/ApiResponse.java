@@ -70,11 +70,11 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
         return text(200, body);
     }
 
-    /** An error in one line. */
     static ApiResponse noContent() {
         return text(204, "");
     }
 
+    /** An error in one line. */
     static ApiResponse error(int status, String line) {
         return text(status, line + "\n");
     }
@@ -85,6 +85,11 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
 
     static ApiResponse wrongMethod() {
         return error(405, "405 method not allowed");
+    }
+
+    /** The API has no password: a web page opened on this host must not be able to use it. */
+    static ApiResponse refusedToWebPages() {
+        return error(403, "requests on behalf of web pages are refused");
     }
 
     /** A response that cancels what it is made of when the client leaves. */

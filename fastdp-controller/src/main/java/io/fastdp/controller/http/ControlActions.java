@@ -59,8 +59,7 @@ final class ControlActions {
             return done(ApiResponse.wrongMethod());
         }
         if (request.crossOrigin()) {
-            // the API has no password: a web page opened on this host must not be able to use it
-            return done(ApiResponse.error(403, "requests on behalf of web pages are refused"));
+            return done(ApiResponse.refusedToWebPages());
         }
         if (request.path().startsWith(EXPOSE)) {
             return request.posts() ? expose(request) : hide(request);

@@ -54,8 +54,7 @@ final class IpamActions {
 
     static CompletionStage<ApiResponse> answer(AddressControl addresses, ApiRequest request) {
         if (request.crossOrigin() && !request.reads()) {
-            // the API has no password: a web page opened on this host must not be able to use it
-            return done(ApiResponse.error(403, "requests on behalf of web pages are refused"));
+            return done(ApiResponse.refusedToWebPages());
         }
         List<String> parts = parts(request.path());
         try {

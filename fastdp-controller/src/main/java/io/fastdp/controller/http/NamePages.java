@@ -35,17 +35,19 @@ final class NamePages {
         if (!request.reads()) {
             return request.path().startsWith(NAME) ? change(names, request) : ApiResponse.wrongMethod();
         }
-        NameStatus status = names.status();
         return switch (request.path()) {
             case "/domain" -> ApiResponse.ok(names.domain());
             case "/dns-address", "/dns-address-port" ->
-                status.address()
-                        .map(at -> ApiResponse.ok(
-                                request.path().endsWith("port") ? status.addressText() : at.getHostString()))
-                        .orElseGet(() -> ApiResponse.error(503, String.join("; ", status.problems())));
+                address(names.status(), request.path().endsWith("port"));
             case NAME -> list(names, request);
             default -> ApiResponse.wrongMethod();
         };
+    }
+
+    private static ApiResponse address(NameStatus status, boolean withPort) {
+        return status.address()
+                .map(at -> ApiResponse.ok(withPort ? status.addressText() : at.getHostString()))
+                .orElseGet(() -> ApiResponse.error(503, String.join("; ", status.problems())));
     }
 
     /** All entries as JSON, or the addresses of {@code fqdn}, or those that have a name of {@code container}. */
@@ -84,7 +86,7 @@ final class NamePages {
             return ApiResponse.wrongMethod();
         }
         if (request.crossOrigin()) {
-            return ApiResponse.error(403, "requests on behalf of web pages are refused");
+            return ApiResponse.refusedToWebPages();
         }
         Optional<String> name = request.first("fqdn").filter(text -> !text.isEmpty());
         Optional<Inet4Address> address;

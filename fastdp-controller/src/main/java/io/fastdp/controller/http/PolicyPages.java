@@ -41,7 +41,7 @@ final class PolicyPages {
             return done(ApiResponse.wrongMethod());
         }
         if (request.crossOrigin()) {
-            return done(ApiResponse.error(403, "requests on behalf of web pages are refused"));
+            return done(ApiResponse.refusedToWebPages());
         }
         Optional<PolicyControl> policies = agent.policies();
         if (policies.isEmpty()) {

@@ -42,7 +42,7 @@ final class QuestionPage {
             return done(ApiResponse.wrongMethod());
         }
         if (request.crossOrigin()) {
-            return done(ApiResponse.error(403, "requests on behalf of web pages are refused"));
+            return done(ApiResponse.refusedToWebPages());
         }
         Optional<Questions> questions = agent.questions();
         if (questions.isEmpty()) {

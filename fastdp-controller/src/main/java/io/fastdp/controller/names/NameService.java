@@ -2,6 +2,7 @@ package io.fastdp.controller.names;
 
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.bridge.DeviceAddress;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NameOptions;
 import io.fastdp.controller.threads.Threads;
@@ -78,9 +79,8 @@ public final class NameService implements AutoCloseable {
         service.saved.restore(table);
         table.broadcastBy(mesh.channel(NameTable.CHANNEL, table)::broadcast);
         service.look();
-        var looks = service.thread.scheduleWithFixedDelay(service::look, 1, 1, TimeUnit.SECONDS);
-        var purges = service.thread.scheduleWithFixedDelay(table::forgetTombstones, 1, 1, TimeUnit.MINUTES);
-        LOG.debug("Names are kept: {}, {}", looks, purges);
+        var unusedLooks = service.thread.scheduleWithFixedDelay(service::look, 1, 1, TimeUnit.SECONDS);
+        var unusedPurges = service.thread.scheduleWithFixedDelay(table::forgetTombstones, 1, 1, TimeUnit.MINUTES);
         return service;
     }
 
@@ -166,11 +166,8 @@ public final class NameService implements AutoCloseable {
             return new InetSocketAddress(
                     InetAddress.getByName(given.host().isEmpty() ? "0.0.0.0" : given.host()), given.port());
         }
-        return Optional.ofNullable(NetworkInterface.getByName(options.dockerBridge())).stream()
-                .flatMap(NetworkInterface::inetAddresses)
-                .filter(Inet4Address.class::isInstance)
+        return DeviceAddress.of(options.dockerBridge())
                 .map(found -> new InetSocketAddress(found.getHostAddress(), DNS_PORT))
-                .findFirst()
                 .orElseThrow(() -> new IOException("Docker's bridge " + options.dockerBridge() + " has no address"));
     }
 

@@ -42,14 +42,14 @@ final class Resolver {
         }
         DnsQuestion asked = question.asked().get();
         String name = DomainNames.folded(asked.name());
-        if (asked.type().equals(DnsRecordType.PTR) && !DomainNames.isIn(name, options.domain())) {
+        boolean isOurs = DomainNames.isIn(name, options.domain());
+        if (asked.type().equals(DnsRecordType.PTR) && !isOurs) {
             return reverse(name)
                     .map(found -> question.answer(
                             DnsResponseCode.NOERROR,
                             List.of(new DefaultDnsPtrRecord(asked.name(), DnsRecord.CLASS_IN, options.ttl(), found)),
                             size));
         }
-        boolean isOurs = DomainNames.isIn(name, options.domain());
         if (!isOurs && name.indexOf('.') < name.length() - 1) {
             return Optional.empty();
         }

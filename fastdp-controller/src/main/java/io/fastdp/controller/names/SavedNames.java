@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** This node's names in a file, so that a restart of the agent withdraws none. Confined to one thread at a time. */
 final class SavedNames {
     /** What follows the prefix in the file's name. */
-    static final String FILE = "names";
+    private static final String FILE = "names";
 
     private static final int VERSION = 1;
     private static final Logger LOG = LoggerFactory.getLogger(SavedNames.class);

@@ -36,6 +36,8 @@ final class Upstream {
     private static final int MOST_WAITING = 512;
 
     private static final int LONGEST = 0xffff;
+    private static final Pattern SERVER =
+            Pattern.compile("^\\uFEFF?[ \\t]*nameserver[ \\t]+([^\\s#;]+)", Pattern.MULTILINE);
 
     private final EventLoopGroup loop;
     private final Duration timeout;
@@ -50,8 +52,7 @@ final class Upstream {
 
     /** The servers that a {@code resolv.conf} names. */
     static List<InetAddress> serversIn(String resolvConf) {
-        return Pattern.compile("^\\uFEFF?[ \\t]*nameserver[ \\t]+([^\\s#;]+)", Pattern.MULTILINE)
-                .matcher(resolvConf)
+        return SERVER.matcher(resolvConf)
                 .results()
                 .map(line -> line.group(1))
                 .filter(InetAddresses::isInetAddress)

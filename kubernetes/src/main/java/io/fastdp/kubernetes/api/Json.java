@@ -52,6 +52,13 @@ public final class Json {
         return found;
     }
 
+    /** What is in a field, each as text; nothing if it is no list. */
+    public static List<String> texts(Map<String, Object> of, String field) {
+        return of.get(field) instanceof List<?> list
+                ? list.stream().map(String::valueOf).toList()
+                : List.of();
+    }
+
     /** A field that is a text; blank if it is none. */
     public static String text(Map<String, Object> of, String field) {
         return of.get(field) instanceof String text ? text : "";

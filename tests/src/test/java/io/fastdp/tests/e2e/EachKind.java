@@ -61,10 +61,6 @@ final class EachKind implements AutoCloseable {
         return lab.node(kind + 1);
     }
 
-    Agent agent(int kind) {
-        return agents.get(kind);
-    }
-
     String logs() {
         return agents.stream().map(Agent::log).collect(Collectors.joining("\n\n"));
     }

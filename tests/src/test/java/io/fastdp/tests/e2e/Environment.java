@@ -15,11 +15,15 @@ final class Environment {
         requireRoot();
     }
 
-    /** The overlay of agents with a password. */
+    /** The overlay of agents with a password. A kernel with openvswitch must encrypt; another one may lack ESP. */
     static String encryptedOverlay() {
         String addKey =
                 "ip xfrm state add src 192.0.2.1 dst 192.0.2.2 proto esp spi 256 aead 'rfc4106(gcm(aes))' 0x%s 128";
-        return Lab.shell("unshare -n " + addKey.formatted("1".repeat(72))).succeeded() ? "fastdp" : "sleeve";
+        return hasOpenvswitch()
+                        || Lab.shell("unshare -n " + addKey.formatted("1".repeat(72)))
+                                .succeeded()
+                ? "fastdp"
+                : "sleeve";
     }
 
     static boolean hasOpenvswitch() {

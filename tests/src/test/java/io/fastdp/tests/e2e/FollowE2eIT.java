@@ -48,6 +48,7 @@ class FollowE2eIT {
         Node node = cluster.node(1);
         int ways = node.ways().size();
         List<String> devices = node.links();
+        int vports = vports(node);
         Agent.Weight before = cluster.agent(1).weight();
 
         String port = cluster.node(2).underlayPort();
@@ -61,9 +62,14 @@ class FollowE2eIT {
                 () -> String.join("\n", node.ways()),
                 () -> node.ways().size() == ways);
         assertThat(node.links()).containsExactlyInAnyOrderElementsOf(devices);
+        assertThat(vports(node)).isEqualTo(vports);
         // The JVM may start a service thread or open a jar of its own late; a leak would be dozens.
         Agent.Weight after = cluster.agent(1).weight();
         assertThat(after.threads()).isLessThanOrEqualTo(before.threads() + 2);
         assertThat(after.files()).isLessThanOrEqualTo(before.files() + 3);
+    }
+
+    private static int vports(Node node) {
+        return node.links().contains("datapath") ? node.vports() : 0;
     }
 }

@@ -40,7 +40,7 @@ class NamesE2eIT {
             many.forEach(address -> other.request("PUT", "/name/c1/" + address + "?fqdn=far.example")
                     .orFail());
 
-            assertThat(dig(node, "+short +tcp web.weave.local").lines())
+            assertThat(dig(node, "+short +tcp web.weave.local").lines().toList())
                     .containsExactlyInAnyOrderElementsOf(many)
                     .isNotEqualTo(dig(node, "+short +tcp web").lines().toList());
             assertThat(dig(node, "+bufsize=4096 +ignore web")).contains("flags: qr aa rd ra;", "ANSWER: 60", "EDNS");
