@@ -15,8 +15,8 @@ final class GobTypes {
     static final int BYTES = 5;
     static final int STRING = 6;
 
-    /** Ids below are predefined. */
-    static final int FIRST_FREE = 65;
+    /** Ids below are predefined. Programs of newer versions of Go begin with this one, older ones with the next. */
+    static final int FIRST_FREE = 64;
 
     /** Far more than any payload of the mesh has; bounds the memory that a version 1 connection can use. */
     private static final int MOST_DEFINITIONS = 1000;

@@ -28,7 +28,7 @@ public final class GobWriter {
 
     /** A writer of a new stream. */
     public static GobWriter open() {
-        return new GobWriter(GobTypes.FIRST_FREE);
+        return new GobWriter(GobTypes.FIRST_FREE + 1);
     }
 
     /** A writer that numbers types from {@code firstId}, 65 or more, as a process does that used other types before. */

@@ -98,6 +98,16 @@ class GobReaderTest {
     }
 
     @Test
+    void typeWithTheFirstIdOfNewerGoIsRead() throws ProtocolException {
+        String definition = "0d7f040102ff8000010c010c0000";
+
+        assertThat(GobReader.of(HexFormat.of().parseHex(definition + "04ff800000"))
+                        .next())
+                .isPresent();
+        assertRefused("0c7d0401027e00010c010c0000", "predefined type 63");
+    }
+
+    @Test
     void definitionsWithoutAValueEndTheStream() throws ProtocolException {
         assertThat(GobReader.of(HexFormat.of().parseHex("0eff81040102ff8200010c010c0000"))
                         .next())
