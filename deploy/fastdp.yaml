@@ -70,6 +70,11 @@ rules:
     resources: [daemonsets]
     resourceNames: [weave-net]
     verbs: [get]
+  # Its podSubnet says which IPv6 addresses pods get.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [kubeadm-config]
+    verbs: [get]
   # A name cannot be given for create.
   - apiGroups: [""]
     resources: [configmaps]

@@ -15,7 +15,6 @@ import io.fastdp.controller.bridge.BridgePlan;
 import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.BridgeType;
 import io.fastdp.controller.bridge.DatapathOwner;
-import io.fastdp.controller.bridge.DatapathState;
 import io.fastdp.controller.bridge.DeviceKeeper;
 import io.fastdp.controller.bridge.Exposing;
 import io.fastdp.controller.bridge.LocalEndpoints;
@@ -55,13 +54,9 @@ import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
-import io.fastdp.odp.VportNumber;
 import io.fastdp.sleeve.forwarder.SleeveConnections;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
-import io.fastdp.sleeve.path.UdpAddress;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -161,16 +156,11 @@ final class AgentAssembly {
         Optional<RunningDatapath> datapath = datapath(bridge, node.upcalls());
         Function<RouteNetlink, Attacher> attachers = attachers(datapath, node.upcalls());
         Attacher attacher = attachers.apply(node.route());
-        Adoption adopted = Adoption.read(
-                self,
-                file,
-                store,
-                datapath,
-                encryption.read(parts, bridge.whyOnlySleeve().isEmpty()),
-                attacher);
+        boolean isFast = bridge.whyOnlySleeve().isEmpty();
+        Adoption adopted = Adoption.read(self, file, store, datapath, encryption.read(parts, isFast), attacher);
         ForwardingState initial = adopted.forwarding(self, node.ports(bridge), config.mesh(), random);
 
-        Optional<SleeveForwarder> sleeve = sleeve(bridge);
+        Optional<SleeveForwarder> sleeve = node.sleeve(bridge, queue, clock, parts);
         PeerPorts ports = new PeerPorts(bridge.routerPort());
         KernelProgrammer programmer = node.programmer(bridge, datapath, sleeve, ports, queue, parts);
         adopted.ipsec().ifPresent(ipsec -> encryption.watch(programmer, parts));
@@ -185,7 +175,12 @@ final class AgentAssembly {
         GossipChannel channel = mesh.channel(EndpointGossip.CHANNEL, gossip);
         EffectRunner effects = new EffectRunner(
                 programmer,
-                new EffectRunner.Bridge(node.setup(), bridge, config.datapath().mtu(), encryption.plainSenders()),
+                new EffectRunner.Bridge(
+                        node.setup(),
+                        bridge,
+                        config.datapath().mtu(),
+                        node.mtu().least(),
+                        encryption.plainSenders()),
                 node.paths(),
                 overlay,
                 sleeve,
@@ -263,7 +258,11 @@ final class AgentAssembly {
         return new RunningAgent(
                 mesh,
                 parts.add(Questions.on(mesh, config.mesh(), forwarder.gossip())),
-                new Attachments(config.datapath().bridge(), plugging, allocator.map(AddressControl.class::cast)),
+                new Attachments(
+                        config.datapath().bridge(),
+                        plugging,
+                        allocator.map(AddressControl.class::cast),
+                        config.ipam().ipv6()),
                 plugging,
                 host.exposing(),
                 new StatusView(
@@ -277,16 +276,10 @@ final class AgentAssembly {
                         host.node().mtu()::current,
                         host.exposing(),
                         allocator,
+                        config.ipam().ipv6(),
                         programmer.problems()),
-                new CounterView(
-                        state,
-                        programmer.counters(),
-                        forwarder.datapath().map(RunningDatapath::upcalls),
-                        forwarder.sleeve(),
-                        queue,
-                        moves,
-                        forwarder.overlay()::renewals),
-                names(mesh),
+                counters(forwarder),
+                names(mesh, state),
                 new HostOfPolicies(
                         kernel,
                         host.bridge().type(),
@@ -298,6 +291,7 @@ final class AgentAssembly {
                         host.exposing().keeper(),
                         () -> host.node().hooks().ifChanged(restart(mesh)),
                         allocator,
+                        config.ipam().ipv6(),
                         mesh,
                         state,
                         api),
@@ -306,6 +300,17 @@ final class AgentAssembly {
                     host.devices().stop();
                     host.addresses().ifPresentOrElse(it -> it.handOver(farewell), farewell);
                 });
+    }
+
+    private CounterView counters(Forwarder forwarder) {
+        return new CounterView(
+                forwarder.loop()::state,
+                forwarder.programmer().counters(),
+                forwarder.datapath().map(RunningDatapath::upcalls),
+                forwarder.sleeve(),
+                queue,
+                moves,
+                forwarder.overlay()::renewals);
     }
 
     private Optional<RunningDatapath> datapath(BridgeState bridge, UpcallClaim upcalls) throws IOException {
@@ -328,32 +333,6 @@ final class AgentAssembly {
         attached.follow(parts.add(OwnBroadcasts.open(kernel))::keepFrom);
         datapath.filter(RunningDatapath::isBridge).ifPresent(it -> attached.follow(all -> queue.post(it.listed(all))));
         return attached;
-    }
-
-    private Optional<SleeveForwarder> sleeve(BridgeState bridge) throws IOException {
-        int port = config.mesh().port();
-        Optional<InetAddress> host = MeshSettings.host(config.mesh());
-        UdpAddress local =
-                host.isPresent() ? UdpAddress.of(new InetSocketAddress(host.get(), port)) : new UdpAddress(0, port);
-        try {
-            return Optional.of(parts.add(SleeveForwarder.open(
-                    self,
-                    local,
-                    bridge.capture(),
-                    bridge.captureName(),
-                    new SleeveEvents(
-                            queue,
-                            bridge.fastdp()
-                                    .map(DatapathState::sleeveVport)
-                                    .or(() -> Optional.of(VportNumber.LOCAL).filter(any -> bridge.hasTunnels()))),
-                    clock)));
-        } catch (NetlinkException e) {
-            if (bridge.whyOnlySleeve().isPresent()) {
-                throw e; // no other node could be reached
-            }
-            LOG.warn("Sleeve is off ({}); peers that fastdp does not reach cannot be reached", e.getMessage());
-            return Optional.empty();
-        }
     }
 
     private OverlaySwitch overlay(BridgeState bridge, Optional<SleeveForwarder> sleeve) {
@@ -437,6 +416,10 @@ final class AgentAssembly {
                             return false;
                         })));
         programmer.every(LIST_INTERVAL, "attached interfaces", host::search);
+        programmer.every(
+                LIST_INTERVAL,
+                "former prefixes",
+                () -> host.exposing().expire(host.attacher(), loop.state().endpoints()));
         programmer.every(WaitingWork.INTERVAL, "waiting work", new WaitingWork(queue, loop::hang));
         programmer.every(PRUNE_INTERVAL, "old announcements", () -> {
             Picture now = loop.state().picture();
@@ -463,10 +446,14 @@ final class AgentAssembly {
         }
     }
 
-    private Optional<NameService> names(Mesh mesh) {
+    private Optional<NameService> names(Mesh mesh, Supplier<ForwardingState> state) {
         return config.names()
-                .map(options -> parts.add(
-                        NameService.start(options, self, mesh, config.identity().dbPrefix())));
+                .map(options -> parts.add(NameService.start(
+                        options,
+                        self,
+                        mesh,
+                        config.identity().dbPrefix(),
+                        () -> state.get().endpoints())));
     }
 
     private DeviceKeeper devices(NodeDevices node, BridgeState bridge, Mesh mesh) {

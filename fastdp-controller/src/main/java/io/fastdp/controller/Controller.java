@@ -29,11 +29,13 @@ import io.fastdp.controller.trace.CaptureWitness;
 import io.fastdp.controller.trace.TraceWitness;
 import io.fastdp.controller.verify.TestRun;
 import io.fastdp.ipam.journal.HandBack;
+import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -261,7 +263,9 @@ public final class Controller {
     }
 
     private static String text(InetSocketAddress address) {
-        return address.getHostString() + ":" + address.getPort();
+        return address.getAddress() instanceof Inet6Address
+                ? Addresses.text(address)
+                : address.getHostString() + ":" + address.getPort();
     }
 
     private static HostParts parts(LaunchConfig config) {

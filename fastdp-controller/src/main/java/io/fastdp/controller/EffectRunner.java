@@ -18,8 +18,10 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.HeartbeatFrame;
 import io.fastdp.controller.forwarding.LocalEndpoint;
 import io.fastdp.controller.forwarding.NeighbourConnection;
+import io.fastdp.controller.forwarding.Obstacle;
 import io.fastdp.controller.forwarding.PathSize;
 import io.fastdp.controller.forwarding.PlainSenders;
+import io.fastdp.controller.forwarding.Sleeve;
 import io.fastdp.controller.forwarding.SleevePlanner;
 import io.fastdp.controller.forwarding.TunnelPlan;
 import io.fastdp.controller.kernel.KernelProgrammer;
@@ -54,14 +56,17 @@ final class EffectRunner implements AgentLoop.Outlet {
      * @param setup makes vports
      * @param state what is there
      * @param fixedMtu the operator's, instead of what the paths carry
+     * @param leastMtu below which containers get no MTU; 0 if they may
      * @param plainSenders who may send to the VXLAN vports without encryption
      */
-    record Bridge(BridgeSetup setup, BridgeState state, OptionalInt fixedMtu, PlainSenders plainSenders) {}
+    record Bridge(
+            BridgeSetup setup, BridgeState state, OptionalInt fixedMtu, int leastMtu, PlainSenders plainSenders) {}
 
     private final KernelProgrammer programmer;
     private final BridgeSetup bridgeSetup;
     private final BridgeState bridge;
     private final OptionalInt fixedMtu;
+    private final int leastMtu;
     private final PlainSenders plainSenders;
     private final PathMtu paths;
     private final OverlaySwitch overlay;
@@ -92,6 +97,7 @@ final class EffectRunner implements AgentLoop.Outlet {
         this.bridgeSetup = bridge.setup();
         this.bridge = bridge.state();
         this.fixedMtu = bridge.fixedMtu();
+        this.leastMtu = bridge.leastMtu();
         this.plainSenders = bridge.plainSenders();
         this.paths = paths;
         this.overlay = overlay;
@@ -107,7 +113,7 @@ final class EffectRunner implements AgentLoop.Outlet {
         boolean tunnels = bridge.hasTunnels();
         PlainSenders senders = tunnels ? plainSenders.among(state.links()) : plainSenders;
         EncryptionPlan encryption = EncryptionPlan.of(state)
-                .with(senders.policies(state.ports().vxlan().keySet()));
+                .with(senders.policies(state.ports().vxlan().keySet(), state.links()));
         programmer.want(
                 flows,
                 tunnels ? TunnelPlan.of(state) : TunnelPlan.EMPTY,
@@ -140,6 +146,13 @@ final class EffectRunner implements AgentLoop.Outlet {
         long connection = neighbour.connection();
         int fits =
                 paths.innerMtu(neighbour.link().remote(), neighbour.encryption().isPresent());
+        int carries =
+                neighbour.size().proved() > 0 ? Math.min(fits, neighbour.size().proved()) : fits;
+        if (carries < leastMtu && neighbour.sleeve().stage() != Sleeve.Stage.FAILED) {
+            // No sender makes packets of IPv6 smaller than that, and only sleeve cuts them up.
+            events.post(new AgentEvent.FastdpFailed(connection, Obstacle.tooSmall(carries, leastMtu)));
+            return;
+        }
         ImmutableList<Integer> sizes = neighbour.heartbeatSizes();
         for (int wanted : sizes) {
             int size = wanted == PathSize.AS_THE_ORIGINAL ? fixedMtu.orElse(PodMtu.ORIGINAL) : wanted;

@@ -50,18 +50,18 @@ final class HostEncryption {
         return mesh.password().isEmpty()
                 ? PlainSenders.ALL
                 : new PlainSenders(mesh.trustedSubnets().stream()
-                        .map(subnet -> new Network(subnet.network().address(), subnet.prefixLength()))
+                        .map(subnet -> new Network(subnet.network(), subnet.length()))
                         .collect(ImmutableSet.toImmutableSet()));
     }
 
     /** Closes the VXLAN port to everybody else. What the kernel refuses is said when the programmer needs it. */
     void closePort() {
-        Set<Policy> wanted = plainSenders().policies(Set.of(mesh.vxlanPort()));
+        Set<Policy> wanted = plainSenders().policies(Set.of(mesh.vxlanPort()), Network.ANY);
         if (wanted.isEmpty()) {
             return;
         }
         try (XfrmNetlink ipsec = XfrmNetlink.open(kernel)) {
-            List<Policy> there = ipsec.policies();
+            List<Policy> there = ipsec.allPolicies();
             for (Policy policy : wanted) {
                 if (!there.contains(policy)) {
                     ipsec.put(policy);

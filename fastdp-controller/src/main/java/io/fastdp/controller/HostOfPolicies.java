@@ -4,6 +4,7 @@ import io.fastdp.controller.bridge.AttachedList;
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.BridgeType;
 import io.fastdp.controller.bridge.Exposing;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -17,6 +18,7 @@ import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The node of a running agent, for network policies.
@@ -46,6 +49,7 @@ record HostOfPolicies(
         Optional<HostRulesKeeper> rules,
         Runnable ledElsewhere,
         Optional<AllocatorHost> addresses,
+        Optional<Ipv6Range> ipv6,
         Mesh mesh,
         Supplier<ForwardingState> state,
         HttpApi api)
@@ -67,15 +71,22 @@ record HostOfPolicies(
     }
 
     @Override
-    public List<Cidr> ownNetworks() {
-        return addresses
+    public List<IpPrefix> ownNetworks() {
+        return withTwins(addresses
                 .map(host -> Exposing.owned(host.status(), state.get().self()))
-                .orElse(List.of());
+                .orElse(List.of()));
     }
 
     @Override
-    public Optional<Cidr> podNetwork() {
-        return addresses.map(host -> host.status().range());
+    public List<IpPrefix> podNetworks() {
+        return withTwins(addresses.map(host -> host.status().range()).stream().toList());
+    }
+
+    private List<IpPrefix> withTwins(List<Cidr> networks) {
+        return Stream.concat(
+                        networks.stream().map(Cidr::prefix),
+                        ipv6.stream().flatMap(range -> networks.stream().map(range::twin)))
+                .toList();
     }
 
     /** The MAC address of a bridge is the name of its peer. */

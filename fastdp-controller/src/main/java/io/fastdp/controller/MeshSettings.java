@@ -2,14 +2,14 @@ package io.fastdp.controller;
 
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.config.Secret;
-import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.connection.Subnet;
 import io.fastdp.mesh.wire.Password;
 import io.fastdp.mesh.wire.ProtocolHeader;
+import io.fastdp.sleeve.path.UdpAddress;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /** The flags of the mesh in the types of module {@code peer-mesh}. */
@@ -22,8 +22,7 @@ final class MeshSettings {
                 .withSecurity(new MeshConfig.Security(
                         options.password().map(Secret::reveal).map(Password::of),
                         options.trustedSubnets().stream()
-                                .map(subnet -> new Subnet(
-                                        (int) Ipv4.toLong(subnet.address()), subnet.prefixLength(), subnet.toString()))
+                                .map(subnet -> new Subnet(subnet.address(), subnet.length(), subnet.toString()))
                                 .toList()))
                 .withConnectionLimit(options.targets().connectionLimit())
                 .withDiscovery(options.targets().discovery())
@@ -33,13 +32,13 @@ final class MeshSettings {
     /** The address of {@code --host}. */
     static Optional<InetAddress> host(MeshOptions options) throws IOException {
         Optional<String> given = options.host();
-        if (given.isEmpty()) {
-            return Optional.empty();
-        }
-        InetAddress host = InetAddress.getByName(given.get());
-        if (!(host instanceof Inet4Address)) {
-            throw new IOException("--host " + given.get() + " is no IPv4 address, which all overlays need");
-        }
-        return Optional.of(host);
+        return given.isEmpty() ? Optional.empty() : Optional.of(InetAddress.getByName(given.get()));
+    }
+
+    /** Where sleeve receives. */
+    static UdpAddress sleeve(MeshOptions options) throws IOException {
+        return host(options)
+                .map(host -> UdpAddress.of(new InetSocketAddress(host, options.port())))
+                .orElse(UdpAddress.any(options.port()));
     }
 }

@@ -6,8 +6,10 @@ import io.fastdp.controller.bridge.BridgePlan;
 import io.fastdp.controller.bridge.BridgeSetup;
 import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.BridgeType;
+import io.fastdp.controller.bridge.DatapathState;
 import io.fastdp.controller.bridge.PeerPorts;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.Ports;
@@ -28,13 +30,17 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.odp.VportNumber;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import io.fastdp.sleeve.path.UdpAddress;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What makes the devices of this node as the flags want them, and keeps their MTU.
@@ -53,6 +59,8 @@ record NodeDevices(
         PodLinks links,
         OptionalInt existing,
         PodMtuKeeper mtu) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeDevices.class);
 
     /**
      * Opens sockets, which {@code parts} closes; changes nothing.
@@ -74,8 +82,9 @@ record NodeDevices(
         PodLinks links = new PodLinks(route, options.bridge(), options.datapathName(), alone);
         OptionalInt existing = links.mtu();
         PodMtu first = new FirstMtu(config, paths).of(existing);
-        PodMtuKeeper mtu =
-                new PodMtuKeeper(links::setMtu, self, first, options.mtu().isPresent(), clock);
+        PodMtuKeeper mtu = new PodMtuKeeper(
+                        links::setMtu, self, first, options.mtu().isPresent(), clock)
+                .atLeast(config.ipam().ipv6().isPresent() ? Ipv6Range.LEAST_MTU : 0);
         ControllerHooks hooks = new ControllerHooks(kernel, options.hooks());
         BridgeSetup setup = BridgeSetup.of(kernel, upcalls, hooks::whyNoTunnels);
         return new NodeDevices(config, self, setup, hooks, upcalls, route, paths, links, existing, mtu);
@@ -114,6 +123,25 @@ record NodeDevices(
                         config.mesh().vxlanPort(),
                         upcalls.socket().portId()))
                 .orElse(bridge.hasTunnels() ? Ports.ofTunnels(config.mesh().vxlanPort()) : Ports.NONE);
+    }
+
+    /** The forwarder of sleeve on these devices, which {@code parts} closes; empty if it fails and there is another overlay. */
+    Optional<SleeveForwarder> sleeve(BridgeState bridge, EventSink events, Supplier<Duration> clock, Closer parts)
+            throws IOException {
+        UdpAddress local = MeshSettings.sleeve(config.mesh());
+        Optional<VportNumber> vport = bridge.fastdp()
+                .map(DatapathState::sleeveVport)
+                .or(() -> Optional.of(VportNumber.LOCAL).filter(any -> bridge.hasTunnels()));
+        try {
+            return Optional.of(parts.add(SleeveForwarder.open(
+                    self, local, bridge.capture(), bridge.captureName(), new SleeveEvents(events, vport), clock)));
+        } catch (NetlinkException e) {
+            if (bridge.whyOnlySleeve().isPresent()) {
+                throw e; // no other node could be reached
+            }
+            LOG.warn("Sleeve is off ({}); peers that fastdp does not reach cannot be reached", e.getMessage());
+            return Optional.empty();
+        }
     }
 
     /** What writes the kernel of these devices; {@code parts} closes it. */

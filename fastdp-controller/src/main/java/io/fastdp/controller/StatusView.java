@@ -1,6 +1,7 @@
 package io.fastdp.controller;
 
 import com.google.common.collect.Lists;
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.DatapathStatus;
@@ -13,13 +14,19 @@ import io.fastdp.controller.agent.VersionCheck;
 import io.fastdp.controller.bridge.BridgeState;
 import io.fastdp.controller.bridge.DeviceKeeper;
 import io.fastdp.controller.bridge.Exposing;
+import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.VxlanPath;
 import io.fastdp.controller.log.OpenProblems;
 import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.ipam.service.AllocatorHost;
 import io.fastdp.mesh.MeshStatus;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
+import io.fastdp.netlink.MacAddress;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -47,7 +54,11 @@ record StatusView(
         Supplier<PodMtu> mtu,
         Exposing exposing,
         Optional<AllocatorHost> addresses,
+        Optional<Ipv6Range> ipv6,
         OpenProblems open) {
+
+    /** While a prefix changes, all other nodes may have another. */
+    private static final int MOST_NAMED = 3;
 
     AgentStatus status(String version) {
         MeshStatus mesh = meshStatus.get();
@@ -55,7 +66,8 @@ record StatusView(
         Map<PeerName, String> nickNames = nickNames(mesh);
         DatapathStatus shown = datapath(MacList.of(state, nickNames, clock.get(), Instant.now()));
         AgentStatus plain = new AgentStatus(version, true, VersionCheck.DISABLED, router(mesh, state, nickNames), shown)
-                .withProblems(problems(state));
+                .withProblems(problems(state))
+                .with(new AgentStatus.Ipv6(ipv6, exposing.formerIpv6()));
         AgentStatus status = exposing.rules().map(plain::with).orElse(plain);
         return addresses.map(host -> status.with(host.status())).orElse(status);
     }
@@ -71,6 +83,7 @@ record StatusView(
             problems.add("sleeve is off, so that peers which VXLAN does not reach cannot be reached: the log says why");
         }
         addresses.flatMap(AllocatorHost::clockTrouble).ifPresent(problems::add);
+        ipv6.ifPresent(range -> problems.addAll(otherPrefixes(state, range)));
         Duration now = clock.get();
         state.links().connections().values().stream()
                 .filter(neighbour ->
@@ -85,6 +98,26 @@ record StatusView(
                         source -> problems.add("frames from " + source + ", of a container of another node, come out of"
                                 + " this node's bridge: two have one address, or a container here bridges"));
         return problems;
+    }
+
+    /** A bridge has the name of its peer as its MAC address. One without any twin is of a node without IPv6, which is no fault. */
+    private static List<String> otherPrefixes(ForwardingState state, Ipv6Range range) {
+        List<String> lines = new ArrayList<>();
+        for (PeerName peer : state.endpoints().announcing()) {
+            Endpoint bridge = state.endpoints().remote().get(MacAddress.of(peer.value()));
+            List<InetAddress> twins = bridge == null
+                    ? List.of()
+                    : bridge.addresses().stream()
+                            .filter(each -> each instanceof Inet6Address
+                                    && bridge.addresses().contains(Ipv6Range.ipv4Of(each)))
+                            .toList();
+            if (!twins.isEmpty() && twins.stream().noneMatch(range::isTwin)) {
+                lines.add(state.links().to(peer).map(it -> it.peer().toString()).orElse(peer.toString()) + " has "
+                        + InetAddresses.toAddrString(twins.get(0)) + ", which is not of " + range.prefix()
+                        + ": --ipalloc-range6 must be the same on all nodes");
+            }
+        }
+        return lines.stream().sorted().limit(MOST_NAMED).toList();
     }
 
     private RouterStatus router(MeshStatus mesh, ForwardingState state, Map<PeerName, String> nickNames) {
@@ -127,10 +160,7 @@ record StatusView(
                     name.toString(),
                     nickNames.getOrDefault(name, ""),
                     via.toString(),
-                    state.links()
-                            .path(via)
-                            .map(link -> link.remote().getHostAddress() + ":" + link.udpPort())
-                            .orElse(""),
+                    state.links().path(via).map(VxlanPath::destination).orElse(""),
                     left.isNegative() ? Duration.ZERO : left));
         });
         held.sort(Comparator.comparing(HeldPeerStatus::name));

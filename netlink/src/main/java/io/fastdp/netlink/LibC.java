@@ -28,6 +28,7 @@ import jnr.ffi.types.ssize_t;
  */
 public final class LibC {
     public static final int AF_INET = 2;
+    public static final int AF_INET6 = 10;
     public static final int AF_NETLINK = 16;
     public static final int AF_PACKET = 17;
     public static final int SOCK_DGRAM = 2;

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -86,9 +85,9 @@ final class FilterChains {
      * All chains that do not follow from policies.
      *
      * @param own names of sets of the addresses that only pods of this node can have
-     * @param network name of the set of the addresses of all pods, if they are known
+     * @param network names of the sets of the addresses of all pods, if they are known
      */
-    List<Chain> chains(Collection<IpFamily> families, Map<IpFamily, String> own, Optional<String> network) {
+    List<Chain> chains(Collection<IpFamily> families, Map<IpFamily, String> own, Map<IpFamily, String> network) {
         List<Chain> chains = new ArrayList<>();
         for (PolicyType type : PolicyType.values()) {
             int priority = type == PolicyType.EGRESS ? EGRESS_PRIORITY : INGRESS_PRIORITY;
@@ -97,16 +96,17 @@ final class FilterChains {
             Match isOwn = Match.is(Field.SOURCE_TYPE, OWN_ADDRESS);
             List<Rule> output = new ArrayList<>(List.of(established()));
             if (type == PolicyType.EGRESS) {
-                network.ifPresent(set ->
-                        output.add(Rule.of(new RuleAction.Label(true), isOwn, Match.in(set, Field.IPV4_DESTINATION))));
+                network.forEach((family, set) -> output.add(Rule.of(
+                        new RuleAction.Label(family.service(), true), isOwn, Match.in(set, family.destination))));
             }
             output.add(Rule.of(NftVerdict.ACCEPT, isOwn));
             output.add(goOn);
             chains.add(Chain.at(NftHook.OUTPUT, priority, type + "-ipvs", output));
             List<Rule> opened = dispatch(type, families, own);
             if (type == PolicyType.INGRESS) {
-                opened.add(Rule.of(
-                        new RuleAction.Label(false), new Match.Bits(Field.IPV4_SERVICE, RuleAction.LABEL, true)));
+                for (IpFamily family : IpFamily.values()) {
+                    opened.add(Rule.of(new RuleAction.Label(family.service(), false), family.labelled(true)));
+                }
             }
             chains.add(Chain.of(opened(type), opened));
             chains.add(refusing(refusal(type), type.toString(), exceptions(type, families)));

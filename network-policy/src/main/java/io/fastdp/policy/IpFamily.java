@@ -3,6 +3,8 @@ package io.fastdp.policy;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.policy.table.Field;
+import io.fastdp.policy.table.Match;
+import io.fastdp.policy.table.RuleAction;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 
@@ -39,5 +41,15 @@ enum IpFamily {
 
     FieldType type() {
         return source.type();
+    }
+
+    /** The field that has {@link RuleAction#LABEL}. */
+    Field service() {
+        return this == IPV4 ? Field.IPV4_SERVICE : Field.IPV6_SERVICE;
+    }
+
+    /** Whether a packet has the label, or has not. */
+    Match labelled(boolean is) {
+        return new Match.Bits(service(), RuleAction.Label.bit(service()), is);
     }
 }

@@ -1,6 +1,5 @@
 package io.fastdp.policy;
 
-import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.model.NamespacedName;
@@ -188,12 +187,15 @@ final class NodeCompiler {
                     ownSets.put(family, set.name());
                 }
             }
-            Optional<SetSpec> network = Optional.of(now.network())
-                    .filter(ranges -> !ranges.isEmpty())
-                    .map(ranges -> PolicyChain.ranges("network4", ranges, FieldType.IPV4_ADDRESS));
-            network.ifPresent(this::add);
-            filter.chains(families, ownSets, network.map(SetSpec::name))
-                    .forEach(chain -> chains.put(chain.name(), chain));
+            Map<IpFamily, String> network = new EnumMap<>(IpFamily.class);
+            now.network().stream()
+                    .collect(Collectors.groupingBy(range -> IpFamily.of(range.first())))
+                    .forEach((family, ranges) -> {
+                        SetSpec set = PolicyChain.ranges("network" + family.suffix, ranges, family.type());
+                        add(set);
+                        network.put(family, set.name());
+                    });
+            filter.chains(families, ownSets, network).forEach(chain -> chains.put(chain.name(), chain));
         }
 
         private void add(SetSpec set) {

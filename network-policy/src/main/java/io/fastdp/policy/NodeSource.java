@@ -6,11 +6,11 @@ import java.util.List;
 
 /**
  * The address that programs of another node have for the pods here, beside those by which the cluster knows the node.
- * Only for IPv4. Immutable.
+ * Immutable.
  *
  * @param node its name
  * @param seen an address of its bridge
- * @param listed addresses that Kubernetes shows for the node
+ * @param listed addresses that Kubernetes shows for the node, of the same family
  */
 public record NodeSource(String node, InetAddress seen, List<InetAddress> listed) {
     public NodeSource {

@@ -163,8 +163,8 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetId> podS
                 } else if (peer instanceof IpBlock block
                         && IpFamily.of(block.network().address()) == family) {
                     blocks.addAll(addresses(block, family));
-                    listed.addAll(nodes(node -> !block.contains(node.seen()) && node.isIn(block)));
-                    excepted.addAll(nodes(node -> block.contains(node.seen()) && !node.isIn(block)));
+                    listed.addAll(nodes(family, node -> !block.contains(node.seen()) && node.isIn(block)));
+                    excepted.addAll(nodes(family, node -> block.contains(node.seen()) && !node.isIn(block)));
                 }
             }
             List<List<Match>> any = new ArrayList<>();
@@ -178,10 +178,10 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetId> podS
                 any.add(List.of(Match.in(ranges("blocks" + family.suffix, blocks, family.type()), field)));
             }
             if (!listed.isEmpty()) {
-                any.add(nodes(listed, true));
+                any.add(nodes(listed, family, true));
             }
             if (!excepted.isEmpty()) {
-                any.add(nodes(excepted, false));
+                any.add(nodes(excepted, family, false));
             }
             return any;
         }
@@ -191,13 +191,14 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetId> podS
             block.except().stream()
                     .filter(each -> IpFamily.of(each.address()) == family)
                     .forEach(each -> holes.add(Range.of(each)));
-            holes.addAll(nodes(node -> block.contains(node.seen()) && !node.isIn(block)));
+            holes.addAll(nodes(family, node -> block.contains(node.seen()) && !node.isIn(block)));
             return Ranges.without(Range.of(block.network()), holes);
         }
 
         /** The addresses that some of the other nodes have for pods. */
-        private List<Range> nodes(Predicate<NodeSource> which) {
+        private List<Range> nodes(IpFamily family, Predicate<NodeSource> which) {
             return nodes.stream()
+                    .filter(node -> IpFamily.of(node.seen()) == family)
                     .filter(which)
                     .map(node -> FieldValue.address(node.seen()))
                     .map(address -> new Range(address, address))
@@ -205,10 +206,10 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetId> podS
         }
 
         /** @param own whether for what the nodes' own programs send, or for what they forward */
-        private List<Match> nodes(List<Range> addresses, boolean own) {
+        private List<Match> nodes(List<Range> addresses, IpFamily family, boolean own) {
             return List.of(
-                    new Match.Bits(Field.IPV4_SERVICE, RuleAction.LABEL, own),
-                    Match.in(ranges("nodes4", addresses, FieldType.IPV4_ADDRESS), Field.IPV4_SOURCE));
+                    family.labelled(own),
+                    Match.in(ranges("nodes" + family.suffix, addresses, family.type()), family.source));
         }
 
         /** Conditions on ports by number, of which one must hold; none if the rule has names only. */

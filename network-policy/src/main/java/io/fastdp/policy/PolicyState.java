@@ -144,7 +144,7 @@ public final class PolicyState {
         outdated = true;
     }
 
-    /** The IPv4 addresses that pods of all nodes can have. */
+    /** The addresses that pods of all nodes can have. */
     public void network(Collection<Range> addresses) {
         network = List.copyOf(addresses);
         outdated = true;

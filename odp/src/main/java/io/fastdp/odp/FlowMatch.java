@@ -6,6 +6,7 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.MalformedMessageException;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -277,12 +278,26 @@ public record FlowMatch(List<Field> fields) {
 
         /** Frames received through the tunnel with this id, outer source and outer destination. */
         public Builder tunnel(long id, Inet4Address src, Inet4Address dst) {
-            return tunnel(TunnelKey.builder().id(id).src(src).dst(dst).build(), TunnelKey.exactIdAndAddresses());
+            return tunnel(id, (InetAddress) src, (InetAddress) dst);
+        }
+
+        /** The same over IPv4 or IPv6. */
+        public Builder tunnel(long id, InetAddress src, InetAddress dst) {
+            return tunnel(
+                    TunnelKey.builder().id(id).src(src).dst(dst).build(),
+                    exactAddresses(dst).id(-1).build());
         }
 
         /** Frames received through any tunnel with this outer source and outer destination. */
         public Builder tunnel(Inet4Address src, Inet4Address dst) {
-            return tunnel(TunnelKey.builder().src(src).dst(dst).build(), TunnelKey.exactAddresses());
+            return tunnel((InetAddress) src, (InetAddress) dst);
+        }
+
+        /** The same over IPv4 or IPv6. */
+        public Builder tunnel(InetAddress src, InetAddress dst) {
+            return tunnel(
+                    TunnelKey.builder().src(src).dst(dst).build(),
+                    exactAddresses(dst).build());
         }
 
         /** Frames with this tunnel metadata as far as the mask goes. The key must have a destination. */
@@ -299,6 +314,11 @@ public record FlowMatch(List<Field> fields) {
         /** Frames whose key equals this one in the bits of the mask. */
         public Builder field(FlowKey key, FlowKey mask) {
             return add(FlowKeyCodec.masked(key, mask), mask);
+        }
+
+        private static TunnelKey.Builder exactAddresses(InetAddress like) {
+            InetAddress ones = TunnelKeyCodec.ones(like);
+            return TunnelKey.builder().src(ones).dst(ones);
         }
 
         private Builder add(FlowKey key, FlowKey mask) {

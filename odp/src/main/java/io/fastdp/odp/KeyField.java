@@ -1,5 +1,6 @@
 package io.fastdp.odp;
 
+import io.fastdp.netlink.InetAddressText;
 import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -135,7 +135,7 @@ final class TunnelKeyCodec {
         return (key.hasId() ? mask.id(-1) : mask).build();
     }
 
-    private static InetAddress ones(InetAddress address) {
+    static InetAddress ones(InetAddress address) {
         byte[] bytes = address.getAddress();
         Arrays.fill(bytes, (byte) -1);
         return InetAddresses.of(bytes);

@@ -2,6 +2,7 @@ package io.fastdp.odp;
 
 import static io.fastdp.odp.KeyField.hex;
 
+import io.fastdp.netlink.InetAddressText;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;

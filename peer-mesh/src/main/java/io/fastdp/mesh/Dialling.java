@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,9 @@ final class Dialling implements MeshLinks.DialOutcomes {
     /** Targets that are due but held back by a limit are evaluated again after this time at the latest. */
     private static final Duration HELD_BACK = Duration.ofSeconds(1);
 
+    /** How long the answer holds whether there is a route to an address. */
+    private static final Duration ROUTES_HOLD = Duration.ofMinutes(1);
+
     private static final Logger log = LoggerFactory.getLogger(Dialling.class);
 
     private final InetSocketAddress local;
@@ -35,6 +39,8 @@ final class Dialling implements MeshLinks.DialOutcomes {
     private final DirectPeers names;
     private final UnknownNames unknown;
     private final Outside outside;
+    private final Map<InetAddress, Boolean> routes = new HashMap<>();
+    private Duration routesSince = Duration.ZERO;
     private MeshScheduler.@Nullable Timer wakeUp;
     private MeshEvent.TargetsChanged told = new MeshEvent.TargetsChanged(List.of(), 0);
     private int listening;
@@ -55,6 +61,7 @@ final class Dialling implements MeshLinks.DialOutcomes {
                 new ConnectionMaker.Settings(
                         config.identity().name(), config.port(), config.discovery(), config.connectionLimit()),
                 environment.random());
+        maker.routesBy(address -> routes.computeIfAbsent(address, transport::hasRoute));
     }
 
     static InetAddress anyAddress() {
@@ -103,15 +110,21 @@ final class Dialling implements MeshLinks.DialOutcomes {
                 }));
     }
 
-    /** A name may lead elsewhere by now, such as to a machine that got another address. */
+    /** A name may have further addresses, or lead elsewhere by now, such as to a machine that got another address. */
     private void lookUpAgain(InetSocketAddress address) {
         for (DirectPeer before : maker.dialledAt(address)) {
-            names.resolve(List.of(before.given()))
+            names.addresses(before)
                     .thenAccept(found -> scheduler.execute(() -> {
-                        boolean moved =
-                                !found.peers().isEmpty() && !found.peers().contains(before);
-                        if (!stopped && moved && maker.dialledAt(address).contains(before)) {
-                            connect(found.peers(), false);
+                        if (stopped
+                                || found.isEmpty()
+                                || !maker.dialledAt(address).contains(before)) {
+                            return;
+                        }
+                        if (found.contains(before.address())) {
+                            maker.tryNext(before, found, scheduler.uptime());
+                            evaluateSoon();
+                        } else {
+                            connect(List.of(new DirectPeer(before.given(), found.get(0), before.port())), false);
                         }
                     }));
         }
@@ -154,6 +167,10 @@ final class Dialling implements MeshLinks.DialOutcomes {
             return;
         }
         Duration now = scheduler.uptime();
+        if (now.minus(routesSince).compareTo(ROUTES_HOLD) > 0) {
+            routes.clear();
+            routesSince = now;
+        }
         List<ConnectionMaker.Live> live = outside.links().get().live();
         maker.evaluate(now, outside.peers().topology().peers(), live, live.size())
                 .forEach(this::dial);

@@ -1,7 +1,9 @@
 package io.fastdp.mesh;
 
+import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.DirectPeer;
 import io.fastdp.mesh.connection.NameResolver;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -13,10 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Resolves peers as an operator types them, {@code host[:port]}. Thread-safe. */
+/** Resolves peers as an operator types them, {@code host[:port]}; an address of IPv6 needs brackets if it has a port. Thread-safe. */
 final class DirectPeers {
     /** Characters of lists, URLs, quoted words and comments. */
-    private static final String NEVER_IN_HOSTS = ",;/\\=\"'#";
+    private static final String NEVER_IN_HOSTS = ",;/\\=\"'#[]";
 
     private final NameResolver resolver;
 
@@ -63,7 +65,16 @@ final class DirectPeers {
      */
     record Typed(String host, Optional<String> port) {
         static Typed of(String given) {
-            int colon = given.indexOf(':');
+            int end = given.indexOf(']');
+            if (given.startsWith("[") && end > 0 && Addresses.isIpv6(given.substring(1, end))) {
+                String rest = given.substring(end + 1);
+                if (rest.isEmpty() || rest.startsWith(":")) {
+                    return new Typed(
+                            given.substring(1, end),
+                            rest.isEmpty() ? Optional.empty() : Optional.of(rest.substring(1)));
+                }
+            }
+            int colon = Addresses.isIpv6(given) ? -1 : given.indexOf(':');
             return colon < 0
                     ? new Typed(given, Optional.empty())
                     : new Typed(given.substring(0, colon), Optional.of(given.substring(colon + 1)));
@@ -87,11 +98,16 @@ final class DirectPeers {
         if (fault.isPresent()) {
             return CompletableFuture.completedFuture(new Resolved(List.of(), List.of(fault.get()), Map.of()));
         }
-        return resolver.resolve(host)
-                .handle((address, error) -> error == null
-                        ? new Resolved(List.of(new DirectPeer(given, address, port)), List.of(), Map.of())
+        return resolver.resolveAll(host)
+                .handle((all, error) -> error == null
+                        ? new Resolved(List.of(new DirectPeer(given, all.get(0), port)), List.of(), Map.of())
                         : new Resolved(List.of(), List.of(), Map.of(given, reason(error))))
                 .toCompletableFuture();
+    }
+
+    /** All addresses that the name of a peer has; none if it cannot be looked up. */
+    CompletionStage<List<InetAddress>> addresses(DirectPeer peer) {
+        return resolver.resolveAll(Typed.of(peer.given()).host()).exceptionally(error -> List.of());
     }
 
     private static String reason(Throwable error) {

@@ -261,7 +261,7 @@ final class MeshLinks implements PeerConnection.Owner {
         added.put(name, link);
         link.state(MeshLink.State.ADDED);
         String address = Addresses.text(connection.remoteAddress());
-        outside.peers().connectionAdded(new ConnectionSummary(name, address, connection.outbound(), false));
+        outside.peers().connectionAdded(new ConnectionSummary(name, address, connection.outbound(), false).described());
         if (link.compares()) {
             outside.greet().accept(link);
         }

@@ -124,7 +124,7 @@ final class MeshStatusBoard {
 
         @Override
         public MeshStatus.PeerLink get(int index) {
-            ConnectionSummary connection = connections.get(index);
+            ConnectionSummary connection = connections.get(index).plain();
             return new MeshStatus.PeerLink(
                     idOf(connection.remote(), topology),
                     connection.address(),

@@ -2,6 +2,7 @@ package io.fastdp.controller.addressing;
 
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.Attachments;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.AllocatorEvent.Claim;
 import io.fastdp.ipam.AllocatorEvent.Request;
 import io.fastdp.ipam.address.Cidr;
@@ -46,7 +47,7 @@ final class AddressesInUse {
         }
         for (Attachment attachment : attachments) {
             String identifier = attachment.identifier().orElse(NO_ID);
-            for (Cidr address : Cidr.ipv4(attached(attachment))) {
+            for (Cidr address : Ipv6Range.assigned(attached(attachment))) {
                 LOG.info("Found address {} for ID {}", address, identifier);
                 claims.add(claim(identifier, address));
             }

@@ -3,6 +3,7 @@ package io.fastdp.controller.addressing;
 import io.fastdp.controller.bridge.Attacher;
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.Exposing;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
@@ -85,7 +86,8 @@ final class FormerRange implements KernelProgrammer.KernelWork {
     }
 
     private boolean isOf(Cidr gone, Attachment container) {
-        return container.prefixes().stream().anyMatch(prefix -> isOf(gone, prefix.address(), prefix.length()))
+        return Ipv6Range.assigned(container.prefixes()).stream()
+                        .anyMatch(each -> isOf(gone, each.address(), each.prefixLength()))
                 || container
                         .remembered()
                         .filter(address -> isOf(gone, address, 0))

@@ -1,10 +1,12 @@
 package io.fastdp.controller.agent;
 
 import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.names.NameStatus;
 import io.fastdp.controller.policy.PolicyStatus;
 import io.fastdp.controller.rules.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.netlink.route.IpPrefix;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -24,6 +26,7 @@ import java.util.function.Consumer;
  * @param parts what the agent has on this host, if it said so
  * @param policies Kubernetes' network policies, if the agent enforces them
  * @param names the name server, if it is on
+ * @param ipv6 the IPv6 addresses of containers
  */
 public record AgentStatus(
         String version,
@@ -37,7 +40,18 @@ public record AgentStatus(
         List<String> problems,
         Optional<HostParts> parts,
         Optional<PolicyStatus> policies,
-        Optional<NameStatus> names) {
+        Optional<NameStatus> names,
+        Ipv6 ipv6) {
+
+    /**
+     * The IPv6 addresses of containers. Immutable.
+     *
+     * @param range of new containers
+     * @param former networks of other prefixes that containers still use
+     */
+    public record Ipv6(Optional<Ipv6Range> range, List<IpPrefix> former) {
+        static final Ipv6 NONE = new Ipv6(Optional.empty(), List.of());
+    }
 
     /** Copies the lines. */
     public AgentStatus {
@@ -59,7 +73,8 @@ public record AgentStatus(
                 List.of(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Ipv6.NONE);
     }
 
     /** A copy in which some fields may be replaced. Confined to one thread. */
@@ -72,6 +87,7 @@ public record AgentStatus(
         private Optional<HostParts> parts;
         private Optional<PolicyStatus> policies;
         private Optional<NameStatus> names;
+        private Ipv6 ipv6;
 
         Copy(AgentStatus of) {
             ready = of.ready;
@@ -82,6 +98,7 @@ public record AgentStatus(
             parts = of.parts;
             policies = of.policies;
             names = of.names;
+            ipv6 = of.ipv6;
         }
     }
 
@@ -100,7 +117,8 @@ public record AgentStatus(
                 copy.problems,
                 copy.parts,
                 copy.policies,
-                copy.names);
+                copy.names,
+                copy.ipv6);
     }
 
     /** The same with address allocation. */
@@ -139,6 +157,11 @@ public record AgentStatus(
     /** The same of an agent with a name server. */
     public AgentStatus with(NameStatus status) {
         return with(copy -> copy.names = Optional.of(status));
+    }
+
+    /** The same with IPv6 addresses. */
+    public AgentStatus with(Ipv6 status) {
+        return with(copy -> copy.ipv6 = status);
     }
 
     /** What is shown before the agent has published anything. */

@@ -1,5 +1,6 @@
 package io.fastdp.controller.agent;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.agent.DatapathStatus.FlowStatus;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
@@ -7,6 +8,8 @@ import io.fastdp.odp.Flow;
 import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowMatch;
 import io.fastdp.odp.TunnelKey;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,15 +61,19 @@ public final class FlowPages {
             parts.add("id: " + id(key));
         }
         if (!mask.src().isAnyLocalAddress()) {
-            parts.add("ipv4src: " + key.src().getHostAddress());
+            parts.add(address("src", key.src()));
         }
         if (!mask.dst().isAnyLocalAddress()) {
-            parts.add("ipv4dst: " + key.dst().getHostAddress());
+            parts.add(address("dst", key.dst()));
         }
         if (mask.ttl() != 0) {
             parts.add("ttl: " + key.ttl());
         }
         return String.join(", ", parts);
+    }
+
+    private static String address(String end, InetAddress address) {
+        return (address instanceof Inet6Address ? "ipv6" : "ipv4") + end + ": " + InetAddresses.toAddrString(address);
     }
 
     private static String action(Action action) {
@@ -75,9 +82,8 @@ public final class FlowPages {
         }
         if (action instanceof Action.SetTunnel set) {
             TunnelKey tunnel = set.tunnel();
-            return "SetTunnelAction{id: " + id(tunnel) + ", ipv4src: "
-                    + tunnel.src().getHostAddress() + ", ipv4dst: "
-                    + tunnel.dst().getHostAddress() + ", ttl: " + tunnel.ttl() + ", df: " + tunnel.dontFragment() + "}";
+            return "SetTunnelAction{id: " + id(tunnel) + ", " + address("src", tunnel.src()) + ", "
+                    + address("dst", tunnel.dst()) + ", ttl: " + tunnel.ttl() + ", df: " + tunnel.dontFragment() + "}";
         }
         return action.toString();
     }

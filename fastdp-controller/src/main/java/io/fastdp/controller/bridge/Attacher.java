@@ -1,6 +1,8 @@
 package io.fastdp.controller.bridge;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.BridgePorts.Plugged;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
@@ -9,12 +11,11 @@ import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkSpec;
-import io.fastdp.netlink.route.Route;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
 import java.io.IOException;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,9 +28,6 @@ import java.util.function.BooleanSupplier;
  * blocks on the kernel. Works in the network namespace of the thread that created it.
  */
 public final class Attacher {
-    /** {@code RTPROT_KERNEL}: the kernel adds such routes with an address, and removes them with it. */
-    private static final int KERNEL = 2;
-
     private final RouteNetlink route;
     private final String bridge;
     private final Plug plug;
@@ -201,8 +199,13 @@ public final class Attacher {
         if (!hostEnd.isUp()) {
             route.links().setUp(hostEnd.index());
         }
-        Optional<String> alias =
-                wanted.identifier().flatMap(id -> Attachment.alias(id, wanted.network(), hairpin, wanted.pod()));
+        Optional<String> alias = wanted.identifier()
+                .flatMap(id -> Attachment.alias(
+                        id,
+                        wanted.network(),
+                        hairpin,
+                        wanted.pod(),
+                        wanted.options().ipv6().stream().findFirst()));
         if (alias.isPresent()) {
             route.links().setAlias(hostEnd.index(), alias.get());
         }
@@ -223,7 +226,7 @@ public final class Attacher {
     }
 
     /**
-     * Removes the addresses from the namespace, and the interface with its last IPv4 address.
+     * Removes the addresses from the namespace, and the interface with its last assigned address.
      *
      * @return whether the namespace had one of them
      * @throws BridgeException with the line for the operator
@@ -242,11 +245,13 @@ public final class Attacher {
         if (hostEnd.isEmpty()) {
             return false;
         }
+        boolean hadIpv4 = !Cidr.ipv4(InnerEnd.addresses(inside, inner)).isEmpty();
         boolean removed = false;
         for (Cidr each : request.addresses()) {
             removed |= InnerEnd.removeAddress(inside, inner, each);
         }
-        if (removed && !InnerEnd.hasIpv4(inside, inner)) {
+        Set<IpPrefix> left = InnerEnd.addresses(inside, inner);
+        if (removed && (hadIpv4 ? Cidr.ipv4(left) : Ipv6Range.assigned(left)).isEmpty()) {
             route.links().delete(hostEnd.get().index());
         }
         return removed;
@@ -313,54 +318,33 @@ public final class Attacher {
         return new OfferedPairs(route, bridge(), plug);
     }
 
+    OwnAddresses own() throws IOException {
+        return new OwnAddresses(route, bridge());
+    }
+
     /** Gives the bridge an address, and announces it; returns whether it is new. */
     public boolean expose(Cidr address) throws BridgeException {
-        return told("expose " + bridge + " as " + address, () -> {
-            Link device = bridge();
-            LinkSettings.announceAddresses(device.name());
-            boolean added = InnerEnd.addAddress(route, device, address);
-            if (added) {
-                route.links().setMac(device.index(), device.mac()); // makes the kernel announce it
-            }
-            return added;
-        });
+        return expose(address.prefix());
+    }
+
+    boolean expose(IpPrefix address) throws BridgeException {
+        return told("expose " + bridge + " as " + address, () -> own().add(address));
     }
 
     /** Restores an address of the bridge, and the route to its network; returns whether either was missing. */
-    public boolean restore(Cidr address) throws BridgeException {
-        if (expose(address)) {
-            return true;
-        }
-        return told("restore the route of " + address, () -> {
-            IpPrefix network = address.network().prefix();
-            Link device = bridge();
-            boolean isThere = route.routes().list().stream()
-                    .anyMatch(each ->
-                            each.destination().equals(network) && each.link().equals(Optional.of(device.index())));
-            if (isThere || address.prefixLength() == Integer.SIZE || !device.isUp()) {
-                return false;
-            }
-            route.routes().add(Route.onLink(network, device.index()).withProtocol(KERNEL));
-            return true;
-        });
+    boolean restore(IpPrefix address) throws BridgeException {
+        return told("restore " + address + " of " + bridge, () -> own().restore(address));
     }
 
     /** Moves containers' routes from one gateway to another. */
-    public void reroute(Inet4Address from, Inet4Address to) throws BridgeException {
-        told("lead routes by " + from.getHostAddress() + " to " + to.getHostAddress(), () -> {
-            AttachmentSearch containers = new AttachmentSearch(route);
-            return containers.visit(containers.ports(bridge()), (port, inside, inner) -> {
-                for (Route each : inside.routes().list()) {
-                    if (each.gateway().equals(Optional.of(from))) {
-                        inside.routes()
-                                .replace(Route.via(each.destination(), to).withProtocol(each.protocol()));
-                    }
-                }
-            });
+    public void reroute(InetAddress from, InetAddress to) throws BridgeException {
+        told("lead routes by " + InetAddresses.toAddrString(from) + " to " + InetAddresses.toAddrString(to), () -> {
+            own().reroute(from, to);
+            return true;
         });
     }
 
-    /** Removes an address from the bridge; returns whether the bridge had it. */
+    /** Removes an address and its twins from the bridge; returns whether the bridge had it. */
     public boolean hide(Cidr address) throws BridgeException {
         return told("hide " + address + " of " + bridge, () -> InnerEnd.removeAddress(route, bridge(), address));
     }

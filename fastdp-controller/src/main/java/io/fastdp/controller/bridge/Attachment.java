@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param hostLink name of the host end
  * @param hostIndex index of the host end
  * @param mac of the container's end
- * @param prefixes addresses of the container's end, if its namespace was found
+ * @param prefixes addresses of the container's end, if its namespace was found; otherwise the IPv6 address in the alias
  * @param remembered otherwise: the address from which the MAC was derived, without a prefix length
  * @param identifier under which its addresses are assigned; saved in the host end's alias
  * @param network the container runtime's network; saved there, too
@@ -51,7 +51,19 @@ public record Attachment(
     }
 
     static Attachment remembered(Link hostEnd, MacAddress mac) {
-        return of(hostEnd, mac, Set.of(), addressOf(mac));
+        return of(
+                hostEnd,
+                mac,
+                noted(hostEnd, 4).flatMap(Attachment::parse).map(Set::of).orElse(Set.of()),
+                addressOf(mac));
+    }
+
+    private static Optional<IpPrefix> parse(String address) {
+        try {
+            return Optional.of(IpPrefix.parse(address));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // another program has changed the alias
+        }
     }
 
     private static Attachment of(
@@ -99,10 +111,16 @@ public record Attachment(
                 .filter(text -> !text.isEmpty());
     }
 
-    /** The host end's alias, without the pod if that is too long; empty if it is still too long. */
-    static Optional<String> alias(String identifier, Optional<String> network, boolean hairpin, Optional<PodRef> pod) {
+    /** The host end's alias, without address and pod if that is too long; empty if it is still too long. */
+    static Optional<String> alias(
+            String identifier,
+            Optional<String> network,
+            boolean hairpin,
+            Optional<PodRef> pod,
+            Optional<IpPrefix> ipv6) {
         String text = ALIAS + identifier + " " + network.orElse("") + " " + (hairpin ? "" : NO_HAIRPIN);
-        return Stream.of(text + " " + pod.map(PodRef::note).orElse(""), text)
+        String withPod = text + " " + pod.map(PodRef::note).orElse("");
+        return Stream.of(withPod + " " + ipv6.map(IpPrefix::toString).orElse(""), withPod, text)
                 .map(String::stripTrailing)
                 .filter(alias -> alias.getBytes(StandardCharsets.UTF_8).length <= Link.MAX_ALIAS)
                 .findFirst();

@@ -1,11 +1,13 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.Holdings;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -35,6 +37,7 @@ public final class Attachments {
     private final BridgePorts ports;
     private final Optional<AddressControl> allocator;
     private final Executor later;
+    private final Optional<Ipv6Range> ipv6;
     private volatile Admission admission = port -> CompletableFuture.completedFuture(null);
 
     /** Lets a new container begin. */
@@ -60,12 +63,18 @@ public final class Attachments {
      *
      * @param allocator absent if no addresses are handed out
      */
-    public Attachments(String bridge, BridgePorts ports, Optional<AddressControl> allocator) {
-        this(bridge, ports, allocator, Plugging.afterPatience());
+    public Attachments(String bridge, BridgePorts ports, Optional<AddressControl> allocator, Optional<Ipv6Range> ipv6) {
+        this(bridge, ports, allocator, ipv6, Plugging.afterPatience());
     }
 
     /** @param later runs its work after the time that the kernel has for an interface */
-    public Attachments(String bridge, BridgePorts ports, Optional<AddressControl> allocator, Executor later) {
+    public Attachments(
+            String bridge,
+            BridgePorts ports,
+            Optional<AddressControl> allocator,
+            Optional<Ipv6Range> ipv6,
+            Executor later) {
+        this.ipv6 = ipv6;
         this.bridge = bridge;
         this.ports = ports;
         this.allocator = allocator;
@@ -87,6 +96,16 @@ public final class Attachments {
         return allocator;
     }
 
+    /** Empty if containers get no IPv6 addresses. */
+    public Optional<Ipv6Range> ipv6() {
+        return ipv6;
+    }
+
+    /** What a container has for an assigned address. */
+    public List<IpPrefix> ofContainer(Cidr assigned) {
+        return ipv6.map(range -> range.addresses(assigned)).orElse(List.of(assigned.prefix()));
+    }
+
     /** From now on new containers wait for this. */
     public void admitBy(Admission next) {
         admission = next;
@@ -97,7 +116,9 @@ public final class Attachments {
         Attempt<Attached> attempt = new Attempt<>();
         return attempt.endWith(assign(attempt, request.identifier(), request.addresses())
                 .thenCompose(addresses -> gateway(request.routed(), addresses)
-                        .thenCompose(gateway -> plug(attempt, request.link().with(addresses, gateway))
+                        .thenCompose(gateway -> plug(
+                                        attempt,
+                                        request.link().with(addresses, gateway, ipv6.filter(any -> request.twins())))
                                 .thenApply(made -> new Attached(addresses, gateway, made)))));
     }
 

@@ -1,10 +1,12 @@
 package io.fastdp.controller.bridge;
 
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.PolicyHooks;
 import io.fastdp.controller.config.RuleTables;
+import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.rules.Exposure;
 import io.fastdp.controller.rules.HostRulesKeeper;
 import io.fastdp.controller.rules.RuleOptions;
@@ -18,6 +20,7 @@ import io.fastdp.ipam.address.Spans;
 import io.fastdp.ipam.service.AllocatorHost;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.SocketException;
@@ -29,6 +32,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,11 +49,13 @@ public final class Exposing implements AutoCloseable {
 
     private final SavedExposures exposures;
     private final String bridge;
+    private final BridgeTwins twins;
     private boolean joined;
     private Optional<HostRulesKeeper> rules = Optional.empty();
     private volatile Optional<Clash> clash = Optional.empty();
 
-    Exposing(SavedExposures exposures, String bridge) {
+    Exposing(SavedExposures exposures, String bridge, Optional<Ipv6Range> range) {
+        this.twins = new BridgeTwins(range);
         this.exposures = exposures;
         this.bridge = bridge;
     }
@@ -64,7 +70,8 @@ public final class Exposing implements AutoCloseable {
         PeerName self = PeerName.parse(config.identity().name().orElseThrow());
         DatapathOptions options = config.datapath();
         StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + FILE));
-        Exposing exposing = new Exposing(new SavedExposures(file), options.bridge());
+        Exposing exposing = new Exposing(
+                new SavedExposures(file), options.bridge(), config.ipam().ipv6());
         exposing.restore(attacher);
         HostRulesKeeper.note(config.identity().dbPrefix(), options.rules());
         if (options.rules() != RuleTables.OFF) {
@@ -80,7 +87,7 @@ public final class Exposing implements AutoCloseable {
     }
 
     private synchronized HostRulesKeeper.Facts facts(List<Cidr> owned) {
-        return new HostRulesKeeper.Facts(exposures.all(), owned, joined);
+        return new HostRulesKeeper.Facts(exposures.all(), owned, joined, twins.facts(exposures.all(), owned));
     }
 
     private static RuleOptions ruleOptions(LaunchConfig config) {
@@ -129,7 +136,13 @@ public final class Exposing implements AutoCloseable {
                 }
             }
             Cidr.ipv4(attacher.bridgeAddresses()).forEach(exposures::found);
-        } catch (BridgeException | IllegalArgumentException e) {
+            for (Exposure each : exposures.all()) {
+                twins.adopt(attacher.own(), each);
+            }
+            for (Exposure each : exposures.all()) {
+                exposeTwin(attacher, each.address());
+            }
+        } catch (IOException | IllegalArgumentException e) {
             LOG.warn("Not everything is exposed that was: {}", e.getMessage());
         }
     }
@@ -138,9 +151,13 @@ public final class Exposing implements AutoCloseable {
     public synchronized boolean keep(Attacher attacher, Mending mending) throws IOException {
         List<String> missing = new ArrayList<>();
         try {
-            EachApart.run(exposures.all(), each -> {
-                String what = each.address() + " of " + bridge;
-                if (mending.isDue(what) && attacher.restore(each.address())) {
+            List<IpPrefix> all = exposures.all().stream()
+                    .flatMap(each ->
+                            Stream.concat(Stream.of(each.address().prefix()), twins.of(each.address()).stream()))
+                    .toList();
+            EachApart.run(all, each -> {
+                String what = each + " of " + bridge;
+                if (mending.isDue(what) && attacher.restore(each)) {
                     missing.add(what);
                 }
             });
@@ -150,9 +167,32 @@ public final class Exposing implements AutoCloseable {
         return !missing.isEmpty();
     }
 
+    /** Removes addresses of former IPv6 prefixes once no container needs them. */
+    public synchronized void expire(Attacher attacher, EndpointTable endpoints) throws IOException {
+        if (!twins.former().isEmpty() && twins.expire(attacher.own(), endpoints)) {
+            var unused = changed(true);
+        }
+    }
+
+    /** The networks of former IPv6 prefixes in which the bridge has an address. Does not wait for a change. */
+    public List<IpPrefix> formerIpv6() {
+        return twins.former().stream()
+                .map(each -> new IpPrefix(each.network(), each.length()))
+                .distinct()
+                .toList();
+    }
+
+    private void exposeTwin(Attacher attacher, Cidr address) throws BridgeException {
+        Optional<IpPrefix> twin = twins.current(address);
+        if (twin.isPresent()) {
+            attacher.expose(twin.get());
+        }
+    }
+
     /** Gives the bridge an address, and then the host its rules; whether the address is new. */
     synchronized CompletionStage<Boolean> expose(Attacher attacher, Cidr address, boolean masquerade)
             throws IOException {
+        exposeTwin(attacher, address); // first, since it is the one that a host may refuse
         boolean added = attacher.expose(address);
         return exposures.put(new Exposure(address, masquerade))
                 ? changed(added)
@@ -163,6 +203,7 @@ public final class Exposing implements AutoCloseable {
     synchronized CompletionStage<Boolean> hide(Attacher attacher, Cidr address) throws IOException {
         boolean removed = attacher.hide(address);
         exposures.remove(address);
+        twins.hidden(address);
         return changed(removed);
     }
 
@@ -183,6 +224,11 @@ public final class Exposing implements AutoCloseable {
         expose(attacher, next, masquerade);
         hide(attacher, old);
         attacher.reroute(old.address(), next.address());
+        Optional<IpPrefix> twin = twins.current(old);
+        if (twin.isPresent()) {
+            attacher.reroute(
+                    twin.get().address(), twins.current(next).orElseThrow().address());
+        }
         clash = Optional.empty();
     }
 

@@ -39,6 +39,7 @@ final class HostLinks {
         }
         LinkIndex bridge = withMtu(plan.bridge());
         LinkSettings.refuseRouterAdvertisements(plan.bridge());
+        LinkSettings.skipDuplicateSearch(plan.bridge());
         LinkSettings.tuneArp(plan.bridge());
         return bridge;
     }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.InterfaceAddress;
@@ -8,7 +9,6 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.Route;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,10 @@ final class InnerEnd {
         if (options.mtu().isPresent() && options.mtu().getAsInt() != link.mtu()) {
             inside.links().setMtu(link.index(), options.mtu().getAsInt());
         }
-        for (Cidr each : request.addresses()) {
+        if (!options.ipv6().isEmpty()) {
+            prepareIpv6(link.name(), options.mtu().orElse(link.mtu()));
+        }
+        for (Cidr each : options.ipv4() ? request.addresses() : List.<Cidr>of()) {
             if (addAddress(inside, link, each)) {
                 added.add(each);
             }
@@ -57,15 +60,15 @@ final class InnerEnd {
         if (!link.isUp()) {
             inside.links().setUp(link.index());
         }
+        for (IpPrefix each : options.ipv6()) {
+            if (inside.addresses().addUnique(new InterfaceAddress(link.index(), each)) && !options.ipv4()) {
+                Ipv6Range.ipv4Of(each).ifPresent(added::add);
+            }
+        }
         if (!added.isEmpty()) {
             announce(port);
         }
-        if (!options.ipv6().isEmpty()) {
-            LinkSettings.serveIpv6AtOnce(link.name());
-        }
-        for (IpPrefix each : options.ipv6()) {
-            inside.addresses().add(new InterfaceAddress(link.index(), each));
-        }
+
         for (PodRoute each : options.routes()) {
             // A gateway outside the container's networks gets a route of its own.
             Optional<InetAddress> outside = each.gateway().filter(via -> !isOnLink(via, request));
@@ -74,6 +77,19 @@ final class InnerEnd {
             }
             add(each);
         }
+    }
+
+    /** Refuses what the kernel would refuse without a reason. */
+    static void prepareIpv6(String link, int mtu) throws BridgeException {
+        if (mtu < Ipv6Range.LEAST_MTU) {
+            throw new BridgeException(
+                    "IPv6 needs an MTU of " + Ipv6Range.LEAST_MTU + " or more, and " + link + " has " + mtu);
+        }
+        if (!LinkSettings.hasIpv6()) {
+            throw new BridgeException(
+                    "this kernel has no IPv6: start it without ipv6.disable=1, or leave --ipalloc-range6 blank");
+        }
+        LinkSettings.serveIpv6AtOnce(link);
     }
 
     private static boolean isOnLink(InetAddress other, InterfaceRequest request) {
@@ -111,12 +127,15 @@ final class InnerEnd {
         return inside.addresses().add(interfaceAddress(link, address));
     }
 
+    /** Removes an address, and its twins under any prefix; returns whether the link had one of them. */
     static boolean removeAddress(RouteNetlink inside, Link link, Cidr address) throws NetlinkException {
-        return inside.addresses().delete(interfaceAddress(link, address));
-    }
-
-    static boolean hasIpv4(RouteNetlink inside, Link link) throws NetlinkException {
-        return addresses(inside, link).stream().anyMatch(prefix -> prefix.address() instanceof Inet4Address);
+        boolean removed = inside.addresses().delete(interfaceAddress(link, address));
+        for (IpPrefix each : addresses(inside, link)) {
+            if (Ipv6Range.ipv4Of(each).equals(Optional.of(address))) {
+                removed |= inside.addresses().delete(new InterfaceAddress(link.index(), each));
+            }
+        }
+        return removed;
     }
 
     /** The link's addresses without link-local ones, which other hosts never use. */

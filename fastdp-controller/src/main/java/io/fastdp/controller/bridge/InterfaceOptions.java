@@ -1,6 +1,7 @@
 package io.fastdp.controller.bridge;
 
 import com.google.common.collect.Lists;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
@@ -15,8 +16,10 @@ import java.util.OptionalInt;
  * @param mtu absent: that of the network
  * @param ipv6 further addresses
  * @param routes of the container's namespace, in an order in which each can be added
+ * @param ipv4 whether it gets its addresses of IPv4; if not, they are only kept from others
  */
-public record InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<PodRoute> routes) {
+public record InterfaceOptions(
+        boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<PodRoute> routes, boolean ipv4) {
     /** To all groups. Programs that wait for their interface take it as the sign that it is ready, so it comes last. */
     private static final PodRoute MULTICAST =
             new PodRoute(Cidr.parse("224.0.0.0/4").prefix(), Optional.empty());
@@ -28,6 +31,11 @@ public record InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> 
     /** The same of a container that has a route to all groups, or wants none. */
     public static final InterfaceOptions WITHOUT_ROUTES =
             new InterfaceOptions(true, OptionalInt.empty(), List.of(), List.of());
+
+    /** With its addresses of IPv4. */
+    public InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<PodRoute> routes) {
+        this(hairpin, mtu, ipv6, routes, true);
+    }
 
     /** Copies the lists. */
     public InterfaceOptions {
@@ -41,6 +49,20 @@ public record InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> 
                 hairpin,
                 mtu,
                 ipv6,
-                Lists.transform(routes, route -> route.isIpv6() ? route : route.via(Optional.of(gateway))));
+                Lists.transform(routes, route -> route.isIpv6() ? route : route.via(Optional.of(gateway))),
+                ipv4);
+    }
+
+    /** The same with the twins of its addresses, and that of the gateway for its routes of IPv6 that have none. */
+    InterfaceOptions with(Ipv6Range range, List<Cidr> addresses, Optional<Inet4Address> gateway) {
+        return new InterfaceOptions(
+                hairpin,
+                mtu,
+                addresses.stream().map(range::twin).toList(),
+                routes.stream()
+                        .filter(route -> route.isIpv6() || !range.only())
+                        .map(route -> route.isIpv6() ? route.via(gateway.map(range::twin)) : route)
+                        .toList(),
+                !range.only());
     }
 }

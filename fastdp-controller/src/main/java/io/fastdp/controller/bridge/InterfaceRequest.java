@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import java.net.Inet4Address;
 import java.util.List;
@@ -61,7 +62,14 @@ public record InterfaceRequest(
      * @param gateway for its routes of IPv4 that have none
      */
     InterfaceRequest with(List<Cidr> others, Optional<Inet4Address> gateway) {
-        InterfaceOptions routed = gateway.map(options::via).orElse(options);
+        return with(others, gateway, Optional.empty());
+    }
+
+    /** The same, and with their twins if there is a range. */
+    InterfaceRequest with(List<Cidr> others, Optional<Inet4Address> gateway, Optional<Ipv6Range> range) {
+        InterfaceOptions ofIpv4 = gateway.map(options::via).orElse(options);
+        InterfaceOptions routed =
+                range.map(it -> ofIpv4.with(it, others, gateway)).orElse(ofIpv4);
         return new InterfaceRequest(container, namespace, others, interfaceName, identifier, network, routed, pod);
     }
 

@@ -4,6 +4,7 @@ import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -71,14 +72,35 @@ public final class LinkSettings {
         silence(link).forEach(LinkSettings::ensure);
     }
 
+    /** Enables IPv6 without giving the link an address, from which it would send; {@link #silenceIpv6} undoes it. */
+    public static void allowIpv6(String link) {
+        ensure("ipv6/conf/" + link + "/addr_gen_mode", 1);
+        ensure("ipv6/conf/" + link + "/disable_ipv6", 0);
+    }
+
     private static Map<String, Integer> silence(String link) {
         return Map.of("ipv6/conf/" + link + "/accept_ra", 0, "ipv6/conf/" + link + "/disable_ipv6", 1);
     }
 
-    /** Skips the search for duplicates, which takes a second: an address manager has assigned these addresses. */
+    /**
+     * Enables IPv6 on a link whose addresses an address manager has assigned: they are announced, and found again within seconds at
+     * another MAC.
+     */
     static void serveIpv6AtOnce(String link) {
+        skipDuplicateSearch(link);
         ensure("ipv6/conf/" + link + "/disable_ipv6", 0);
+        ensure("ipv6/conf/" + link + "/ndisc_notify", 1);
+        neighbours("ipv6", link).forEach(LinkSettings::ensure);
+    }
+
+    /** Its link-local address, from which it asks for neighbours, would be of no use for a second after the link comes up. */
+    static void skipDuplicateSearch(String link) {
         ensure("ipv6/conf/" + link + "/accept_dad", 0);
+    }
+
+    /** Whether the kernel has IPv6 at all. */
+    public static boolean hasIpv6() {
+        return Files.isDirectory(Sysctl.directory().resolve("ipv6"));
     }
 
     /**
@@ -100,7 +122,11 @@ public final class LinkSettings {
     }
 
     private static Map<String, Integer> arp(String link) {
-        String neighbours = "ipv4/neigh/" + link + "/";
+        return neighbours("ipv4", link);
+    }
+
+    private static Map<String, Integer> neighbours(String family, String link) {
+        String neighbours = family + "/neigh/" + link + "/";
         return Map.of(
                 neighbours + "base_reachable_time_ms",
                 5000,

@@ -1,12 +1,13 @@
 package io.fastdp.controller.bridge;
 
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkSpec;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -14,7 +15,7 @@ import java.util.stream.Collectors;
 /** Interfaces that Docker itself moves into containers and configures. Confined to one thread; blocks on the kernel. */
 record OfferedPairs(RouteNetlink route, Link bridge, Plug plug) {
     /** Makes a pair whose outer end is attached, and whose inner end waits on the host; or nothing. */
-    Attachment make(String endpoint, String identifier, Cidr address, MacAddress mac) throws IOException {
+    Attachment make(String endpoint, String identifier, List<IpPrefix> addresses, MacAddress mac) throws IOException {
         String name = DeviceNames.ofEndpoint(endpoint).get(0);
         LinkSpec inner = LinkSpec.peer(DeviceNames.innerOfEndpoint(endpoint))
                 .withMac(mac)
@@ -27,12 +28,19 @@ record OfferedPairs(RouteNetlink route, Link bridge, Plug plug) {
             route.links()
                     .setAlias(
                             hostEnd.index(),
-                            Attachment.alias(identifier, Optional.empty(), true, Optional.empty())
+                            Attachment.alias(
+                                            identifier,
+                                            Optional.empty(),
+                                            true,
+                                            Optional.empty(),
+                                            addresses.stream()
+                                                    .filter(IpPrefix::isIpv6)
+                                                    .findFirst())
                                     .orElseThrow());
             LinkSettings.refuseRouterAdvertisements(name);
             plug.in(hostEnd, bridge, true);
             plug.behind(hostEnd, mac);
-            return Attachment.seen(LinkSettings.present(route, name), mac, Set.of(address.prefix()));
+            return Attachment.seen(LinkSettings.present(route, name), mac, Set.copyOf(addresses));
         } catch (IOException | RuntimeException e) {
             route.links().delete(name);
             throw e;

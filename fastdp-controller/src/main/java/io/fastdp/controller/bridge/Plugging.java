@@ -195,9 +195,10 @@ public final class Plugging implements BridgePorts, Closeable {
     }
 
     /** Attaches an endpoint of Docker, which then finds its interface as {@link DeviceNames#innerOfEndpoint}. */
-    public CompletionStage<Attachment> offer(String endpoint, String identifier, Cidr address, MacAddress mac) {
+    public CompletionStage<Attachment> offer(
+            String endpoint, String identifier, List<IpPrefix> addresses, MacAddress mac) {
         return run(attacher -> {
-            Attachment made = attacher.offered().make(endpoint, identifier, address, mac);
+            Attachment made = attacher.offered().make(endpoint, identifier, addresses, mac);
             host.attached().plugged(made);
             return made;
         });

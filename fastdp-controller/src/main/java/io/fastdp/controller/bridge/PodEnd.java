@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The present state of a container's end of its interface. Immutable.
@@ -23,7 +24,7 @@ import java.util.Set;
  * @param device name in the container
  * @param mtu octets
  * @param addresses without link-local ones
- * @param routes IPv4 routes of the container through this interface
+ * @param routes those of the container through this interface, without link-local ones
  * @param segments TCP segments that the container received
  * @param broken TCP segments with a wrong checksum
  */
@@ -62,7 +63,12 @@ public record PodEnd(
             List<PodEnd> ends = new ArrayList<>();
             List<String> counters = Files.readAllLines(COUNTERS);
             try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
-                List<Route> routes = inside.routes().list();
+                List<Route> routes = Stream.concat(
+                                inside.routes().list().stream(),
+                                inside.routes().listIpv6().stream()
+                                        .filter(each ->
+                                                !each.destination().address().isLinkLocalAddress()))
+                        .toList();
                 for (Link port : ports) {
                     Optional<Link> inner = port.details().peer().isPresent()
                             ? inside.links().get(port.details().peer().get())

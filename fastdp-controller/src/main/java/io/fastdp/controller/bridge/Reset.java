@@ -102,7 +102,7 @@ public final class Reset {
 
     private static boolean isEncrypting(NetlinkKernel kernel) throws NetlinkException {
         try (XfrmNetlink ipsec = XfrmNetlink.open(kernel)) {
-            return ipsec.policies().stream().anyMatch(policy -> policy.reqId() == Encryption.REQ_ID);
+            return ipsec.allPolicies().stream().anyMatch(policy -> policy.reqId() == Encryption.REQ_ID);
         } catch (NetlinkException e) {
             if (e.is(Errno.EPROTONOSUPPORT)) {
                 return false;
@@ -151,13 +151,13 @@ public final class Reset {
     /** Called last: as long as devices exist, frames could be sent unencrypted. */
     private static void removeEncryption(NetlinkKernel kernel, List<String> removed) throws NetlinkException {
         try (XfrmNetlink ipsec = XfrmNetlink.open(kernel)) {
-            for (InstalledAssociation found : ipsec.associations()) {
+            for (InstalledAssociation found : ipsec.allAssociations()) {
                 Association association = found.association();
                 if (association.reqId() == Encryption.REQ_ID && ipsec.delete(association)) {
                     removed.add(association.toString());
                 }
             }
-            for (Policy policy : ipsec.policies()) {
+            for (Policy policy : ipsec.allPolicies()) {
                 if (policy.reqId() == Encryption.REQ_ID && ipsec.delete(policy)) {
                     removed.add(policy.toString());
                 }

@@ -44,6 +44,10 @@ public sealed interface WantedAddress {
                     Optional.of(Cidr.parse(text.substring("net:".length())).network()));
         }
         String address = text.startsWith("ip:") ? text.substring("ip:".length()) : text;
+        if (address.matches("[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*(/\\d+)?")) {
+            throw new IllegalArgumentException("invalid CIDR address: " + address
+                    + " is of IPv6; name the IPv4 address with which it ends, as 'fastdp ps' shows it");
+        }
         if (address.matches("[0-9.]+")) {
             throw new IllegalArgumentException(
                     "invalid CIDR address: " + address + " lacks the length of its network, as in " + address + "/12");

@@ -1,11 +1,13 @@
 package io.fastdp.controller.cli;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.controller.cli.AgentClient.Reply;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
+import io.fastdp.controller.config.Ipv6Range;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +58,12 @@ final class AttachCommand extends PlugCommand {
     /** The host is exposed all the same if that fails. */
     private void name(List<String> exposed, String name) {
         try {
-            NameCommands.change(agent, "PUT", Attachments.EXPOSED, exposed, Optional.of(name));
+            // Names are registered for the IPv4 address, and answered with its twins, too.
+            List<String> ipv4 = exposed.stream()
+                    .map(each -> Ipv6Range.ipv4Of(InetAddresses.forString(each)).getHostAddress())
+                    .distinct()
+                    .toList();
+            NameCommands.change(agent, "PUT", Attachments.EXPOSED, ipv4, Optional.of(name));
         } catch (IOException e) {
             console.err().println(name + " is not registered: " + e.getMessage());
         }

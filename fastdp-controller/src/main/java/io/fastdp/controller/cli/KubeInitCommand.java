@@ -18,6 +18,7 @@ final class KubeInitCommand {
                EXPECT_NPC=0: nothing for the policy controller weave-npc; HOST_ROOT, WEAVE_CNI_PLUGIN_DIR, HAIRPIN_MODE: see setup-cni\
         """;
     private static final String BRIDGED_PACKETS = "bridge/bridge-nf-call-iptables";
+    private static final String BRIDGED_IPV6 = "bridge/bridge-nf-call-ip6tables";
     /** Else the answer of a Service's pod, being bridged, comes from the pod's address and not from the Service's. */
     private static final String BRIDGED = "br_netfilter";
 
@@ -71,7 +72,10 @@ final class KubeInitCommand {
                             + "\" does not exist: the policy controller weave-npc needs this kernel module; install it, or"
                             + " remove EXPECT_NPC from all containers to have fastdp enforce network policies, which needs none");
         }
-        callIptables();
+        callIptables(settings.resolve(BRIDGED_PACKETS));
+        if (Files.exists(settings.resolve(BRIDGED_IPV6))) {
+            callIptables(settings.resolve(BRIDGED_IPV6));
+        }
         Map<String, String> mounted = new HashMap<>(environment);
         mounted.put("HOST_ROOT", variables.hostRoot());
         int status = plugin.install(mounted);
@@ -89,8 +93,7 @@ final class KubeInitCommand {
         return loaded;
     }
 
-    private void callIptables() {
-        Path setting = settings.resolve(BRIDGED_PACKETS);
+    private void callIptables(Path setting) {
         try {
             if (!Files.readString(setting).strip().equals("1")) {
                 Files.writeString(setting, "1\n");

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** {@code fastdp kube-launch}: the agent in a pod of Kubernetes, configured by the environment. For one use. */
 final class KubeLaunchCommand {
@@ -121,6 +122,12 @@ final class KubeLaunchCommand {
         List<String> flags = variables.flags(name, arguments);
         dropStale(cluster, name, saved, membership);
         Optional<NodeList.Others> others = others(cluster, saved);
+        Consumer<String> log = line -> console.err().println("fastdp: " + line);
+        flags.addAll(
+                0,
+                KubeadmNetwork.read(
+                                cluster::kubeadmConfiguration, config.identity().dbPrefix(), log)
+                        .flags(values, log));
         if (others.isPresent()
                 && config.ipam().range().isPresent()
                 && config.ipam().init().isEmpty()) {

@@ -69,6 +69,7 @@ public final class LaunchCommand {
     private static void check(FlagValues values) throws FlagException {
         readPassword(values);
         LaunchConfigReader.read(values, new HostIdentity().hostName());
+        LaunchConfigReader.checkFamilies(values);
         for (String peer : values.peers()) {
             // An agent that runs goes on without such a peer.
             Optional<String> fault = Mesh.faultOf(peer);
@@ -90,6 +91,7 @@ public final class LaunchCommand {
     private int launch(FlagValues values) throws FlagException {
         Optional<PasswordFile> passwordFile = readPassword(values);
         LaunchConfig read = LaunchConfigReader.read(values, new HostIdentity().hostName());
+        LaunchConfigReader.checkFamilies(values);
         LaunchConfig config = named(read, peerName(values));
         LogOutput.standardError().level(config.log().level());
         Logger log = LoggerFactory.getLogger(LaunchCommand.class);

@@ -2,6 +2,7 @@ package io.fastdp.controller.cli;
 
 import io.fastdp.controller.cli.LaunchFlag.Topic;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.LogLevel;
@@ -11,6 +12,7 @@ import io.fastdp.controller.config.RuleTables;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.route.IpPrefix;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,6 +103,14 @@ final class LaunchConfigReader {
                 Path.of(values.text(LaunchFlag.PROC_PATH)));
     }
 
+    /** What {@code kube-launch} can tell only after it has asked the cluster for a range. */
+    static void checkFamilies(FlagValues values) throws FlagException {
+        if (values.on(LaunchFlag.IPV6_ONLY)
+                && values.nonBlank(LaunchFlag.IPALLOC_RANGE6).isEmpty()) {
+            throw FlagException.fatal("--ipv6-only specified without --ipalloc-range6.");
+        }
+    }
+
     /** The name that the operator gave this peer, if any, as peers write it. */
     static Optional<String> givenName(FlagValues values) throws FlagException {
         Optional<String> given = values.nonBlank(LaunchFlag.NAME);
@@ -155,12 +165,15 @@ final class LaunchConfigReader {
                 bounded(LaunchFlag.CONN_LIMIT, 0, Integer.MAX_VALUE));
     }
 
-    private List<Cidr> trustedSubnets() throws FlagException {
-        List<Cidr> subnets = new ArrayList<>();
+    private List<IpPrefix> trustedSubnets() throws FlagException {
+        List<IpPrefix> subnets = new ArrayList<>();
         for (String text : values.text(LaunchFlag.TRUSTED_SUBNETS).split(",", -1)) {
             if (!text.isBlank()) {
-                subnets.add(
-                        cidr("Unable to parse trusted subnets: ", text.strip()).network());
+                String fault = "Unable to parse trusted subnets: ";
+                IpPrefix subnet = text.contains(":")
+                        ? ipv6(fault, text.strip())
+                        : cidr(fault, text.strip()).prefix();
+                subnets.add(new IpPrefix(subnet.network(), subnet.length()));
             }
         }
         return subnets;
@@ -248,7 +261,26 @@ final class LaunchConfigReader {
         if (init.isPresent()) {
             IpamInitSyntax.check(init.get());
         }
-        return new LaunchConfig.Ipam(range, subnet, init);
+        return new LaunchConfig.Ipam(range, subnet, init, ipv6Range());
+    }
+
+    private Optional<Ipv6Range> ipv6Range() throws FlagException {
+        Optional<String> text = values.nonBlank(LaunchFlag.IPALLOC_RANGE6);
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        String unparsed = "Unable to parse --ipalloc-range6: ";
+        IpPrefix prefix = ipv6(unparsed, text.get().strip());
+        Optional<String> fault = Ipv6Range.faultOf(prefix);
+        if (fault.isPresent()) {
+            throw FlagException.fatal(unparsed + fault.get());
+        }
+        int mtu = values.number(LaunchFlag.MTU);
+        if (mtu != 0 && mtu < Ipv6Range.LEAST_MTU) {
+            throw FlagException.fatal("--mtu must be " + Ipv6Range.LEAST_MTU + " or more with --ipalloc-range6, not "
+                    + mtu + ": below that the kernel removes IPv6 addresses");
+        }
+        return Optional.of(new Ipv6Range(prefix, values.on(LaunchFlag.IPV6_ONLY), !values.on(LaunchFlag.NO_MASQ6)));
     }
 
     private Optional<Cidr> subnet(LaunchFlag flag) throws FlagException {
@@ -271,6 +303,17 @@ final class LaunchConfigReader {
             return Cidr.parse(text);
         } catch (IllegalArgumentException e) {
             throw FlagException.fatal(prefix + e.getMessage());
+        }
+    }
+
+    private static IpPrefix ipv6(String prefix, String text) throws FlagException {
+        String fault = prefix + "invalid CIDR address: " + text + ", should be like fd00:32::/64";
+        try {
+            return Optional.of(IpPrefix.parse(text))
+                    .filter(IpPrefix::isIpv6)
+                    .orElseThrow(() -> FlagException.fatal(fault));
+        } catch (IllegalArgumentException e) {
+            throw FlagException.fatal(fault);
         }
     }
 

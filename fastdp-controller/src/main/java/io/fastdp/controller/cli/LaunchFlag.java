@@ -61,6 +61,9 @@ enum LaunchFlag {
             "10.32.0.0/12",
             Topic.ACTIVE,
             "address range of the whole cluster, blank = hand out none"),
+    IPALLOC_RANGE6(
+            "ipalloc-range6", Kind.TEXT, "", Topic.ACTIVE, "prefix of the containers' IPv6 addresses, blank = none"),
+    IPV6_ONLY("ipv6-only", Kind.SWITCH, "false", Topic.ACTIVE, "containers get no IPv4 address"),
     LOG_LEVEL("log-level", Kind.TEXT, "info", Topic.ACTIVE, "debug, info, warning, error"),
     MAX_LIST_SIZE("max-list-size", Kind.NUMBER, "1024", Topic.POLICY_SETS, "size of sets of namespaces"),
     METRICS_ADDR("metrics-addr", Kind.TEXT, "", Topic.ACTIVE, "metrics only, blank = off"),
@@ -79,6 +82,7 @@ enum LaunchFlag {
             "false",
             Topic.ACTIVE,
             "keep client addresses towards containers of this node"),
+    NO_MASQ6("no-masq6", Kind.SWITCH, "false", Topic.ACTIVE, "the IPv6 prefix is routed: do not masquerade it"),
     NO_MULTICAST_ROUTE("no-multicast-route", Kind.SWITCH, "false", Topic.ACTIVE, "no multicast route in containers"),
     NO_OPENVSWITCH("no-openvswitch", Kind.SWITCH, "false", Topic.ACTIVE, "VXLAN devices instead of a datapath"),
     NO_REWRITE_HOSTS("no-rewrite-hosts", Kind.SWITCH, "false", Topic.PROXY, "leave /etc/hosts of containers alone"),

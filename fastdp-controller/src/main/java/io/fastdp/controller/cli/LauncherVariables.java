@@ -37,6 +37,10 @@ final class LauncherVariables {
         flags.addAll(List.of("--docker-api=", "--no-dns", "--cni-socket=" + CNI_SOCKET));
         flags.add("--db-prefix=" + dbPrefix());
         flags.add("--ipalloc-range=" + text("IPALLOC_RANGE", LaunchFlag.IPALLOC_RANGE.defaultValue()));
+        given("IPALLOC_RANGE6")
+                .ifPresent(range -> flags.add("--ipalloc-range6=" + (range.equals("none") ? "" : range)));
+        given("IPV6_ONLY").ifPresent(any -> flags.add("--ipv6-only=" + isOn("IPV6_ONLY")));
+        given("NO_MASQ6").ifPresent(any -> flags.add("--no-masq6=" + isOn("NO_MASQ6")));
         flags.add("--nickname=" + nodeName());
         // The original's default counts the others only, so that each of two nodes may divide the range by itself. Ours
         // counts all, and is added when they are known.

@@ -1,12 +1,15 @@
 package io.fastdp.controller.cli;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.cli.AgentClient.Reply;
 import io.fastdp.controller.cli.PluggedIn.Port;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
@@ -64,7 +67,12 @@ final class PsCommand {
                 String macs = of.isEmpty()
                         ? "-"
                         : of.stream().map(port -> port.mac().toString()).collect(Collectors.joining(","));
-                console.out().println(shown(identifier) + " " + macs + " " + IpCommand.joined(addresses));
+                console.out()
+                        .println(shown(identifier) + " " + macs + " " + IpCommand.joined(addresses)
+                                + texts(of.stream()
+                                        .flatMap(port -> port.addresses().stream())
+                                        .filter(each -> each instanceof Inet6Address && !each.isLinkLocalAddress())
+                                        .collect(Collectors.toSet())));
             }
         });
         ports.stream()
@@ -82,12 +90,14 @@ final class PsCommand {
     }
 
     private static boolean has(Port port, List<Cidr> addresses) {
-        return addresses.stream().anyMatch(address -> port.addresses().contains(address.address()));
+        return addresses.stream()
+                .anyMatch(address ->
+                        port.addresses().stream().map(Ipv6Range::ipv4Of).anyMatch(address.address()::equals));
     }
 
     private static String texts(Set<InetAddress> addresses) {
         return addresses.stream()
-                .map(address -> " " + address.getHostAddress())
+                .map(address -> " " + InetAddresses.toAddrString(address))
                 .sorted()
                 .collect(Collectors.joining());
     }

@@ -29,6 +29,7 @@ record SavedAddresses(String prefix) {
             "names.damaged",
             "boot-id",
             "former-range",
+            KubeadmNetwork.FILE,
             "no-host-rules",
             "events",
             "events.damaged");

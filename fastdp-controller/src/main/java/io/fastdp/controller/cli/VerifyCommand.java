@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 final class VerifyCommand {
     static final String USAGE = """
             usage: fastdp verify [--json]
-                   makes an endpoint on each node, without an image, and tests each pair: reached, round trip, MTU; the throughput of
+                   makes an endpoint on each node, without an image, and tests each pair: reached, round trip, MTU, also by IPv6; the throughput of
                    some; and services and other nodes from pods, where the bridge has an address; removes them, also after Ctrl-C
                    exit status: 0 all is well, 1 something is not, 2 some or all could not be tested\
             """;
@@ -38,6 +38,8 @@ final class VerifyCommand {
     private static final int BLIND = 2;
     private static final int MOST_NODES = 200;
     private static final int MOST_LOADS = 3;
+    private static final String IPV4 = "address";
+    private static final String IPV6 = "address6";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration END_PATIENCE = Duration.ofSeconds(10);
     private static final String CLEAR = "\r\033[K";
@@ -104,17 +106,24 @@ final class VerifyCommand {
             console.failed("there are no two nodes to test");
             return BLIND;
         }
-        PairTable table = new PairTable(ends(begun));
+        PairTable table = new PairTable(ends(begun, IPV4));
         List<String> faults = new ArrayList<>(table.faults());
+        List<Reply> withIpv6 =
+                begun.stream().filter(reply -> !address(reply, IPV6).isEmpty()).toList();
+        Optional<PairTable> ofIpv6 =
+                withIpv6.size() < 2 ? Optional.empty() : Optional.of(new PairTable(ends(withIpv6, IPV6)));
+        ofIpv6.ifPresent(it -> it.faults().stream()
+                .filter(fault -> !table.faults().contains(fault))
+                .forEach(fault -> faults.add("by IPv6, " + fault)));
         progress("measuring throughput");
         List<Load> loads = loads(begun);
         progress("trying what is outside");
         List<String> outside = outside(begun, faults);
         progress("");
         if (json) {
-            console.out().println(json(faults, table, loads));
+            console.out().println(json(faults, table, ofIpv6, loads));
         } else {
-            show(table, faults, loads, outside);
+            show(table, ofIpv6, faults, loads, outside);
         }
         return !faults.isEmpty() ? Console.FAILED : untested.isEmpty() ? Console.OK : BLIND;
     }
@@ -133,9 +142,9 @@ final class VerifyCommand {
         return replies.stream().filter(reply -> reply.refusal().isEmpty()).toList();
     }
 
-    private List<End> ends(List<Reply> begun) throws IOException {
+    private List<End> ends(List<Reply> begun, String family) throws IOException {
         List<String> names = begun.stream().map(Reply::peer).toList();
-        String addresses = begun.stream().map(VerifyCommand::address).collect(Collectors.joining(" "));
+        String addresses = begun.stream().map(reply -> address(reply, family)).collect(Collectors.joining(" "));
         progress("testing " + begun.size() * (begun.size() - 1) / 2 + " pairs of " + begun.size() + " nodes");
         Map<String, Reply> paths = byPeer(answered(ask("paths", addresses, names)));
         boolean isComplete = paths.values().stream()
@@ -147,7 +156,7 @@ final class VerifyCommand {
         for (Reply reply : begun) {
             ends.add(new End(
                     reply.node(),
-                    address(reply),
+                    address(reply, family),
                     Optional.ofNullable(paths.get(reply.peer())).stream()
                             .flatMap(answer -> Json.objects(answer.answer(), "paths").stream())
                             .map(path -> new Path(
@@ -164,8 +173,8 @@ final class VerifyCommand {
         return replies.stream().collect(Collectors.toMap(Reply::peer, reply -> reply, (one, other) -> one));
     }
 
-    private static String address(Reply reply) {
-        return Json.text(reply.answer(), "address").replaceAll("[^0-9.]", "");
+    private static String address(Reply reply, String family) {
+        return Json.text(reply.answer(), family).replaceAll("[^0-9a-f:.]", "");
     }
 
     private static Set<String> heard(Reply reply) {
@@ -186,7 +195,7 @@ final class VerifyCommand {
         for (int from = 0; from < begun.size() && loads.size() < MOST_LOADS; from += step) {
             Reply to = begun.get((from + 1) % begun.size());
             String sender = begun.get(from).peer();
-            ask("load", address(to), List.of(sender)).stream()
+            ask("load", address(to, IPV4), List.of(sender)).stream()
                     .filter(reply -> reply.refusal().isEmpty())
                     .map(reply -> new Load(reply.node(), to.node(), Json.number(reply.answer(), "mbits")))
                     .forEach(loads::add);
@@ -219,7 +228,8 @@ final class VerifyCommand {
                 : List.of("Outside: " + reached + " of " + tried + " addresses reached");
     }
 
-    private void show(PairTable table, List<String> faults, List<Load> loads, List<String> outside) {
+    private void show(
+            PairTable table, Optional<PairTable> ofIpv6, List<String> faults, List<Load> loads, List<String> outside) {
         faults.forEach(fault -> console.out().println("fault: " + fault));
         if (!faults.isEmpty()) {
             console.out().println("To do: 'fastdp doctor' names the causes.");
@@ -232,16 +242,20 @@ final class VerifyCommand {
                                     : "All " + table.pairs() + " pairs of nodes reach each other.");
         }
         table.lines().forEach(console.out()::println);
+        ofIpv6.ifPresent(it -> console.out()
+                .println("IPv6: " + it.pairs() + (it.pairs() == 1 ? " pair" : " pairs") + " tested, "
+                        + (it.faults().isEmpty() ? "all reach each other" : "with faults")));
         loads.forEach(load -> console.out()
                 .println("Throughput " + load.from() + " to " + load.to() + ": " + load.megabits() + " Mbit/s"));
         outside.forEach(console.out()::println);
         untested.forEach(line -> console.err().println("not tested: " + line));
     }
 
-    private String json(List<String> faults, PairTable table, List<Load> loads) {
+    private String json(List<String> faults, PairTable table, Optional<PairTable> ofIpv6, List<Load> loads) {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("faults", faults);
         all.put("paths", table.fields());
+        ofIpv6.ifPresent(it -> all.put("paths6", it.fields()));
         all.put(
                 "throughput",
                 loads.stream()

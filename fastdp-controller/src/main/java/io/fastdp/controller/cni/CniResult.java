@@ -10,7 +10,6 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.PodRoute;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
-import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
@@ -43,9 +42,6 @@ record CniResult(
      * @param gateway for routes of its family without a gateway of their own
      */
     record Ip(IpPrefix address, Optional<InetAddress> gateway) {
-        static Ip of(Cidr address, Optional<Inet4Address> gateway) {
-            return new Ip(address.prefix(), gateway.map(InetAddress.class::cast));
-        }
 
         static InetAddress address(String text) {
             return hasColon(text) ? InetAddresses.forString(text) : Cidr.parseAddress(text);
@@ -53,16 +49,7 @@ record CniResult(
 
         /** An address with its prefix length. */
         static IpPrefix prefix(String text) {
-            if (!hasColon(text)) {
-                return Cidr.parse(text).prefix();
-            }
-            int slash = text.indexOf('/');
-            try {
-                return new IpPrefix(
-                        InetAddresses.forString(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
-            } catch (IllegalArgumentException | StringIndexOutOfBoundsException e) {
-                throw new IllegalArgumentException("invalid CIDR address: " + text, e);
-            }
+            return hasColon(text) ? IpPrefix.parse(text) : Cidr.parse(text).prefix();
         }
 
         static String text(IpPrefix prefix) {

@@ -2,6 +2,7 @@ package io.fastdp.controller.cni;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Lists;
 import io.fastdp.controller.bridge.AttachRequest;
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.Attachments;
@@ -13,10 +14,12 @@ import io.fastdp.controller.bridge.NamespaceRef;
 import io.fastdp.controller.bridge.PodRoute;
 import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.controller.cni.CniException.Code;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -108,10 +111,11 @@ final class ContainerCall {
                             ? CniAnswer.of(given(address, configured).toJson(config.version()))
                             : CniAnswer.failed(config.version(), Waiting.reason(failure)));
         }
-        List<PodRoute> routes = config.ipam().routes().orElse(ImmutableList.of(PodRoute.DEFAULT)).stream()
-                .filter(route -> !route.isIpv6())
-                .map(route -> route.via(configured))
-                .toList();
+        List<PodRoute> routes =
+                config.ipam().routes().orElse(ImmutableList.of(PodRoute.DEFAULT, PodRoute.DEFAULT_IPV6)).stream()
+                        .filter(this::hasFamily)
+                        .map(route -> route.via(gateway(configured, route.isIpv6())))
+                        .toList();
         InterfaceRequest link = link(List.of(), routes);
         return begin(network.attach(new AttachRequest(identifier, List.of(wanted), configured.isEmpty(), link)))
                 .handle((made, failure) -> failure == null
@@ -140,7 +144,7 @@ final class ContainerCall {
                 .<WantedAddress>map(WantedAddress.Given::new)
                 .toList();
         InterfaceRequest link = link(given.ipv6(), routes(given));
-        return begin(network.attach(new AttachRequest(identifier, addresses, false, link)))
+        return begin(network.attach(new AttachRequest(identifier, addresses, false, link, false)))
                 .handle((made, failure) -> failure == null
                         ? CompletableFuture.completedFuture(CniAnswer.of(result(link, made, given)))
                         : end.thenCompose(ended -> removal())
@@ -174,10 +178,16 @@ final class ContainerCall {
             return new WantedAddress.Free(config.ipam().subnet());
         }
         try {
-            if (asked.size() > 1) {
-                throw new IllegalArgumentException("a pod has one address here");
+            List<String> assigned = asked.stream().map(this::assigned).toList();
+            if (assigned.stream()
+                            .map(each -> each.replaceAll("/.*", ""))
+                            .distinct()
+                            .count()
+                    > 1) {
+                throw new IllegalArgumentException("a pod has one address here"
+                        + (network.ipv6().isPresent() ? ", and its IPv6 address ends with that" : ""));
             }
-            String text = asked.get(0);
+            String text = assigned.get(0);
             return new WantedAddress.Fixed(
                     text.contains("/")
                             ? Cidr.parse(text)
@@ -190,12 +200,37 @@ final class ContainerCall {
         }
     }
 
+    /** The IPv4 address that stands for a requested one of either family. */
+    private String assigned(String asked) {
+        if (!asked.contains(":") || network.ipv6().isEmpty()) {
+            return asked;
+        }
+        InetAddress address = CniResult.Ip.address(asked.replaceAll("/.*", ""));
+        if (!network.ipv6().get().isTwin(address)) {
+            throw new IllegalArgumentException(
+                    "an IPv6 address is " + network.ipv6().get().prefix() + " with an IPv4 address at its end");
+        }
+        return Ipv6Range.ipv4Of(address).getHostAddress();
+    }
+
+    private boolean hasFamily(PodRoute route) {
+        return route.isIpv6()
+                ? network.ipv6().isPresent()
+                : network.ipv6().filter(Ipv6Range::only).isEmpty();
+    }
+
+    private Optional<InetAddress> gateway(Optional<Inet4Address> ofIpv4, boolean ipv6) {
+        return ipv6 ? network.ipv6().flatMap(range -> ofIpv4.map(range::twin)) : ofIpv4.map(InetAddress.class::cast);
+    }
+
     private CniResult given(Cidr address, Optional<Inet4Address> gateway) {
         return new CniResult(
                 ImmutableList.of(),
-                ImmutableList.of(CniResult.Ip.of(address, gateway)),
+                network.ofContainer(address).stream()
+                        .map(each -> new CniResult.Ip(each, gateway(gateway, each.isIpv6())))
+                        .collect(ImmutableList.toImmutableList()),
                 config.ipam().routes().orElse(ImmutableList.of()).stream()
-                        .filter(route -> !route.isIpv6())
+                        .filter(this::hasFamily)
                         .collect(ImmutableList.toImmutableList()),
                 config.dns());
     }
@@ -305,7 +340,7 @@ final class ContainerCall {
                 .orElseThrow(() -> new CniException(
                         Code.INVALID_CONFIGURATION, "CHECK needs the prevResult of the ADD that it is about"));
         if (delegate.isEmpty()) {
-            requireFiled(made.ipv4());
+            requireFiled(Ipv6Range.assigned(Lists.transform(made.ips(), CniResult.Ip::address)));
         }
         if (plugs) {
             NamespaceRef namespace = request.requiredNamespace();

@@ -82,8 +82,10 @@ public record LaunchConfig(
      * @param range the universe, {@code --ipalloc-range}; absent = allocation is off
      * @param defaultSubnet used when a request names none, {@code --ipalloc-default-subnet}
      * @param init how an empty ring is seeded, {@code --ipalloc-init}, as given
+     * @param ipv6 absent = containers get no IPv6 addresses
      */
-    public record Ipam(Optional<Cidr> range, Optional<Cidr> defaultSubnet, Optional<String> init) {}
+    public record Ipam(
+            Optional<Cidr> range, Optional<Cidr> defaultSubnet, Optional<String> init, Optional<Ipv6Range> ipv6) {}
 
     /**
      * The agent's listeners; an absent one is not opened. Immutable.

@@ -1,7 +1,7 @@
 package io.fastdp.controller.config;
 
-import io.fastdp.ipam.address.Cidr;
-import java.net.Inet4Address;
+import io.fastdp.netlink.route.IpPrefix;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ public record MeshOptions(
         Optional<String> host,
         int port,
         Optional<Secret> password,
-        List<Cidr> trustedSubnets,
+        List<IpPrefix> trustedSubnets,
         Duration rekeyAfter,
         int minProtocolVersion,
         Targets targets) {
@@ -33,7 +33,7 @@ public record MeshOptions(
     }
 
     /** Whether frames for a host must be encrypted. */
-    public boolean encryptsTo(Inet4Address host) {
+    public boolean encryptsTo(InetAddress host) {
         return password.isPresent() && trustedSubnets.stream().noneMatch(subnet -> subnet.contains(host));
     }
 

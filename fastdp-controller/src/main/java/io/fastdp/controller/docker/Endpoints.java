@@ -11,6 +11,7 @@ import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -122,13 +124,22 @@ final class Endpoints {
                         .findFirst();
     }
 
+    /** The IPv6 address beside this one, if containers get any. */
+    Optional<IpPrefix> twin(Cidr address) {
+        return network.ipv6().map(range -> range.twin(address));
+    }
+
     /** Makes the pair whose inner end Docker moves into the container. */
-    void create(String endpoint, Cidr address, MacAddress mac) throws IOException {
+    void create(String endpoint, Cidr address, Optional<IpPrefix> twin, MacAddress mac) throws IOException {
         String holder = holderOf(address.address())
                 .filter(each -> each.startsWith(HOLDER))
                 .orElse(HOLDER + endpoint);
         fresh.put(address.address(), holder);
-        await(plugging.offer(endpoint, holder, address, mac));
+        await(plugging.offer(
+                endpoint,
+                holder,
+                Stream.concat(Stream.of(address.prefix()), twin.stream()).toList(),
+                mac));
     }
 
     void delete(String endpoint) throws IOException {

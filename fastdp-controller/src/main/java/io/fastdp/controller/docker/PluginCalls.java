@@ -10,13 +10,16 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -82,11 +85,18 @@ final class PluginCalls {
     /** Calls whose answer says nothing. */
     private void act(String driver, String method, Map<String, Object> call) throws IOException {
         switch (method) {
-            case "IpamDriver.ReleaseAddress" -> endpoints.release(Cidr.parseAddress(Json.text(call, "Address")));
+            case "IpamDriver.ReleaseAddress" -> release(Json.text(call, "Address"));
             case "NetworkDriver.CreateNetwork" -> network(driver, call);
             case "NetworkDriver.DeleteEndpoint" -> endpoints.delete(id(call));
             case "NetworkDriver.Leave" -> routed.asMap().values().remove(id(call));
             default -> throw new IOException("fastdp does not know the call " + method);
+        }
+    }
+
+    /** An address of IPv6 is free together with that of IPv4. */
+    private void release(String address) throws IOException {
+        if (!address.contains(":")) {
+            endpoints.release(Cidr.parseAddress(address));
         }
     }
 
@@ -100,7 +110,8 @@ final class PluginCalls {
 
     private Map<String, Object> pool(Map<String, Object> call) throws IOException {
         if (Boolean.TRUE.equals(call.get("V6"))) {
-            throw new IOException("fastdp hands out no IPv6 addresses: leave out --ipv6");
+            throw new IOException(
+                    "leave out --ipv6: with --ipalloc-range6 of the agent, containers have IPv6 addresses without it");
         }
         AllocatorStatus status = endpoints.allocator().status();
         String given = Json.text(call, "Pool");
@@ -170,9 +181,17 @@ final class PluginCalls {
         Cidr address = Cidr.parse(Json.text(link, "Address"));
         String given = Json.text(link, "MacAddress");
         MacAddress mac = given.isEmpty() ? Attachment.macOf(address.address()) : MacAddress.parse(given);
-        endpoints.create(id(call), address, mac);
         // Docker refuses to be told what it has said.
-        return given.isEmpty() ? Map.of("Interface", Map.of("MacAddress", mac.toString())) : Map.of();
+        Optional<IpPrefix> twin = endpoints
+                .twin(address)
+                .filter(any -> Json.text(link, "AddressIPv6").isEmpty());
+        endpoints.create(id(call), address, twin, mac);
+        Map<String, String> told = new HashMap<>();
+        twin.ifPresent(it -> told.put("AddressIPv6", it.toString()));
+        if (given.isEmpty()) {
+            told.put("MacAddress", mac.toString());
+        }
+        return told.isEmpty() ? Map.of() : Map.of("Interface", told);
     }
 
     /** Without a gateway Docker adds its own bridge, for the outside and for published ports. */

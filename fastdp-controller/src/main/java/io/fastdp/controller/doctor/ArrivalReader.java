@@ -1,5 +1,8 @@
 package io.fastdp.controller.doctor;
 
+import com.google.common.collect.Iterables;
+import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.doctor.AgentPages.Connection;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.FrameBatch;
@@ -9,18 +12,18 @@ import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.SocketFilter;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.StandardProtocolFamily;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 
 /**
@@ -32,8 +35,14 @@ final class ArrivalReader implements Callable<Map<String, Long>> {
     private static final int SLOTS = 8;
     private static final int POLL_MILLIS = 100;
     private static final int MOST_NODES = 500;
+
+    /** As many as fit into a filter if all have IPv6. */
+    private static final int MOST_IN_FILTER = 300;
+
     private static final int ETHERNET = 14;
     private static final int IP_TYPE = 0x0800;
+    private static final short IPV6_TYPE = (short) 0x86dd;
+    private static final int IPV6_HEADER = 40;
     private static final int SMALLEST = ETHERNET + 28;
     private static final int UDP = 17;
     private static final int ESP = 50;
@@ -60,14 +69,14 @@ final class ArrivalReader implements Callable<Map<String, Long>> {
     }
 
     private static String host(Connection connection) {
-        return connection.address().replaceAll(":\\d+$", "");
+        return HostAndPort.fromString(connection.address()).getHost();
     }
 
     @Override
     public Map<String, Long> call() throws IOException {
         Map<String, Long> arrived = new HashMap<>();
-        Map<NetworkInterface, Set<Integer>> expected = expected();
-        for (Map.Entry<NetworkInterface, Set<Integer>> device : expected.entrySet()) {
+        Map<NetworkInterface, Set<InetAddress>> expected = expected();
+        for (Map.Entry<NetworkInterface, Set<InetAddress>> device : expected.entrySet()) {
             LinkIndex link = new LinkIndex(device.getKey().getIndex());
             try (FrameSocket socket =
                             FrameSocket.openForHost(link, device.getKey().getName(), RECEIVE_BYTES);
@@ -79,16 +88,14 @@ final class ArrivalReader implements Callable<Map<String, Long>> {
     }
 
     /** Addresses of connected nodes, by the device that leads there. */
-    private Map<NetworkInterface, Set<Integer>> expected() throws IOException {
-        Map<NetworkInterface, Set<Integer>> expected = new HashMap<>();
+    private Map<NetworkInterface, Set<InetAddress>> expected() throws IOException {
+        Map<NetworkInterface, Set<InetAddress>> expected = new HashMap<>();
         for (Connection connection : connections.stream().limit(MOST_NODES).toList()) {
             String host = host(connection);
-            if (connection.state().equals("established") && host.matches("[0-9.]+")) {
-                InetSocketAddress address = new InetSocketAddress(host, port);
-                if (address.getAddress() instanceof Inet4Address ipv4) {
-                    expected.computeIfAbsent(device(address), device -> new TreeSet<>())
-                            .add(InetSocketName.toInt(ipv4));
-                }
+            if (connection.state().equals("established") && InetAddresses.isInetAddress(host)) {
+                InetAddress address = InetAddresses.forString(host);
+                expected.computeIfAbsent(device(new InetSocketAddress(address, port)), device -> new HashSet<>())
+                        .add(address);
             }
         }
         return expected;
@@ -96,7 +103,7 @@ final class ArrivalReader implements Callable<Map<String, Long>> {
 
     /** Sends nothing. */
     private static NetworkInterface device(InetSocketAddress peer) throws IOException {
-        try (DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET)) {
+        try (DatagramChannel channel = DatagramChannel.open()) {
             channel.connect(peer);
             InetSocketAddress local = (InetSocketAddress) channel.getLocalAddress();
             NetworkInterface device = NetworkInterface.getByInetAddress(local.getAddress());
@@ -108,7 +115,7 @@ final class ArrivalReader implements Callable<Map<String, Long>> {
         }
     }
 
-    private void listen(FrameSocket socket, PacketPoll poll, Set<Integer> missing, Map<String, Long> arrived)
+    private void listen(FrameSocket socket, PacketPoll poll, Set<InetAddress> missing, Map<String, Long> arrived)
             throws NetlinkException {
         FrameBatch batch = new FrameBatch(SLOTS);
         socket.filter(from(missing));
@@ -117,7 +124,7 @@ final class ArrivalReader implements Callable<Map<String, Long>> {
         while (!missing.isEmpty() && System.nanoTime() < end) {
             poll.await(POLL_MILLIS);
             while (socket.receive(batch) && System.nanoTime() < end) {
-                List<Integer> seen = new ArrayList<>();
+                List<InetAddress> seen = new ArrayList<>();
                 for (int frame = 0; frame < batch.count(); frame++) {
                     read(batch.memory().bytes(), batch.offset(frame), batch.length(frame), seen, arrived);
                 }
@@ -128,29 +135,32 @@ final class ArrivalReader implements Callable<Map<String, Long>> {
         }
     }
 
-    private static SocketFilter from(Set<Integer> addresses) {
+    private static SocketFilter from(Set<InetAddress> addresses) {
         SocketFilter.Writer program = new SocketFilter.Writer().drop();
-        for (int address : addresses) {
+        for (InetAddress address : Iterables.limit(
+                addresses, addresses.stream().anyMatch(Inet6Address.class::isInstance) ? MOST_IN_FILTER : MOST_NODES)) {
             int next = program.here();
             program.accept().requireSource(address, next);
         }
         return program.done();
     }
 
-    private void read(ByteBuffer octets, int offset, int length, List<Integer> seen, Map<String, Long> arrived) {
-        if (length < SMALLEST || octets.getShort(offset + ETHERNET - 2) != IP_TYPE) {
+    private void read(ByteBuffer octets, int offset, int length, List<InetAddress> seen, Map<String, Long> arrived) {
+        int type = length < SMALLEST ? 0 : octets.getShort(offset + ETHERNET - 2);
+        boolean ipv6 = type == IPV6_TYPE && length >= ETHERNET + IPV6_HEADER;
+        if (type != IP_TYPE && !ipv6) {
             return;
         }
         int ip = offset + ETHERNET;
-        int protocol = octets.get(ip + 9);
-        int udp = ip + (octets.get(ip) & 15) * 4;
+        int protocol = octets.get(ip + (ipv6 ? 6 : 9));
+        int udp = ip + (ipv6 ? IPV6_HEADER : (octets.get(ip) & 15) * 4);
         boolean vxlan = protocol == UDP && udp + 4 <= offset + length && (octets.getShort(udp + 2) & 0xffff) == port;
         if (vxlan || protocol == ESP) {
-            int source = octets.getInt(ip + 12);
+            InetAddress source = ipv6
+                    ? InetSocketName.toAddress(octets.getLong(ip + 8), octets.getLong(ip + 16))
+                    : InetSocketName.toAddress(octets.getInt(ip + 12));
             seen.add(source);
-            String name = (vxlan ? "VXLAN from " : "ESP from ")
-                    + InetSocketName.toAddress(source).getHostAddress();
-            arrived.merge(name, 1L, Long::sum);
+            arrived.merge((vxlan ? "VXLAN from " : "ESP from ") + InetAddresses.toAddrString(source), 1L, Long::sum);
         }
     }
 }

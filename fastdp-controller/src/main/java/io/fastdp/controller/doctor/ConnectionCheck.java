@@ -97,6 +97,11 @@ final class ConnectionCheck implements Check {
                         connection,
                         "frames to " + connection.peer() + " cannot be encrypted by the kernel",
                         "mend what it says: " + reason));
+            case TOO_SMALL ->
+                Optional.of(bySleeve(
+                        connection,
+                        "VXLAN to " + connection.peer() + " is too small for IPv6",
+                        "raise the MTU between the nodes, and restart one of both agents"));
             case NO_DATAPATH, NOT_OFFERED -> Optional.empty(); // of one node: it is told there
         });
     }

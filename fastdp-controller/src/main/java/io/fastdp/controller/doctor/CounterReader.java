@@ -17,6 +17,8 @@ final class CounterReader {
     private static final Path NET = Path.of("/proc/thread-self/net");
     private static final List<String> SETTINGS = List.of(
             "bridge/bridge-nf-call-iptables",
+            "bridge/bridge-nf-call-ip6tables",
+            "ipv6/neigh/default/gc_thresh3",
             "netfilter/nf_conntrack_count",
             "netfilter/nf_conntrack_max",
             "ipv4/neigh/default/gc_thresh3",
@@ -43,6 +45,7 @@ final class CounterReader {
     private static void tables(Map<String, Long> into) throws IOException {
         pairs(lines("netstat"), into);
         processors("arp_cache", lines("stat/arp_cache"), into);
+        processors("ndisc_cache", lines("stat/ndisc_cache"), into);
     }
 
     private static List<String> lines(String file) throws IOException {

@@ -10,7 +10,9 @@ import io.fastdp.controller.doctor.Readings.Host;
 import io.fastdp.controller.doctor.Readings.HostFiles;
 import io.fastdp.controller.doctor.Readings.Service;
 import io.fastdp.controller.threads.Threads;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiAccess;
+import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
@@ -126,7 +128,7 @@ public final class Doctor {
         List<Duplicate> duplicates = Privilege.isGiven()
                 ? look.read("addresses", List.of(), () -> DuplicateReader.read(parts.bridge(), pods, pages::nodeOf))
                 : List.of();
-        Filter filter = filter(look, parts, pages);
+        Filter filter = filter(look, parts, pages, pods);
         Map<String, String> refusals =
                 look.read("packet filter", Map.of(), () -> JoinedBridges.refusals(devices.joined()));
         HostFiles onDisk = files(look, files, parts.dbPrefix(), holders);
@@ -194,16 +196,21 @@ public final class Doctor {
         });
     }
 
-    private Filter filter(Look look, HostParts parts, AgentReader pages) {
+    private Filter filter(Look look, HostParts parts, AgentReader pages, List<PodEnd> pods) {
         Filter nothing = new Filter(Optional.empty(), List.of(), false);
         if (!Privilege.isGiven()) {
             look.missed("packet filter", "run as root");
             return nothing;
         }
+        boolean ipv6Only = pages.answers()
+                ? Boolean.TRUE.equals(Json.object(pages.firstReport(), "IPv6").get("Only"))
+                : !pods.isEmpty()
+                        && pods.stream()
+                                .allMatch(pod -> Cidr.ipv4(pod.addresses()).isEmpty());
         return look.read(
                 "packet filter",
                 nothing,
-                () -> FilterReader.read(parts, pages.port(), pages.connections(), place.root()));
+                () -> FilterReader.read(parts, pages.port(), pages.connections(), ipv6Only, place.root()));
     }
 
     private DockerCheck.Seen docker(Look look, AgentReader pages) {

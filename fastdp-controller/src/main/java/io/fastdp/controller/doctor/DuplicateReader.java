@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.PodEnd;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.doctor.Readings.Duplicate;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -19,7 +20,9 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +74,13 @@ final class DuplicateReader {
             reader.pods(pods);
             reader.others(nodes);
             reader.machines(nodes);
-            return reader.found;
+            // The twins of one address are one fault.
+            Set<Object> told = new HashSet<>();
+            return reader.found.stream()
+                    .sorted(Comparator.comparing(each -> each.address().contains(":")))
+                    .filter(each -> told.add(List.of(
+                            Ipv6Range.ipv4Of(InetAddresses.forString(each.address())), each.user(), each.other())))
+                    .toList();
         }
     }
 
@@ -81,7 +90,7 @@ final class DuplicateReader {
             for (IpPrefix prefix : pod.addresses()) {
                 String other = here.putIfAbsent(prefix.address(), name);
                 if (other != null) {
-                    found.add(new Duplicate(prefix.address().getHostAddress(), name, "by " + other));
+                    found.add(new Duplicate(InetAddresses.toAddrString(prefix.address()), name, "by " + other));
                 }
             }
         }
@@ -96,7 +105,7 @@ final class DuplicateReader {
                 String user = here.get(each.address());
                 if (user != null) {
                     found.add(new Duplicate(
-                            each.address().getHostAddress(),
+                            InetAddresses.toAddrString(each.address()),
                             user,
                             node(each.mac().get(), nodes)));
                 }
@@ -133,7 +142,7 @@ final class DuplicateReader {
                 // Answers of others are to other questions.
                 if (port.isPresent() && used.contains(answer.address())) {
                     found.add(new Duplicate(
-                            answer.address().getHostAddress(),
+                            InetAddresses.toAddrString(answer.address()),
                             "the machine behind " + port.get().name(),
                             here.containsKey(answer.address())
                                     ? "by " + here.get(answer.address())

@@ -3,6 +3,7 @@ package io.fastdp.controller.doctor;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.doctor.AgentPages.Connection;
 import io.fastdp.controller.doctor.Readings.Filter;
 import io.fastdp.controller.hostpath.PacketFilter;
@@ -17,6 +18,7 @@ import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +33,7 @@ final class FilterReader {
     private static final InetAddress UNKNOWN = InetAddresses.forString("192.0.2.7");
 
     private static final InetAddress OWN = InetAddresses.forString("192.0.2.8");
+    private static final InetAddress OWN_IPV6 = InetAddresses.forString("2001:db8::8");
 
     private FilterReader() {}
 
@@ -38,9 +41,11 @@ final class FilterReader {
      * Reads all.
      *
      * @param connections to other nodes, and those that are tried
+     * @param ipv6Only whether pods go without IPv4
      * @param root of the host's files
      */
-    static Filter read(HostParts parts, int meshPort, List<Connection> connections, Path root) throws IOException {
+    static Filter read(HostParts parts, int meshPort, List<Connection> connections, boolean ipv6Only, Path root)
+            throws IOException {
         PacketFilter filter = PacketFilter.read(false);
         Optional<RulesSurvey> rules = HostRulesKeeper.isOff(parts.dbPrefix())
                 ? Optional.empty()
@@ -49,30 +54,64 @@ final class FilterReader {
         boolean areWell = rules.filter(
                         found -> found.places().isEmpty() || !found.flaw().isEmpty())
                 .isEmpty();
-        List<InetAddress> peers = connections.stream()
+        List<InetAddress> peers = peers(connections, Inet4Address.class);
+        List<InetAddress> ofIpv6 = peers(connections, Inet6Address.class);
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            List<Cut> cuts = new ArrayList<>(
+                    ipv6Only
+                            ? List.of()
+                            : RouteSurvey.look(
+                                    route,
+                                    parts.bridge(),
+                                    false,
+                                    peers,
+                                    Optional.of(filter).filter(any -> areWell),
+                                    root));
+            List<BlockingRule> blocks = new ArrayList<>(blocks(
+                    new NodeTraffic(filter, meshPort),
+                    route,
+                    peers.isEmpty() && ofIpv6.isEmpty() ? List.of(UNKNOWN) : peers));
+            boolean hasTwins = hasTwins(route, parts.bridge());
+            boolean servicesOfIpv6 = false;
+            if (hasTwins || !ofIpv6.isEmpty()) {
+                PacketFilter other = PacketFilter.read(true);
+                cuts.addAll(RouteSurvey.look(route, parts.bridge(), true, ofIpv6, Optional.of(other), root));
+                blocks.addAll(blocks(new NodeTraffic(other, meshPort), route, ofIpv6));
+                servicesOfIpv6 = hasTwins && other.hasServices();
+            }
+            return new Filter(rules, blocks, !ipv6Only && filter.hasServices(), cuts, servicesOfIpv6);
+        }
+    }
+
+    private static List<InetAddress> peers(List<Connection> connections, Class<? extends InetAddress> family) {
+        return connections.stream()
                 .map(connection -> HostAndPort.fromString(connection.address()).getHost())
                 .filter(InetAddresses::isInetAddress)
                 .map(InetAddresses::forString)
-                .filter(Inet4Address.class::isInstance)
+                .filter(family::isInstance)
                 .distinct()
                 .toList();
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
-            List<Cut> cuts = RouteSurvey.look(
-                    route, parts.bridge(), peers, areWell ? Optional.of(filter) : Optional.empty(), root);
-            List<BlockingRule> blocks = blocks(new NodeTraffic(filter, meshPort), route, peers);
-            return new Filter(rules, blocks, filter.hasServices(), cuts);
-        }
+    }
+
+    private static boolean hasTwins(RouteNetlink route, String bridge) throws IOException {
+        Optional<Link> link = route.links().get(bridge);
+        return link.isPresent()
+                && route.addresses().of(link.get().index()).stream()
+                        .anyMatch(each -> Ipv6Range.ipv4Of(each.prefix()).isPresent());
     }
 
     private static List<BlockingRule> blocks(NodeTraffic traffic, RouteNetlink route, List<InetAddress> peers)
             throws IOException {
         List<BlockingRule> blocks = new ArrayList<>();
-        for (InetAddress peer : peers.isEmpty() ? List.of(UNKNOWN) : peers.subList(0, Math.min(MOST, peers.size()))) {
+        for (InetAddress peer : peers.subList(0, Math.min(MOST, peers.size()))) {
             RouteAnswer answer = route.routes().ask(RouteQuestion.to(peer));
             String device = answer.refusal().isPresent()
                     ? ""
                     : route.links().get(answer.link()).map(Link::name).orElse("");
-            traffic.blocks(new NodeTraffic.Path(answer.source().orElse(OWN), peer, device)).stream()
+            traffic
+                    .blocks(new NodeTraffic.Path(
+                            answer.source().orElse(peer instanceof Inet6Address ? OWN_IPV6 : OWN), peer, device))
+                    .stream()
                     .filter(block -> !blocks.contains(block))
                     .forEach(blocks::add);
         }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** Settings, modules and tables of the kernel. */
 final class KernelCheck implements Check {
     private static final String BRIDGED = "bridge/bridge-nf-call-iptables";
+    private static final String BRIDGED_IPV6 = "bridge/bridge-nf-call-ip6tables";
     private static final String TRACKED = "netfilter/nf_conntrack_count";
     private static final String TRACKABLE = "netfilter/nf_conntrack_max";
     private static final String NEIGHBOURS = "ipv4/neigh/default/gc_thresh3";
@@ -27,10 +28,16 @@ final class KernelCheck implements Check {
     public List<Finding> of(Readings seen) {
         Host host = seen.host();
         List<Finding> found = new ArrayList<>(routes(seen));
-        bridged(seen).ifPresent(found::add);
+        Stream.of(
+                        bridged(seen, BRIDGED, seen.filter().services()),
+                        bridged(seen, BRIDGED_IPV6, seen.filter().servicesOfIpv6()))
+                .flatMap(Optional::stream)
+                .distinct()
+                .forEach(found::add);
         module(seen).ifPresent(found::add);
         tracked(host).ifPresent(found::add);
         neighbours(host).ifPresent(found::add);
+        neighboursOfIpv6(host).ifPresent(found::add);
         reversePath(host).ifPresent(found::add);
         return found;
     }
@@ -55,20 +62,21 @@ final class KernelCheck implements Check {
                 .repairedBy("sysctl", "-w", setting);
     }
 
-    private static Optional<Finding> bridged(Readings seen) {
-        boolean isOff = seen.host().number(BRIDGED).filter(value -> value == 0).isPresent();
-        if (!(isOff || seen.host().lacks(BRIDGED))
-                || !seen.filter().services()
+    private static Optional<Finding> bridged(Readings seen, String setting, boolean services) {
+        boolean isOff = seen.host().number(setting).filter(value -> value == 0).isPresent();
+        if (!(isOff || seen.host().lacks(setting))
+                || !services
                 || seen.devices().link(seen.devices().bridge()).isEmpty()) {
             return Optional.empty();
         }
+        String name = "net." + setting.replace('/', '.');
         String what = "pods do not reach services whose pods are on this node: ";
         return Optional.of(
                 isOff
                         ? setting(
                                 Severity.ERROR,
-                                what + "kube-proxy's rules are passed over (net.bridge.bridge-nf-call-iptables=0)",
-                                "net.bridge.bridge-nf-call-iptables=1")
+                                what + "kube-proxy's rules are passed over (" + name + "=0)",
+                                name + "=1")
                         : Finding.of(
                                         Severity.ERROR,
                                         what + "the kernel module br_netfilter is missing",
@@ -126,6 +134,18 @@ final class KernelCheck implements Check {
                         "the neighbour table is full (" + host.neighbours()
                                 + " entries that age), so that hosts are not found",
                         "net.ipv4.neigh.default.gc_thresh3=" + (most == Long.MAX_VALUE ? 8192 : 4 * most)));
+    }
+
+    private static Optional<Finding> neighboursOfIpv6(Host host) {
+        return host.grownBy("ndisc_cache table_fulls") == 0
+                ? Optional.empty()
+                : Optional.of(setting(
+                        Severity.CRITICAL,
+                        "the neighbour table of IPv6 is full, so that hosts are not found",
+                        "net.ipv6.neigh.default.gc_thresh3="
+                                + 4
+                                        * host.number("ipv6/neigh/default/gc_thresh3")
+                                                .orElse(2048L)));
     }
 
     /** Many hosts are strict, and nothing is wrong unless it drops something. */

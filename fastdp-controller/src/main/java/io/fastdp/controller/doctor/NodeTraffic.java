@@ -6,6 +6,7 @@ import io.fastdp.controller.hostpath.PacketFilter.Refusal;
 import io.fastdp.controller.rules.RuleWalk.Passing;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +33,15 @@ public final class NodeTraffic {
         this.meshPort = meshPort;
     }
 
-    /** The same from rules that were read for packets of either version of IP: nodes reach each other by IPv4. */
-    public static NodeTraffic of(PacketFilter filter, boolean ipv6, int meshPort) throws IOException {
-        return new NodeTraffic(ipv6 ? PacketFilter.read(false) : filter, meshPort);
+    /**
+     * The same from rules that were read for packets of either version of IP.
+     *
+     * @param peer address of the other node, whose version counts; absent: IPv4
+     */
+    public static NodeTraffic of(PacketFilter filter, boolean ipv6, Optional<InetAddress> peer, int meshPort)
+            throws IOException {
+        boolean ofNodes = peer.filter(Inet6Address.class::isInstance).isPresent();
+        return new NodeTraffic(ipv6 == ofNodes ? filter : PacketFilter.read(ofNodes), meshPort);
     }
 
     /** How many packets a rule has met; empty if it does not count. */

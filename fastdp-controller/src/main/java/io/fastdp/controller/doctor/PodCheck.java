@@ -1,9 +1,10 @@
 package io.fastdp.controller.doctor;
 
 import io.fastdp.controller.bridge.PodEnd;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.doctor.Finding.Severity;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.Link;
-import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,9 +52,10 @@ final class PodCheck implements Check {
     }
 
     private static boolean isWithoutRoute(PodEnd pod) {
-        return pod.routes().isEmpty()
-                && pod.addresses().stream()
-                        .anyMatch(each -> each.address() instanceof Inet4Address && each.length() < Integer.SIZE);
+        return pod.routes().stream()
+                        .allMatch(route ->
+                                route.isIpv6() && !Cidr.ipv4(pod.addresses()).isEmpty())
+                && Ipv6Range.assigned(pod.addresses()).stream().anyMatch(each -> each.prefixLength() < Integer.SIZE);
     }
 
     private static Finding broken(String what, PodEnd pod) {

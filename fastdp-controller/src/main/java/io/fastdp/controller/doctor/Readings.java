@@ -136,11 +136,17 @@ public record Readings(
      * @param blocks rules of this host that drop what nodes send each other
      * @param services whether kube-proxy has rules here
      * @param cuts what its routes keep from their way
+     * @param servicesOfIpv6 whether kube-proxy has rules for IPv6, and the bridge an address of it
      */
-    record Filter(Optional<RulesSurvey> rules, List<BlockingRule> blocks, boolean services, List<Cut> cuts) {
+    record Filter(
+            Optional<RulesSurvey> rules,
+            List<BlockingRule> blocks,
+            boolean services,
+            List<Cut> cuts,
+            boolean servicesOfIpv6) {
         /** Where no route was looked up. */
         Filter(Optional<RulesSurvey> rules, List<BlockingRule> blocks, boolean services) {
-            this(rules, blocks, services, List.of());
+            this(rules, blocks, services, List.of(), false);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fastdp.controller.explain;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.explain.PortText.Port;
 import io.fastdp.controller.policy.PolicyStatus;
 import io.fastdp.policy.AttemptedConnection;
@@ -104,7 +105,7 @@ final class ConnectionQuestion {
 
     private static Map<String, Object> end(End end, InetAddress address) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("address", address.getHostAddress());
+        fields.put("address", InetAddresses.toAddrString(address));
         end.pod().ifPresent(pod -> {
             fields.put("pod", pod.name().toString());
             fields.put("node", pod.node());

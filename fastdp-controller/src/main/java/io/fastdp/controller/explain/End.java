@@ -1,5 +1,6 @@
 package io.fastdp.controller.explain;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.policy.Evaluator;
 import io.fastdp.policy.model.AddressText;
 import io.fastdp.policy.model.NamespacedName;
@@ -77,12 +78,12 @@ record End(Optional<Pod> pod, List<InetAddress> addresses) {
 
     /** The name of the pod, or else the address. */
     String name() {
-        return pod.map(each -> each.name().toString())
-                .orElseGet(() -> addresses.get(0).getHostAddress());
+        return pod.map(each -> each.name().toString()).orElseGet(() -> InetAddresses.toAddrString(addresses.get(0)));
     }
 
     /** The name with the address. */
     static String shown(Optional<String> name, InetAddress address) {
-        return name.map(each -> each + " (" + address.getHostAddress() + ")").orElseGet(address::getHostAddress);
+        return name.map(each -> each + " (" + InetAddresses.toAddrString(address) + ")")
+                .orElseGet(() -> InetAddresses.toAddrString(address));
     }
 }

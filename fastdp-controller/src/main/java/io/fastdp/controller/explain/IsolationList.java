@@ -1,10 +1,10 @@
 package io.fastdp.controller.explain;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.policy.PolicyStatus;
 import io.fastdp.policy.Evaluator;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PolicyType;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +73,7 @@ final class IsolationList {
 
     private static String shown(Pod pod) {
         return pod.name() + " ("
-                + pod.addresses().stream().map(InetAddress::getHostAddress).collect(Collectors.joining(", ")) + ")";
+                + pod.addresses().stream().map(InetAddresses::toAddrString).collect(Collectors.joining(", ")) + ")";
     }
 
     private static Map<String, Object> fields(Pod pod, List<String> ingress, List<String> egress) {
@@ -81,7 +81,7 @@ final class IsolationList {
         fields.put("pod", pod.name().toString());
         fields.put(
                 "addresses",
-                pod.addresses().stream().map(InetAddress::getHostAddress).toList());
+                pod.addresses().stream().map(InetAddresses::toAddrString).toList());
         fields.put("ingress", ingress);
         fields.put("egress", egress);
         return fields;

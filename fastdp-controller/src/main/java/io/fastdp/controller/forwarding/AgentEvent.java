@@ -11,7 +11,6 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.xfrm.Association;
 import io.fastdp.netlink.xfrm.InstalledAssociation;
 import io.fastdp.odp.VportNumber;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 
 /** An event for the agent loop. Immutable; posted by any thread. */
@@ -194,7 +193,13 @@ public sealed interface AgentEvent {
     }
 
     /** The fast datapath of a connection has failed for good. */
-    record FastdpFailed(long connection, String reason) implements PeerMessage {
+    record FastdpFailed(long connection, Obstacle reason) implements PeerMessage {
+
+        /** For its encryption. */
+        public FastdpFailed(long connection, String reason) {
+            this(connection, new Obstacle(Obstacle.Kind.ENCRYPTION, reason));
+        }
+
         @Override
         public <R> R handleBy(Handler<R> handler) {
             return handler.onFastdpFailed(this);
@@ -297,7 +302,7 @@ public sealed interface AgentEvent {
     }
 
     /** The kernel refused to encrypt the path to a host. The reason is shown to people. */
-    record EncryptionRefused(Inet4Address remote, String reason) implements AgentEvent {
+    record EncryptionRefused(InetAddress remote, String reason) implements AgentEvent {
         @Override
         public <R> R handleBy(Handler<R> handler) {
             return handler.onEncryptionRefused(this);

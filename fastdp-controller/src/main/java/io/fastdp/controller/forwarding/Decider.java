@@ -184,15 +184,18 @@ public final class Decider {
             return onConnection(event.connection(), neighbour -> excluded(state, neighbour, event.reason()));
         }
 
-        /** Excludes the fast datapath. After the preparation of a connection only its encryption can fail. */
+        /** Excludes the fast datapath, since its encryption has failed. */
         private Step excluded(ForwardingState from, NeighbourConnection neighbour, String reason) {
+            return excluded(from, neighbour, new Obstacle(Obstacle.Kind.ENCRYPTION, reason));
+        }
+
+        private Step excluded(ForwardingState from, NeighbourConnection neighbour, Obstacle obstacle) {
             if (neighbour.excluded().isPresent()) {
                 return Step.to(from);
             }
-            String line = "overlay_switch ->[" + neighbour.peer() + "] fastdp " + reason;
+            String line = "overlay_switch ->[" + neighbour.peer() + "] fastdp " + obstacle.text();
             return new Step(
-                    settle(from.withLinks(
-                            from.links().with(neighbour.excluding(new Obstacle(Obstacle.Kind.ENCRYPTION, reason))))),
+                    settle(from.withLinks(from.links().with(neighbour.excluding(obstacle)))),
                     List.of(new Effect.Tell(Level.INFO, line)));
         }
 

@@ -6,7 +6,7 @@ import io.fastdp.netlink.xfrm.AeadKey;
 import io.fastdp.netlink.xfrm.Association;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Policy;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -35,7 +35,7 @@ public record EncryptionPlan(
      * @param local our address
      * @param remote the other end's address
      */
-    public record Hosts(Inet4Address local, Inet4Address remote) {}
+    public record Hosts(InetAddress local, InetAddress remote) {}
 
     /** The plan for a state. */
     public static EncryptionPlan of(ForwardingState state) {

@@ -122,14 +122,13 @@ final class Forwarding {
     }
 
     static List<Action> encapsulate(TunnelId id, VxlanPath via, Action.Output output) {
-        TunnelKey key = TunnelKey.builder()
+        TunnelKey.Builder key = TunnelKey.builder()
                 .id(id.value())
                 .src(via.local())
                 .dst(via.remote())
-                .ttl(TTL)
-                .dontFragment()
-                .build();
-        return List.of(new Action.SetTunnel(key), output);
+                .ttl(TTL);
+        // IPv6 has no bit against fragments, and its header no checksum.
+        return List.of(new Action.SetTunnel((via.isIpv6() ? key.csum() : key.dontFragment()).build()), output);
     }
 
     /** Sends broadcasts, and frames to unknown addresses, to all peers, after the given actions for this node. */

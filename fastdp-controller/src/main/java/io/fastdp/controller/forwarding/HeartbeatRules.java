@@ -2,7 +2,6 @@ package io.fastdp.controller.forwarding;
 
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.odp.Action;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +53,7 @@ final class HeartbeatRules {
     }
 
     /** Accepts a valid heartbeat; the first one is acknowledged. */
-    static Step heard(ForwardingState state, NeighbourConnection neighbour, Inet4Address from, Duration now) {
+    static Step heard(ForwardingState state, NeighbourConnection neighbour, InetAddress from, Duration now) {
         return new Step(
                 state.withLinks(state.links().with(neighbour.heartbeatHeard(from, now))),
                 neighbour.heard() ? List.of() : List.of(new Effect.Acknowledge(neighbour.connection())));

@@ -1,6 +1,7 @@
 package io.fastdp.controller.forwarding;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.forwarding.Effect.Tell.Level;
 import io.fastdp.controller.forwarding.Learning.Detour;
 import io.fastdp.controller.forwarding.UnknownDestinations.Destination;
@@ -9,7 +10,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.TunnelKey;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -145,13 +146,13 @@ final class MissRules {
                 MacRange.UNIVERSAL.contains(frame.source()) && MacRange.UNIVERSAL.contains(frame.destination());
         Optional<UnknownSenders> looked = likeHeartbeat ? senders.withHeartbeat(now) : Optional.of(senders);
         if (looked.isEmpty()) {
-            return fromUnknownSender(Sender.of(frame.inPort(), tunnel, true));
+            return fromUnknownSender(Optional.of(Sender.of(frame.inPort(), tunnel, true)));
         }
         MissRules rules =
                 new MissRules(state.withLearning(state.learning().withUnknownSenders(looked.get())), frame, now);
         return frame.isHeartbeat()
                 ? rules.ofNeighbour(tunnel)
-                : rules.fromUnknownSender(Sender.of(frame.inPort(), tunnel, false));
+                : rules.fromUnknownSender(Optional.of(Sender.of(frame.inPort(), tunnel, false)));
     }
 
     private Step ofNeighbour(TunnelKey tunnel) {
@@ -175,7 +176,8 @@ final class MissRules {
 
     private Step heartbeat(PeerName source, TunnelKey tunnel) {
         Optional<NeighbourConnection> found = HeartbeatRules.sender(state, source, frame.bytes());
-        if (found.isEmpty() || !(tunnel.src() instanceof Inet4Address from)) {
+        InetAddress from = tunnel.src();
+        if (found.isEmpty()) {
             return Step.to(state);
         }
         return found.get().mayBeAt(from, now)
@@ -193,7 +195,7 @@ final class MissRules {
         }
         String what = sender.orElseThrow().heartbeats() ? "what looks like heartbeats, too many," : "VXLAN frames";
         String line = "Dropping " + what + " from "
-                + sender.orElseThrow().remote().getHostAddress() + ": no neighbour has that address";
+                + InetAddresses.toAddrString(sender.orElseThrow().remote()) + ": no neighbour has that address";
         return new Step(next, List.of(new Effect.Tell(Level.INFO, line)));
     }
 

@@ -3,7 +3,8 @@ package io.fastdp.controller.forwarding;
 import com.google.common.collect.ImmutableList;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.ShortId;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -30,7 +31,7 @@ public record NeighbourConnection(
         PeerId peer,
         Optional<ShortId> shortId,
         VxlanPath link,
-        Inet4Address home,
+        InetAddress home,
         Heartbeats heartbeats,
         PathSize size,
         Optional<Encryption> encryption,
@@ -229,7 +230,11 @@ public record NeighbourConnection(
 
     /** The sizes of the heartbeats to send, without Ethernet header, or {@link PathSize#AS_THE_ORIGINAL}. */
     public ImmutableList<Integer> heartbeatSizes() {
-        return heartbeats.answered() ? size.sizes(encryption.isPresent()) : ImmutableList.of(PathSize.AS_THE_ORIGINAL);
+        return heartbeats.answered() ? size.sizes(encapsulation()) : ImmutableList.of(PathSize.AS_THE_ORIGINAL);
+    }
+
+    private Encapsulation encapsulation() {
+        return Encapsulation.to(link.remote(), encryption.isPresent());
     }
 
     /** The kernel reports the largest frame that fits. */
@@ -243,13 +248,15 @@ public record NeighbourConnection(
      * address is always accepted (ADR 14). The first heartbeat may come from any address, since NAT may translate UDP
      * and TCP differently. An encrypted path never moves, as its keys belong to the address.
      */
-    boolean mayBeAt(Inet4Address from, Duration now) {
+    boolean mayBeAt(InetAddress from, Duration now) {
         return from.equals(link.remote())
-                || (encryption.isEmpty() && (from.equals(home) || !heartbeats.heardWithin(Heartbeats.SILENCE, now)));
+                || (encryption.isEmpty()
+                        && from instanceof Inet6Address == link.isIpv6()
+                        && (from.equals(home) || !heartbeats.heardWithin(Heartbeats.SILENCE, now)));
     }
 
     /** Accepts a heartbeat, and moves the path to its address. */
-    NeighbourConnection heartbeatHeard(Inet4Address from, Duration now) {
+    NeighbourConnection heartbeatHeard(InetAddress from, Duration now) {
         VxlanPath to =
                 from.equals(link.remote()) ? link : new VxlanPath(link.peer(), link.local(), from, link.udpPort());
         return new NeighbourConnection(
@@ -285,7 +292,7 @@ public record NeighbourConnection(
         // A question without a heartbeat proves nothing about the path.
         int good = size.isHeard() ? Math.max(count, 1) : count;
         Heartbeats beats = heartbeats.answer(good, now);
-        PathSize known = size.heard(count, encryption.isPresent(), now);
+        PathSize known = size.heard(count, encapsulation(), now);
         boolean rests = idle && beats.areProved() && known.isSettled();
         return with(rests ? beats.due(now.plus(Heartbeats.SLOW)) : beats).with(known);
     }

@@ -22,7 +22,9 @@ public record Obstacle(Kind kind, String text) {
         /** The peer reports that our frames do not arrive. */
         NOT_RECEIVED("not_received"),
         /** No heartbeat of the peer arrives. */
-        SILENCE("silence");
+        SILENCE("silence"),
+        /** The path does not carry the smallest MTU of IPv6. */
+        TOO_SMALL("too_small");
 
         private final String label;
 
@@ -34,6 +36,12 @@ public record Obstacle(Kind kind, String text) {
         public String label() {
             return label;
         }
+    }
+
+    /** Frames of this size pass, and containers have larger ones. */
+    public static Obstacle tooSmall(int carried, int needed) {
+        return new Obstacle(
+                Kind.TOO_SMALL, "the path carries packets of " + carried + " octets, and IPv6 needs " + needed);
     }
 
     /** The kind of an obstacle by its text, as status pages show it for a connection; empty for an empty text. */
@@ -49,6 +57,9 @@ public record Obstacle(Kind kind, String text) {
         }
         if (text.startsWith("the peer ")) {
             return Optional.of(Kind.NOT_OFFERED);
+        }
+        if (text.startsWith("the path ")) {
+            return Optional.of(Kind.TOO_SMALL);
         }
         if (text.startsWith("no heartbeat was acknowledged")) {
             return Optional.of(Kind.UNPROVED);

@@ -140,7 +140,7 @@ public record PathSize(int fits, int proved, Duration next, int owed, Survey sur
     }
 
     /** The sizes of the heartbeats to send after {@link #sending}; none if only the question is due. */
-    ImmutableList<Integer> sizes(boolean encrypted) {
+    ImmutableList<Integer> sizes(Encapsulation around) {
         if (!survey.isRunning()) {
             return ImmutableList.of(fits == 0 ? AS_THE_ORIGINAL : proved);
         }
@@ -148,18 +148,18 @@ public record PathSize(int fits, int proved, Duration next, int owed, Survey sur
             return ImmutableList.of();
         }
         ImmutableList.Builder<Integer> all = ImmutableList.builder();
-        List<Integer> ladder = ladder(encrypted);
+        List<Integer> ladder = ladder(around);
         ladder.forEach(size -> all.addAll(Collections.nCopies(TIMES, size)));
         return all.addAll(Collections.nCopies(SPARE, ladder.get(ladder.size() - 1)))
                 .build();
     }
 
     /** The usual sizes below the largest one to test, and that one, ascending. */
-    private List<Integer> ladder(boolean encrypted) {
+    private List<Integer> ladder(Encapsulation around) {
         int largest = survey.isFor(Purpose.LARGER) ? fits : proved;
         List<Integer> sizes = new ArrayList<>();
         for (int packet : USUAL) {
-            int size = Encapsulation.inner(packet, encrypted);
+            int size = around.inner(packet);
             if (size < largest) {
                 sizes.add(size);
             }
@@ -169,18 +169,18 @@ public record PathSize(int fits, int proved, Duration next, int owed, Survey sur
     }
 
     /** The other end reports how many heartbeats it has received. */
-    PathSize heard(int count, boolean encrypted, Duration now) {
+    PathSize heard(int count, Encapsulation around, Duration now) {
         int left = Math.max(0, owed - 1);
         if (!survey.isRunning()) {
             return with(survey, left);
         }
         Survey after = survey.answered(count);
         boolean isLast = survey.until() == 1;
-        return isLast ? concluded(after, left, encrypted, now) : with(after, left);
+        return isLast ? concluded(after, left, around, now) : with(after, left);
     }
 
-    private PathSize concluded(Survey after, int left, boolean encrypted, Duration now) {
-        List<Integer> ladder = ladder(encrypted);
+    private PathSize concluded(Survey after, int left, Encapsulation around, Duration now) {
+        List<Integer> ladder = ladder(around);
         int passed = Math.min(after.heard() / TIMES, ladder.size());
         // If none passes, the size is not the cause.
         int largest = passed == 0 ? proved : ladder.get(passed - 1);

@@ -1,7 +1,6 @@
 package io.fastdp.controller.forwarding;
 
 import com.google.common.collect.ImmutableSet;
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Network;
 import io.fastdp.netlink.xfrm.Policy;
@@ -16,40 +15,57 @@ import java.util.stream.Stream;
  */
 public record PlainSenders(ImmutableSet<Network> networks) {
     /** Without a password. */
-    public static final PlainSenders ALL = new PlainSenders(ImmutableSet.of(Network.ANY));
+    public static final PlainSenders ALL = new PlainSenders(ImmutableSet.of(Network.ANY, Network.ANY_IPV6));
 
     /** Only the neighbours among them: a VXLAN device, unlike a flow, takes frames from any address. */
     public PlainSenders among(NeighbourPaths links) {
-        return new PlainSenders(Stream.concat(
-                        links.connections().values().stream()
-                                .filter(each -> each.excluded().isEmpty())
-                                .map(NeighbourConnection::link),
-                        links.kept().values().stream().map(NeighbourPaths.Kept::link))
+        return new PlainSenders(paths(links)
                 .map(VxlanPath::remote)
-                .filter(remote -> networks.stream()
-                        .anyMatch(network -> new Cidr(network.address(), network.prefixLength()).contains(remote)))
+                .filter(remote -> networks.stream().anyMatch(network -> network.contains(remote)))
                 .map(Network::of)
                 .collect(ImmutableSet.toImmutableSet()));
+    }
+
+    private static Stream<VxlanPath> paths(NeighbourPaths links) {
+        return Stream.concat(
+                links.connections().values().stream()
+                        .filter(each -> each.excluded().isEmpty())
+                        .map(NeighbourConnection::link),
+                links.kept().values().stream().map(NeighbourPaths.Kept::link));
+    }
+
+    /** Those for IPv4, and those for IPv6 while a path has it: without one, no flow or device takes such frames. */
+    public ImmutableSet<Policy> policies(Set<Integer> udpPorts, NeighbourPaths links) {
+        boolean ipv6 = Stream.concat(links.connections().values().stream().map(NeighbourConnection::link), paths(links))
+                .anyMatch(VxlanPath::isIpv6);
+        return ImmutableSet.<Policy>builder()
+                .addAll(policies(udpPorts, Network.ANY))
+                .addAll(ipv6 ? policies(udpPorts, Network.ANY_IPV6) : Set.of())
+                .build();
     }
 
     /**
      * Policies that drop plain frames from other networks. Those of a connection name both hosts, so they take
      * precedence.
+     *
+     * @param all hosts of one family
      */
-    public ImmutableSet<Policy> policies(Set<Integer> udpPorts) {
-        if (networks.contains(Network.ANY)) {
+    public ImmutableSet<Policy> policies(Set<Integer> udpPorts, Network all) {
+        if (networks.contains(all)) {
             return ImmutableSet.of();
         }
         ImmutableSet.Builder<Policy> policies = ImmutableSet.builder();
         for (int port : udpPorts) {
             // Permissions come first, so that a permitted network is never blocked.
-            networks.forEach(trusted -> policies.add(inbound(trusted, port, true)));
-            policies.add(inbound(Network.ANY, port, false));
+            networks.stream()
+                    .filter(trusted -> all.contains(trusted.first()))
+                    .forEach(trusted -> policies.add(inbound(trusted, all, port, true)));
+            policies.add(inbound(all, all, port, false));
         }
         return policies.build();
     }
 
-    private static Policy inbound(Network source, int port, boolean optional) {
-        return new Policy(Direction.IN, source, Network.ANY, port, optional, Encryption.REQ_ID);
+    private static Policy inbound(Network source, Network all, int port, boolean optional) {
+        return new Policy(Direction.IN, source, all, port, optional, Encryption.REQ_ID);
     }
 }

@@ -3,7 +3,7 @@ package io.fastdp.controller.forwarding;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.Optional;
 
 /**
@@ -39,9 +39,9 @@ public record TunnelPlan(ImmutableMap<TunnelId, Tunnel> tunnels) {
     public record Tunnel(
             PeerName source,
             PeerName destination,
-            Inet4Address local,
+            InetAddress local,
             int udpPort,
-            Optional<Inet4Address> remote,
+            Optional<InetAddress> remote,
             ImmutableSet<Role> roles,
             ImmutableSet<TunnelId> onward) {
         /** Whether it has a role. */

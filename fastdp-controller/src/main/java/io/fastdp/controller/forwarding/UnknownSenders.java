@@ -2,7 +2,7 @@ package io.fastdp.controller.forwarding;
 
 import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.VportNumber;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -38,11 +38,9 @@ public record UnknownSenders(Dropped<Sender> dropped, long frames, Budget heartb
      * @param local the address of this node to which it sends
      * @param heartbeats true for possible heartbeats, false for all other frames
      */
-    record Sender(VportNumber vport, Inet4Address remote, Inet4Address local, boolean heartbeats) {
-        static Optional<Sender> of(VportNumber vport, TunnelKey tunnel, boolean heartbeats) {
-            return tunnel.src() instanceof Inet4Address remote && tunnel.dst() instanceof Inet4Address local
-                    ? Optional.of(new Sender(vport, remote, local, heartbeats))
-                    : Optional.empty();
+    record Sender(VportNumber vport, InetAddress remote, InetAddress local, boolean heartbeats) {
+        static Sender of(VportNumber vport, TunnelKey tunnel, boolean heartbeats) {
+            return new Sender(vport, tunnel.src(), tunnel.dst(), heartbeats);
         }
     }
 

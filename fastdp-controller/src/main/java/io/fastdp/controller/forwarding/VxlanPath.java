@@ -1,7 +1,9 @@
 package io.fastdp.controller.forwarding;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.mesh.peer.PeerName;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 
 /**
  * The VXLAN path to a neighbour: the outer addresses of one mesh connection. Immutable; two links are the same path when
@@ -12,4 +14,15 @@ import java.net.Inet4Address;
  * @param remote the neighbour's underlay address
  * @param udpPort VXLAN port of both ends and of the local vport (overlay protocol, section 4.2)
  */
-public record VxlanPath(PeerName peer, Inet4Address local, Inet4Address remote, int udpPort) {}
+public record VxlanPath(PeerName peer, InetAddress local, InetAddress remote, int udpPort) {
+
+    /** Whether its packets are of IPv6. */
+    public boolean isIpv6() {
+        return local instanceof Inet6Address;
+    }
+
+    /** Where its packets go, as {@code host:port}. */
+    public String destination() {
+        return InetAddresses.toUriString(remote) + ":" + udpPort;
+    }
+}

@@ -20,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Asks the kernel which way it routes packets, and names what refuses them or leads them astray. Of the network namespace of the calling
@@ -27,6 +29,10 @@ import java.util.Optional;
  */
 public final class HostRoutes {
     private static final String STRICT = "1";
+
+    /** {@code RTPROT_RA}. */
+    private static final int ADVERTISED = 9;
+
     private static final String JOINED = DeviceNames.PREFIX + "bg";
 
     private final RouteNetlink route;
@@ -59,9 +65,29 @@ public final class HostRoutes {
         }
         boolean isForwarded = question.incoming().isPresent() && !answer.isLocal();
         // The kernel looks at this after it has found the route.
-        return isForwarded && question.destination() instanceof Inet6Address && isOff("ipv6/conf/all/forwarding")
-                ? Optional.of(setting(HostFault.HOST, "does not forward", "net.ipv6.conf.all.forwarding", "1"))
-                : Optional.empty();
+        return isForwarded ? unforwardedIpv6(question.destination()) : Optional.empty();
+    }
+
+    /** No command mends it without harm: a host that forwards ignores router advertisements, and may lose its default route. */
+    Optional<HostFault> unforwardedIpv6(InetAddress destination) throws IOException {
+        if (!(destination instanceof Inet6Address) || !isOff("ipv6/conf/all/forwarding")) {
+            return Optional.empty();
+        }
+        HostFault plain = setting(HostFault.HOST, "does not forward", "net.ipv6.conf.all.forwarding", "1");
+        Set<String> advertised = new TreeSet<>();
+        for (RouteEntry entry : entries(destination)) {
+            Optional<Link> device = entry.link().flatMap(this::link).filter(any -> entry.protocol() == ADVERTISED);
+            if (device.isPresent()
+                    && Sysctl.read("ipv6/conf/" + device.get().name() + "/accept_ra")
+                            .filter("1"::equals)
+                            .isPresent()) {
+                advertised.add(readable("ipv6/conf/" + device.get().name() + "/accept_ra") + "=2");
+            }
+        }
+        String first = advertised.isEmpty()
+                ? "set accept_ra=2 for devices that get routes from router advertisements"
+                : "'sysctl -w " + String.join(" ", advertised) + "', or this host loses its advertised routes";
+        return Optional.of(new HostFault(plain.name(), plain.what(), first + "; then " + plain.toDo(), List.of()));
     }
 
     /** What refuses a packet, or leads it elsewhere than to a link; empty if the kernel would send it there. */
@@ -195,8 +221,12 @@ public final class HostRoutes {
 
     /** As the program {@code sysctl} takes it also where the name of the device has a dot. */
     private static String readable(Link device, String setting) {
-        String path = "net/" + perDevice(device, setting);
-        return device.name().contains(".") ? path : path.replace('/', '.');
+        return readable(perDevice(device, setting));
+    }
+
+    private static String readable(String setting) {
+        String path = "net/" + setting;
+        return path.contains(".") ? path : path.replace('/', '.');
     }
 
     private static HostFault setting(String name, String what, String setting, String value) {

@@ -1,6 +1,7 @@
 package io.fastdp.controller.hostpath;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.rules.RuleWalk.Passing;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.ProbePacket;
@@ -15,7 +16,7 @@ import io.fastdp.netlink.route.RouteEntry.Kind;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -28,8 +29,9 @@ import java.util.stream.Stream;
 
 /** Asks the kernel for the way between pods, this host and others, each way and back: its routes and its rules. Confined to one thread. */
 public final class RouteSurvey {
-    /** Of networks for documentation (RFC 5737), to which default routes lead alone; some hosts refuse one or the other. */
-    private static final List<InetAddress> OUTSIDE = Stream.of("198.51.100.7", "203.0.113.7", "192.0.2.7")
+    /** Of networks for documentation (RFC 5737, 3849), to which default routes lead alone; some hosts refuse one or the other. */
+    private static final List<InetAddress> OUTSIDE = Stream.of(
+                    "198.51.100.7", "203.0.113.7", "192.0.2.7", "2001:db8:7::7", "3fff:7::7")
             .map(InetAddresses::forString)
             .toList();
 
@@ -74,19 +76,25 @@ public final class RouteSurvey {
     /**
      * Looks at the ways through a bridge that is up and has an address; without one nothing is routed.
      *
-     * @param peers addresses of other nodes
+     * @param ipv6 whether the ways are those of IPv6; else of IPv4
+     * @param peers addresses of other nodes, of that version
      * @param filter rules of this host, if they are to be asked, too
      * @param root of the host's files
      */
     public static List<Cut> look(
-            RouteNetlink route, String bridge, List<InetAddress> peers, Optional<PacketFilter> filter, Path root)
+            RouteNetlink route,
+            String bridge,
+            boolean ipv6,
+            List<InetAddress> peers,
+            Optional<PacketFilter> filter,
+            Path root)
             throws IOException {
         Optional<Link> link = route.links().get(bridge).filter(Link::isUp);
         List<IpPrefix> networks = link.isEmpty()
                 ? List.of()
                 : route.addresses().of(link.get().index()).stream()
                         .map(each -> each.prefix())
-                        .filter(prefix -> prefix.address() instanceof Inet4Address)
+                        .filter(prefix -> ipv6 ? Ipv6Range.ipv4Of(prefix).isPresent() : !prefix.isIpv6())
                         .toList();
         if (networks.isEmpty()) {
             return List.of();
@@ -115,13 +123,17 @@ public final class RouteSurvey {
                 between(pod, peer, uplinks);
             }
         }
-        Optional<InetAddress> outside = OUTSIDE.stream().filter(this::isReached).findFirst();
+        List<InetAddress> others =
+                OUTSIDE.stream().filter(pod.getClass()::isInstance).toList();
+        Optional<InetAddress> outside = others.stream().filter(this::isReached).findFirst();
         if (outside.isPresent()) {
             between(pod, outside.get(), uplinks);
         } else {
             // A host may have no way to others by intent; whether it forwards is told nevertheless.
-            RouteQuestion question = question(pod, OUTSIDE.get(0));
-            Optional<HostFault> setting = routes.refusal(question).filter(HostFault::isSetting);
+            RouteQuestion question = question(pod, others.get(0));
+            Optional<HostFault> setting = pod instanceof Inet6Address
+                    ? routes.unforwardedIpv6(pod)
+                    : routes.refusal(question).filter(HostFault::isSetting);
             add(Effect.PODS, setting.isPresent() ? setting : routes.unusedDefault(question));
         }
     }
@@ -174,7 +186,7 @@ public final class RouteSurvey {
      * overlaps in the main table is told with the range of addresses.
      */
     private List<InetAddress> pods(List<IpPrefix> networks) throws IOException {
-        List<RouteEntry> others = routes.entries(OUTSIDE.get(0)).stream()
+        List<RouteEntry> others = routes.entries(networks.get(0).address()).stream()
                 .filter(entry -> entry.link()
                         .filter(link -> routes.isPartOf(bridge, link))
                         .isEmpty())

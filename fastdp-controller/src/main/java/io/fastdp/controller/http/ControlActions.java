@@ -1,5 +1,6 @@
 package io.fastdp.controller.http;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.agent.AgentControl;
 import io.fastdp.controller.bridge.AttachRequest;
 import io.fastdp.controller.bridge.Attachments;
@@ -193,9 +194,11 @@ final class ControlActions {
         if (agent.addresses().isEmpty() && wanted.stream().anyMatch(WantedAddress.Free.class::isInstance)) {
             return done(ApiResponse.notFound());
         }
-        CompletableFuture<T> answer = work.apply(agent.attachments().get()).answer();
+        Attachments network = agent.attachments().get();
+        CompletableFuture<T> answer = work.apply(network).answer();
         CompletableFuture<ApiResponse> response = answer.thenApply(made -> ApiResponse.ok(addresses.apply(made).stream()
-                        .map(address -> address.address().getHostAddress() + "\n")
+                        .flatMap(address -> network.ofContainer(address).stream())
+                        .map(address -> InetAddresses.toAddrString(address.address()) + "\n")
                         .collect(Collectors.joining())))
                 .exceptionally(ControlActions::failed);
         return ApiResponse.cancelling(answer, response);

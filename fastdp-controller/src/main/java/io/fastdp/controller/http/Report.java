@@ -11,6 +11,7 @@ import io.fastdp.controller.agent.PeerStatus;
 import io.fastdp.controller.agent.RouterSettings;
 import io.fastdp.controller.agent.RouterStatus;
 import io.fastdp.controller.agent.VersionCheck;
+import io.fastdp.netlink.route.IpPrefix;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -60,6 +61,17 @@ final class Report {
                 .with("VersionCheck", versionCheck(status.versionCheck()))
                 .with("Router", router(router, datapath));
         status.ipam().ifPresent(ipam -> report.with("IPAM", IpamPages.report(ipam)));
+        status.ipv6()
+                .range()
+                .ifPresent(range -> report.with(
+                        "IPv6",
+                        new Fields()
+                                .with("Range", range.prefix().toString())
+                                .with("Only", range.only())
+                                .with("Masquerade", range.masquerade())));
+        report.withOurs(
+                "FormerIPv6",
+                status.ipv6().former().stream().map(IpPrefix::toString).toList());
         status.names().ifPresent(names -> report.with("DNS", NamePages.report(names, tables)));
         status.parts()
                 .ifPresent(parts -> report.with(

@@ -73,6 +73,10 @@ final class StatusText {
             line(page, "Range", ipam.range().toString());
             line(page, "DefaultSubnet", ipam.defaultSubnet().toString());
         });
+        status.ipv6().range().ifPresent(range -> line(page, "Range6", range.toString()));
+        status.ipv6()
+                .former()
+                .forEach(network -> line(page, "FormerRange6", network + ", until its containers are gone"));
         status.names().ifPresent(names -> {
             page.append('\n');
             line(page, "Service", "dns");

@@ -1,6 +1,7 @@
 package io.fastdp.controller.kernel;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EncryptionPlan;
 import io.fastdp.controller.forwarding.EventSink;
@@ -11,7 +12,8 @@ import io.fastdp.netlink.xfrm.Association;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.netlink.xfrm.XfrmNetlink;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -227,8 +229,8 @@ final class EncryptionTable {
 
     /** Whether the peer's agent is away, while its kernel still uses the old keys. */
     private boolean isKept(Association association) {
-        return current.kept().contains(new EncryptionPlan.Hosts(association.source(), association.destination()))
-                || current.kept().contains(new EncryptionPlan.Hosts(association.destination(), association.source()));
+        return current.kept().contains(new EncryptionPlan.Hosts(association.sender(), association.receiver()))
+                || current.kept().contains(new EncryptionPlan.Hosts(association.receiver(), association.sender()));
     }
 
     /**
@@ -238,24 +240,24 @@ final class EncryptionTable {
     private boolean isReplaced(Association old) {
         return isOutbound(old)
                 && current.associations().keySet().stream()
-                        .anyMatch(each -> each.source().equals(old.source())
-                                && each.destination().equals(old.destination())
+                        .anyMatch(each -> each.sender().equals(old.sender())
+                                && each.receiver().equals(old.receiver())
                                 && associations.contains(each));
     }
 
     private boolean isOutbound(Association association) {
         return policies.stream()
                 .anyMatch(policy -> policy.direction() == Direction.OUT
-                        && policy.source().address().equals(association.source())
-                        && policy.destination().address().equals(association.destination()));
+                        && policy.source().first().equals(association.sender())
+                        && policy.destination().first().equals(association.receiver()));
     }
 
-    private Inet4Address remote(Policy policy) {
-        return (policy.direction() == Direction.OUT ? policy.destination() : policy.source()).address();
+    private InetAddress remote(Policy policy) {
+        return (policy.direction() == Direction.OUT ? policy.destination() : policy.source()).first();
     }
 
-    private Inet4Address remote(Association association) {
-        return isOutbound(association) ? association.destination() : association.source();
+    private InetAddress remote(Association association) {
+        return isOutbound(association) ? association.receiver() : association.sender();
     }
 
     /** A request to the kernel. */
@@ -263,15 +265,17 @@ final class EncryptionTable {
         void make() throws NetlinkException;
     }
 
-    private void attempt(Inet4Address remote, Change change) {
+    private void attempt(InetAddress remote, Change change) {
         try {
             change.make();
         } catch (NetlinkException | IllegalStateException e) {
-            LOG.warn("IPsec towards {} failed: {}", remote.getHostAddress(), e.getMessage());
+            LOG.warn("IPsec towards {} failed: {}", InetAddresses.toAddrString(remote), e.getMessage());
+            String esp = remote instanceof Inet6Address ? "esp6" : "esp4";
             events.post(new AgentEvent.EncryptionRefused(
                     remote,
                     "IPsec: " + e.getMessage()
-                            + "; the kernel needs esp4, xfrm_user and AES-GCM (modprobe esp4, then restart the"
+                            + "; the kernel needs " + esp + ", xfrm_user and AES-GCM (modprobe " + esp
+                            + ", then restart the"
                             + " agent), or list the peer's subnet in --trusted-subnets on both sides"));
         }
     }

@@ -23,10 +23,10 @@ public record InstalledIpsec(
     public static InstalledIpsec read(XfrmNetlink socket) throws NetlinkException {
         return new InstalledIpsec(
                 socket,
-                socket.associations().stream()
+                socket.allAssociations().stream()
                         .filter(each -> each.association().reqId() == Encryption.REQ_ID)
                         .collect(ImmutableMap.toImmutableMap(InstalledAssociation::association, each -> each)),
-                socket.policies().stream()
+                socket.allPolicies().stream()
                         .filter(each -> each.reqId() == Encryption.REQ_ID)
                         .collect(ImmutableSet.toImmutableSet()));
     }

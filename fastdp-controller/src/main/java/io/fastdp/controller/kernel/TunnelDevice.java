@@ -15,6 +15,7 @@ import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.VxlanDevice;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +25,10 @@ import java.util.TreeMap;
 
 /** One VXLAN device as the kernel is known to have it, and the steps that make it the planned one. Confined to one thread. */
 final class TunnelDevice {
-    /** The parent's less VXLAN's headers: the routes to peers limit frames, not the device. */
+    /** The parent's less VXLAN's headers, and those of IPv6 are longer: the routes to peers limit frames, not the device. */
     private static final int MTU = VethPair.LARGEST_MTU - 50;
+
+    private static final int MTU_BY_IPV6 = MTU - 20;
 
     private final RouteNetlink route;
     private final TunnelId id;
@@ -52,7 +55,18 @@ final class TunnelDevice {
     /** Makes one that is down, and no port yet. */
     static TunnelDevice create(RouteNetlink route, TunnelId id, Tunnel wanted, LinkIndex parent) throws IOException {
         String name = DeviceNames.tunnel(id);
-        route.vxlan().create(name, (int) id.value(), wanted.local(), wanted.udpPort(), parent);
+        boolean ipv6 = wanted.local() instanceof Inet6Address;
+        try {
+            if (ipv6) {
+                // The kernel asks for that of the parent when it makes the device, and never again.
+                LinkSettings.allowIpv6(DeviceNames.TUNNEL_PARENT);
+            }
+            route.vxlan().create(name, (int) id.value(), wanted.local(), wanted.udpPort(), parent);
+        } finally {
+            if (ipv6) {
+                LinkSettings.silenceIpv6(DeviceNames.TUNNEL_PARENT);
+            }
+        }
         LinkSettings.silenceIpv6(name);
         VxlanDevice made = new VxlanDevice(
                 LinkSettings.present(route, name), (int) id.value(), wanted.local(), wanted.udpPort(), 0);
@@ -86,9 +100,10 @@ final class TunnelDevice {
             options = Map.of();
         }
         converge(options(wanted));
-        if (mtu != MTU) {
-            route.links().setMtu(index(), MTU);
-            mtu = MTU;
+        int largest = found.local() instanceof Inet6Address ? MTU_BY_IPV6 : MTU;
+        if (mtu != largest) {
+            route.links().setMtu(index(), largest);
+            mtu = largest;
         }
         converge(wanted.remote()
                 .map(address -> new Remote(address, (int) id.reverse().value())));

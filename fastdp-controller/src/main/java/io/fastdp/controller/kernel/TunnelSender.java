@@ -6,7 +6,6 @@ import io.fastdp.netlink.packet.DatagramQueue;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.UdpSocket;
 import io.fastdp.odp.TunnelKey;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -28,14 +27,14 @@ public final class TunnelSender implements AutoCloseable {
 
     /** Like the kernel, drops a frame that has no route or is too large for it. */
     void send(ByteBuffer frame, TunnelKey key, int udpPort) throws NetlinkException {
-        if (frame.remaining() > LONGEST
-                || !(key.src() instanceof Inet4Address local)
-                || !(key.dst() instanceof Inet4Address remote)) {
+        InetAddress local = key.src();
+        if (frame.remaining() > LONGEST) {
+
             return;
         }
         UdpSocket socket = sockets.get(local);
         if (socket == null) {
-            socket = UdpSocket.open(InetSocketName.toInt(local), 0, 0);
+            socket = UdpSocket.open(local, 0, 0);
             sockets.put(local, socket);
         }
         packet.bytes()
@@ -43,7 +42,13 @@ public final class TunnelSender implements AutoCloseable {
                 .putInt(Integer.BYTES, (int) key.id() << Byte.SIZE)
                 .put(HEADER, frame, frame.position(), frame.remaining());
         queue.clear();
-        queue.add(packet, 0, HEADER + frame.remaining(), InetSocketName.toInt(remote), udpPort);
+        queue.add(
+                packet,
+                0,
+                HEADER + frame.remaining(),
+                InetSocketName.high(key.dst()),
+                InetSocketName.low(key.dst()),
+                udpPort);
         socket.send(queue, UdpSocket.Fragmentation.FORBIDDEN);
     }
 

@@ -22,10 +22,10 @@ import io.fastdp.kubernetes.api.StoredPeerList;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.kubernetes.peers.PeerList;
 import io.fastdp.kubernetes.watch.ClusterWatch;
+import io.fastdp.netlink.InetAddressText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -77,7 +77,7 @@ public final class ClusterMember implements KubernetesCluster {
         try {
             return NetworkInterface.networkInterfaces()
                     .flatMap(NetworkInterface::inetAddresses)
-                    .map(InetAddress::getHostAddress)
+                    .map(address -> InetAddressText.format(address.getAddress()))
                     .collect(Collectors.toUnmodifiableSet());
         } catch (SocketException e) {
             throw new UncheckedIOException("cannot read this host's addresses", e);
@@ -131,6 +131,11 @@ public final class ClusterMember implements KubernetesCluster {
                 .map(StoredPeerList::peerList)
                 .filter(peerList -> !peerList.peers().isEmpty())
                 .map(peerList -> peerList.lists(peer));
+    }
+
+    @Override
+    public Optional<String> kubeadmConfiguration() throws IOException {
+        return api.kubeadmConfiguration();
     }
 
     @Override

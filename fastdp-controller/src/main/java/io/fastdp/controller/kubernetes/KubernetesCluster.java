@@ -22,6 +22,9 @@ public interface KubernetesCluster {
     /** Whether a peer is on the cluster's list; empty if there is no list, or an empty one. */
     Optional<Boolean> lists(String peer) throws IOException;
 
+    /** The {@code ClusterConfiguration} of kubeadm; empty if there is none. */
+    Optional<String> kubeadmConfiguration() throws IOException;
+
     /** Another running node with the same peer name, if there is one. */
     Optional<String> rival(ListedPeer self) throws IOException;
 

@@ -1,23 +1,23 @@
 package io.fastdp.controller.mtu;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
-import io.fastdp.ipam.address.Cidr;
-import io.fastdp.netlink.packet.InetSocketName;
-import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.util.List;
 import java.util.OptionalInt;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The MTU of containers that are attached before any peer has answered. Used on one thread. */
 public final class FirstMtu {
-    private static final Pattern IPV4 = Pattern.compile("(\\d{1,3}(?:\\.\\d{1,3}){3})(?::\\d+)?");
+    /** An address of either family, perhaps with brackets and port. */
+    private static final Pattern ADDRESS = Pattern.compile("([0-9.]+)(?::\\d+)?|\\[(.+)](?::\\d+)?|(.+)");
 
     /** What loopback's MTU leaves, and no route to others: the way to ourselves says nothing. */
     private static final int LOOPBACK = 65_400;
 
-    /** Belongs to no host (RFC 5737), so its route is the default route. */
-    private static final int ELSEWHERE = 0xc0000201;
+    /** They belong to no host (RFC 5737, RFC 3849), so their routes are the default routes. */
+    private static final List<String> ELSEWHERE = List.of("192.0.2.1", "2001:db8::1");
 
     private final MeshOptions mesh;
     private final OptionalInt fixed;
@@ -46,25 +46,27 @@ public final class FirstMtu {
 
     private PodMtu expected() {
         OptionalInt targets = mesh.targets().peers().stream()
-                .map(IPV4::matcher)
-                .filter(Matcher::matches)
-                .mapToInt(target -> fits(target.group(1)))
+                .map(target -> ADDRESS.matcher(target).replaceFirst("$1$2$3"))
+                .filter(InetAddresses::isInetAddress)
+                .mapToInt(this::fits)
                 .filter(mtu -> mtu < LOOPBACK)
                 .min();
         if (targets.isPresent()) {
             return new PodMtu(targets.getAsInt(), "routes to the peers given; none has answered yet");
         }
-        int elsewhere = fits(InetSocketName.toAddress(ELSEWHERE));
+        int elsewhere = ELSEWHERE.stream()
+                .mapToInt(this::fits)
+                .filter(mtu -> mtu < LOOPBACK)
+                .findFirst()
+                .orElse(LOOPBACK);
         return elsewhere < LOOPBACK
                 ? new PodMtu(elsewhere, "default route; no peer has answered yet")
                 : new PodMtu(PodMtu.ORIGINAL, "no route to any peer");
     }
 
-    private int fits(String address) {
-        return fits(Cidr.parse(address + "/32").address());
-    }
+    private int fits(String text) {
+        InetAddress address = InetAddresses.forString(text);
 
-    private int fits(Inet4Address address) {
         return paths.innerMtu(address, mesh.encryptsTo(address));
     }
 }

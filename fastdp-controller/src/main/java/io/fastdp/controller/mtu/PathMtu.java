@@ -2,9 +2,9 @@ package io.fastdp.controller.mtu;
 
 import io.fastdp.controller.forwarding.Encapsulation;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.UdpSocket;
-import java.net.Inet4Address;
+import io.fastdp.netlink.xfrm.Network;
+import java.net.InetAddress;
 
 /**
  * The path MTU of the underlay, as far as the kernel knows. The kernel answers larger frames of containers with that
@@ -22,13 +22,13 @@ public final class PathMtu implements AutoCloseable {
 
     /** Opens a socket in the network namespace of the calling thread. */
     public static PathMtu open() throws NetlinkException {
-        return new PathMtu(UdpSocket.open(0, 0, 0));
+        return new PathMtu(UdpSocket.open(Network.ANY_IPV6.first(), 0, 0));
     }
 
     /** The largest frame of a container, without Ethernet header, that fits on the path to a host. */
-    public int innerMtu(Inet4Address remote, boolean encrypted) {
+    public int innerMtu(InetAddress remote, boolean encrypted) {
         try {
-            return Encapsulation.inner(inquirer.pathMtu(InetSocketName.toInt(remote)), encrypted);
+            return Encapsulation.to(remote, encrypted).inner(inquirer.pathMtu(remote));
         } catch (NetlinkException e) {
             return UNKNOWN;
         }

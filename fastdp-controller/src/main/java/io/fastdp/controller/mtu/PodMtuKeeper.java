@@ -35,6 +35,7 @@ public final class PodMtuKeeper {
     private final Supplier<Duration> clock;
     private volatile PodMtu current;
     private boolean applied;
+    private int least;
 
     /** What our own paths carried at the last look. */
     private Optional<PodMtu> seen = Optional.empty();
@@ -61,6 +62,24 @@ public final class PodMtuKeeper {
         this.fixed = fixed;
         this.own = fixed ? Optional.of(initial) : Optional.empty();
         this.clock = clock;
+    }
+
+    /** Keeps the MTU from falling below what IPv6 needs; before the first look. */
+    public PodMtuKeeper atLeast(int mtu) {
+        least = mtu;
+        current = bounded(current);
+        return this;
+    }
+
+    /** What {@link #atLeast} was given, or 0. */
+    public int least() {
+        return least;
+    }
+
+    private PodMtu bounded(PodMtu found) {
+        return found.mtu() >= least
+                ? found
+                : new PodMtu(least, "the least for IPv6, rather than " + found.mtu() + ": " + found.why());
     }
 
     /** What new containers get, and why. */
@@ -90,7 +109,7 @@ public final class PodMtuKeeper {
         if (own.isPresent()) {
             PodMtu ours = own.get();
             Optional<PodMtu> smaller = PodMtu.ofOthers(state, claims).filter(theirs -> theirs.mtu() < ours.mtu());
-            follow(smaller.orElse(ours), doubtful, now);
+            follow(bounded(smaller.orElse(ours)), doubtful, now);
         }
     }
 

@@ -5,6 +5,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.DeviceAddress;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NameOptions;
+import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.threads.Threads;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -45,6 +47,7 @@ public final class NameService implements AutoCloseable {
     private final NameOptions options;
     private final NameTable table;
     private final SavedNames saved;
+    private final KnownTwins twins;
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, Threads.named("fastdp-dns"), NioIoHandler.newFactory());
     private final ScheduledExecutorService thread =
@@ -62,7 +65,8 @@ public final class NameService implements AutoCloseable {
 
     private long savedChanges;
 
-    private NameService(NameOptions options, NameTable table, SavedNames saved) {
+    private NameService(NameOptions options, NameTable table, SavedNames saved, KnownTwins twins) {
+        this.twins = twins;
         this.options = options;
         this.table = table;
         this.saved = saved;
@@ -70,12 +74,13 @@ public final class NameService implements AutoCloseable {
     }
 
     /** Opens the channel, before the mesh starts. Never fails: {@link #status} says what is in the way. */
-    public static NameService start(NameOptions options, PeerName self, Mesh mesh, String dbPrefix) {
+    public static NameService start(
+            NameOptions options, PeerName self, Mesh mesh, String dbPrefix, Supplier<EndpointTable> endpoints) {
         NameTable table = new NameTable(
                 self,
                 Clock.systemUTC(),
                 peer -> mesh.view().topology().peer(peer).isPresent());
-        NameService service = new NameService(options, table, new SavedNames(dbPrefix));
+        NameService service = new NameService(options, table, new SavedNames(dbPrefix), new KnownTwins(endpoints));
         service.saved.restore(table);
         table.broadcastBy(mesh.channel(NameTable.CHANNEL, table)::broadcast);
         service.look();
@@ -149,7 +154,8 @@ public final class NameService implements AutoCloseable {
             try {
                 if (!listening.containsKey(each) && !thread.isShutdown()) {
                     listening.put(
-                            each, NameServer.open(loop, each, isEverywhere, new Resolver(table, options), forwarder));
+                            each,
+                            NameServer.open(loop, each, isEverywhere, new Resolver(table, options, twins), forwarder));
                 }
             } catch (IOException e) {
                 failures.add(each.getHostString() + ":" + each.getPort() + ": " + e.getMessage());

@@ -1,6 +1,7 @@
 package io.fastdp.controller.names;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.NameOptions;
 import io.fastdp.ipam.address.Cidr;
 import io.netty.buffer.Unpooled;
@@ -11,22 +12,30 @@ import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Answers the questions that the table decides. Thread-safe. */
+/** Answers the questions that the table decides. Confined to one thread. */
 final class Resolver {
     private static final Pattern REVERSE = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.in-addr\\.arpa\\.");
 
+    private static final Pattern REVERSE_IPV6 = Pattern.compile("((?:[0-9a-f]\\.){32})ip6\\.arpa\\.");
+
     private final NameTable table;
     private final NameOptions options;
+    private final Function<Inet4Address, Set<InetAddress>> twins;
 
-    Resolver(NameTable table, NameOptions options) {
+    /** @param twins the addresses of both families that stand for a registered one */
+    Resolver(NameTable table, NameOptions options, Function<Inet4Address, Set<InetAddress>> twins) {
+        this.twins = twins;
         this.table = table;
         this.options = options;
     }
@@ -59,16 +68,31 @@ final class Resolver {
             return isOurs ? Optional.of(question.answer(DnsResponseCode.NXDOMAIN, List.of(), size)) : Optional.empty();
         }
         Collections.shuffle(addresses, ThreadLocalRandom.current());
-        boolean wanted = asked.type().equals(DnsRecordType.A) || asked.type().equals(DnsRecordType.ANY);
         List<DnsRecord> records = addresses.stream()
-                .filter(any -> wanted)
+                .flatMap(address -> twins.apply(address).stream())
+                .filter(address ->
+                        asked.type().equals(type(address)) || asked.type().equals(DnsRecordType.ANY))
                 .<DnsRecord>map(address -> new DefaultDnsRawRecord(
-                        asked.name(), DnsRecordType.A, options.ttl(), Unpooled.wrappedBuffer(address.getAddress())))
+                        asked.name(), type(address), options.ttl(), Unpooled.wrappedBuffer(address.getAddress())))
                 .toList();
         return Optional.of(question.answer(DnsResponseCode.NOERROR, records, size));
     }
 
+    private static DnsRecordType type(InetAddress address) {
+        return address instanceof Inet4Address ? DnsRecordType.A : DnsRecordType.AAAA;
+    }
+
     private Optional<String> reverse(String name) {
+        Matcher digits = REVERSE_IPV6.matcher(name);
+        if (digits.matches()) {
+            String hex = new StringBuilder(digits.group(1).replace(".", ""))
+                    .reverse()
+                    .toString();
+            InetAddress address = InetAddresses.forString(hex.replaceAll("(.{4})(?=.)", "$1:"));
+            return Optional.of(Ipv6Range.ipv4Of(address))
+                    .filter(ipv4 -> twins.apply(ipv4).contains(address))
+                    .flatMap(table::nameOf);
+        }
         Matcher octets = REVERSE.matcher(name);
         return Optional.of(octets)
                 .filter(Matcher::matches)

@@ -9,6 +9,7 @@ import io.fastdp.controller.forwarding.NeighbourConnection;
 import io.fastdp.controller.forwarding.Obstacle;
 import io.fastdp.controller.forwarding.Sleeve;
 import io.fastdp.controller.forwarding.VxlanPath;
+import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.connection.Overlay;
 import io.fastdp.mesh.connection.OverlayConnection;
@@ -22,7 +23,7 @@ import io.fastdp.sleeve.forwarder.SleeveConnections;
 import io.fastdp.sleeve.forwarder.SleeveSetup;
 import io.fastdp.sleeve.path.ControlMessage;
 import io.fastdp.sleeve.path.UdpAddress;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,13 +224,18 @@ public final class OverlaySwitch implements Overlay {
 
     private VxlanPath link(OverlaySetup setup) throws OverlayRefusedException {
         InetSocketAddress remote = setup.remoteAddress();
-        if (setup.localAddress().getAddress() instanceof Inet4Address local
-                && remote.getAddress() instanceof Inet4Address to) {
-            int udpPort = (setup.outbound() ? remote.getPort() : routerPort) + 1;
-            return new VxlanPath(setup.remote().name(), local, to, udpPort);
+        if (remote.getAddress() instanceof Inet6Address ipv6) {
+            if (ipv6.isLinkLocalAddress()) {
+                throw new OverlayRefusedException(
+                        "no overlays in common: none works by a link-local address, give the peer another one");
+            }
+            if (!setup.remoteFeatures().containsKey(MeshConfig.COMPARES_STATES)) {
+                throw new OverlayRefusedException(
+                        "no overlays in common: those of this peer need IPv4, give it an IPv4 address of this node");
+            }
         }
-        throw new OverlayRefusedException("no overlays in common: all of them need an IPv4 underlay, this connection is"
-                + " from " + setup.localAddress() + " to " + remote);
+        int udpPort = (setup.outbound() ? remote.getPort() : routerPort) + 1;
+        return new VxlanPath(setup.remote().name(), setup.localAddress().getAddress(), remote.getAddress(), udpPort);
     }
 
     private void send(long connection, String name, int tag, Octets body) {

@@ -1,5 +1,6 @@
 package io.fastdp.controller.policy;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.policy.PolicyStatus.BlockedPort;
 import io.fastdp.policy.model.PolicyType;
 import java.net.Inet6Address;
@@ -114,7 +115,7 @@ final class BlockedConnections {
     }
 
     private static String end(InetAddress address, int port) {
-        String text = address.getHostAddress();
+        String text = InetAddresses.toAddrString(address);
         if (port == 0) {
             return text;
         }

@@ -4,6 +4,7 @@ import io.fastdp.netlink.log.LoggedPacket;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.model.PolicyType;
+import io.fastdp.policy.table.Field;
 import io.fastdp.policy.table.RuleAction;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -109,7 +110,7 @@ record DroppedPacket(
                 address(octets, IPV6_SOURCE + IPV6_LENGTH, IPV6_LENGTH),
                 Byte.toUnsignedInt(octets.get(IPV6_PROTOCOL)),
                 octets.slice(IPV6_HEADER, octets.limit() - IPV6_HEADER),
-                false);
+                (octets.getShort(0) & RuleAction.Label.bit(Field.IPV6_SERVICE)) != 0);
     }
 
     private static DroppedPacket of(

@@ -3,10 +3,10 @@ package io.fastdp.controller.policy;
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.config.PolicyOptions;
 import io.fastdp.controller.policy.PolicyStatus.BlockedPort;
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.Evaluator;
 import io.fastdp.policy.Explanation;
@@ -86,7 +86,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
     private boolean isAsked;
 
     private Optional<Boolean> knowsController = Optional.empty();
-    private List<Cidr> own = List.of();
+    private List<IpPrefix> own = List.of();
     private int looksUntilNetworks;
     /** This node's addresses according to the API server. */
     private Collection<InetAddress> addresses = List.of();
@@ -341,11 +341,11 @@ final class Enforcer implements Admissions.Judge, Closeable {
     }
 
     private void enforce() throws NetlinkException {
-        List<Cidr> networks = host.ownNetworks();
+        List<IpPrefix> networks = host.ownNetworks();
         if (!networks.equals(own)) {
             own = networks;
-            state.own(own.stream().map(Enforcer::range).toList());
-            state.network(host.podNetwork().stream().map(Enforcer::range).toList());
+            state.own(own.stream().map(Range::of).toList());
+            state.network(host.podNetworks().stream().map(Range::of).toList());
         }
         others.look();
         obstacles.look();
@@ -353,10 +353,6 @@ final class Enforcer implements Admissions.Judge, Closeable {
         writer.write();
         forbidden.changed();
         mistakes.find(state, writer.refused(), policies);
-    }
-
-    private static Range range(Cidr network) {
-        return Range.of(network.prefix());
     }
 
     /** Whether pods and other objects that policies depend on must be watched. */

@@ -2,7 +2,6 @@ package io.fastdp.controller.policy;
 
 import io.fastdp.policy.NodeSource;
 import io.fastdp.policy.PolicyState;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,7 +10,7 @@ import java.util.Map;
 
 /**
  * Finds the addresses that programs of other nodes have for pods: those of the nodes' bridges, which agents tell each
- * other, while policies name the ones that Kubernetes lists. Only for IPv4. Confined to one thread.
+ * other, while policies name the ones that Kubernetes lists. Confined to one thread.
  */
 final class NodeSources {
     private final PolicyHost host;
@@ -28,21 +27,25 @@ final class NodeSources {
 
     /** Sets the internal addresses of a node; none if it is gone. */
     void put(String node, Collection<InetAddress> internal) {
-        List<InetAddress> ipv4 =
-                internal.stream().filter(Inet4Address.class::isInstance).toList();
-        if (ipv4.isEmpty()) {
+        if (internal.isEmpty()) {
+
             listed.remove(node);
         } else {
-            listed.put(node, ipv4);
+            listed.put(node, List.copyOf(internal));
         }
     }
 
     /** Looks for changes; returns whether there were any, so that the tables must be written. */
     boolean look() {
         List<NodeSource> now = host.bridges().entrySet().stream()
-                .filter(bridge -> bridge.getKey() instanceof Inet4Address && listed.containsKey(bridge.getValue()))
+                .filter(bridge -> !bridge.getKey().isLinkLocalAddress())
                 .map(bridge -> new NodeSource(
-                        bridge.getValue(), bridge.getKey(), listed.getOrDefault(bridge.getValue(), List.of())))
+                        bridge.getValue(),
+                        bridge.getKey(),
+                        listed.getOrDefault(bridge.getValue(), List.of()).stream()
+                                .filter(bridge.getKey().getClass()::isInstance)
+                                .toList()))
+                .filter(source -> !source.listed().isEmpty())
                 .toList();
         if (now.equals(told)) {
             return false;

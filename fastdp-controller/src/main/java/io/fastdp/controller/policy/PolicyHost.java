@@ -1,8 +1,8 @@
 package io.fastdp.controller.policy;
 
 import io.fastdp.controller.bridge.Attachment;
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,10 +27,10 @@ public interface PolicyHost {
     CompletionStage<Boolean> follow(Consumer<List<Attachment>> listener);
 
     /** The networks of which only this node hands out addresses. */
-    List<Cidr> ownNetworks();
+    List<IpPrefix> ownNetworks();
 
-    /** The network in which the pods of all nodes have their addresses, if this agent knows it. */
-    Optional<Cidr> podNetwork();
+    /** The networks in which the pods of all nodes have their addresses, if this agent knows them. */
+    List<IpPrefix> podNetworks();
 
     /** The addresses of other nodes' bridges with the names of their nodes, in a fixed order. */
     SortedMap<InetAddress, String> bridges();

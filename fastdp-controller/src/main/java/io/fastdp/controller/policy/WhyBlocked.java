@@ -1,5 +1,6 @@
 package io.fastdp.controller.policy;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.policy.Evaluator;
 import io.fastdp.policy.Explanation;
 import io.fastdp.policy.Explanation.Side;
@@ -24,7 +25,7 @@ final class WhyBlocked {
             DroppedPacket packet, Evaluator evaluator, Optional<NamespacedName> sender, Set<NamespacedName> refused) {
         if (packet.refusedBy().isEmpty()) {
             return "pod " + sender.map(NamespacedName::toString).orElse("") + " does not have the address "
-                    + packet.source().getHostAddress();
+                    + InetAddresses.toAddrString(packet.source());
         }
         Evaluator judge = packet.ofNode() ? evaluator : evaluator.ofForwarded();
         Explanation explanation = judge.explain(packet.flow());
@@ -41,7 +42,7 @@ final class WhyBlocked {
         return side.pod()
                 .map(NamespacedName::toString)
                 .or(() -> evaluator.nodeAt(address).map(name -> node + name))
-                .orElseGet(address::getHostAddress);
+                .orElseGet(() -> InetAddresses.toAddrString(address));
     }
 
     private static String reason(Side side, Set<NamespacedName> refused) {

@@ -64,7 +64,7 @@ public final class ForwardingChanges implements Consumer<ForwardingState> {
         for (PeerName peer : links.neighbours()) {
             links.way(peer)
                     .map(way -> way.inKernel()
-                            .map(link -> "by fastdp to " + link.remote().getHostAddress() + ":" + link.udpPort())
+                            .map(link -> "by fastdp to " + link.destination())
                             .orElse("by sleeve"))
                     .ifPresent(path -> all.put(peer, path + (held.contains(peer) ? ", without a connection" : "")));
         }

@@ -18,6 +18,7 @@ final class BackendSelector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackendSelector.class);
 
     private final RuleTools tools;
+    private final RuleFamily family;
     private final RuleTables asked;
     private final String bridge;
     private boolean expectPolicy;
@@ -30,12 +31,13 @@ final class BackendSelector implements AutoCloseable {
     /** Why some tables could not be read; blank if all were. */
     private String unread = "";
 
-    BackendSelector(RuleTools tools, RuleTables asked, RuleOptions options) {
+    BackendSelector(RuleTools tools, RuleFamily family, RuleTables asked, RuleOptions options) {
+        this.family = family;
         this.tools = tools;
         this.asked = asked;
         this.bridge = options.bridge();
-        this.expectPolicy = options.expectPolicy();
-        this.known = HostRules.known(options);
+        expectPolicy(options.expectPolicy());
+        this.known = HostRules.known(options, family);
         this.nftables = tools.nftables();
     }
 
@@ -51,7 +53,7 @@ final class BackendSelector implements AutoCloseable {
 
     /** Records whether a policy controller decides about packets; used at the next examination. */
     void expectPolicy(boolean expected) {
-        expectPolicy = expected;
+        expectPolicy = expected && family == RuleFamily.IPV4;
     }
 
     /** Records that the kernel refuses the agent's table of nftables. Returns whether another back end may be tried. */
@@ -101,8 +103,9 @@ final class BackendSelector implements AutoCloseable {
         };
         choice = next;
         LOG.info(
-                "Rules of this host are kept in {}",
-                current.map(RuleBackend::name).orElse("no table"));
+                "Rules of this host{} are kept in {}",
+                family.remark(),
+                family.named(current.map(RuleBackend::name).orElse("no table")));
         for (Optional<Iptables> other : Arrays.asList(legacy, nft)) {
             if (other.isPresent()
                     && !other.get()

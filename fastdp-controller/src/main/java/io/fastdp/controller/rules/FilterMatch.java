@@ -1,6 +1,6 @@
 package io.fastdp.controller.rules;
 
-import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.IpPrefix;
 
 /** A condition on a packet. Immutable. */
 sealed interface FilterMatch {
@@ -11,7 +11,7 @@ sealed interface FilterMatch {
     interface Handler {
         void device(boolean incoming, String name, boolean is);
 
-        void network(boolean source, Cidr network, boolean is);
+        void network(boolean source, IpPrefix network, boolean is);
 
         void port(Protocol protocol, int port);
 
@@ -52,19 +52,19 @@ sealed interface FilterMatch {
         return new Device(false, device, false);
     }
 
-    static FilterMatch from(Cidr network) {
+    static FilterMatch from(IpPrefix network) {
         return new Network(true, network, true);
     }
 
-    static FilterMatch notFrom(Cidr network) {
+    static FilterMatch notFrom(IpPrefix network) {
         return new Network(true, network, false);
     }
 
-    static FilterMatch to(Cidr network) {
+    static FilterMatch to(IpPrefix network) {
         return new Network(false, network, true);
     }
 
-    static FilterMatch notTo(Cidr network) {
+    static FilterMatch notTo(IpPrefix network) {
         return new Network(false, network, false);
     }
 
@@ -77,7 +77,7 @@ sealed interface FilterMatch {
     }
 
     /** The source or destination of a packet. */
-    record Network(boolean source, Cidr network, boolean is) implements FilterMatch {
+    record Network(boolean source, IpPrefix network, boolean is) implements FilterMatch {
         @Override
         public void tell(Handler handler) {
             handler.network(source, network, is);

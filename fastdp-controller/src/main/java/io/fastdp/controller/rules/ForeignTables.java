@@ -19,7 +19,7 @@ import java.util.Map;
  */
 final class ForeignTables {
     /** The table and chain of iptables-nft, which are read by its own programs. */
-    private static final String IPTABLES = "ip filter FORWARD";
+    private static final String IPTABLES = " filter FORWARD";
 
     private ForeignTables() {}
 
@@ -27,12 +27,13 @@ final class ForeignTables {
      * Family and name of tables that drop packets which their rules do not accept, and have no rule for the bridge:
      * firewalld's, until the bridge is in a zone, or those of a router's {@code nftables.conf}.
      */
-    static List<String> refusals(NftNetlink nft, String bridge) throws NetlinkException {
+    static List<String> refusals(NftNetlink nft, RuleFamily family, String bridge) throws NetlinkException {
         List<String> names = new ArrayList<>();
         for (Map.Entry<TableName, List<NftChain>> each : nft.chains().entrySet()) {
             TableName table = each.getKey();
             List<NftChain> entered = each.getValue().stream()
-                    .filter(chain -> chain.forwardsIpv4(table) && !(table + " " + chain.name()).equals(IPTABLES))
+                    .filter(chain -> chain.forwards(family.nft(), table)
+                            && !(table + " " + chain.name()).equals(family.nft() + IPTABLES))
                     .toList();
             if (!entered.isEmpty() && !table.name().equals(NftablesText.TABLE.name())) {
                 Map<String, List<NftRule>> rules = nft.rules(table);

@@ -1,9 +1,12 @@
 package io.fastdp.controller.rules;
 
+import com.google.common.collect.ObjectArrays;
 import io.fastdp.controller.rules.FilterMatch.Connection;
 import io.fastdp.controller.rules.FilterMatch.Protocol;
 import io.fastdp.controller.rules.FilterRule.Verdict;
+import io.fastdp.controller.rules.HostRulesKeeper.Network;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -50,7 +53,8 @@ record HostRules(
 
     private static final String BEFORE_KUBE = "NOTE: this must go before '-j KUBE-FORWARD'";
     private static final String NOT_TO_OWNED = "Prevent SNAT to locally running containers";
-    private static final Cidr MULTICAST = Cidr.parse("224.0.0.0/4");
+    private static final IpPrefix MULTICAST = IpPrefix.parse("224.0.0.0/4");
+    private static final IpPrefix MULTICAST_IPV6 = IpPrefix.parse("ff00::/8");
     private static final int DNS = 53;
 
     HostRules {
@@ -64,20 +68,49 @@ record HostRules(
 
     /** The rules for these options and facts. */
     static HostRules of(RuleOptions options, HostRulesKeeper.Facts facts) {
+        List<Network> networks = facts.exposures().stream()
+                .map(each -> new Network(each.address().prefix(), each.masquerade()))
+                .toList();
         return new HostRules(
                 input(options),
                 forward(options),
-                options.expectPolicy() ? Optional.empty() : Optional.of(expose(facts.exposures())),
+                options.expectPolicy() ? Optional.empty() : Optional.of(expose(networks)),
                 facts.joined() ? List.of(bridged(options)) : List.of(),
-                nat(options, facts.exposures()),
+                nat(options, List.of(new FilterMatch.TowardsOwned()), networks),
                 options.masqueradeOwned() ? Optional.empty() : Optional.of(facts.owned()));
+    }
+
+    /**
+     * The same for IPv6, with a rule for each owned range in place of a set. Weave Net's policy controller knows no IPv6, so that nothing
+     * of it may pass while that is in charge.
+     */
+    static HostRules ofIpv6(RuleOptions options, HostRulesKeeper.Ipv6 facts, boolean joined) {
+        List<FilterRule> input = new ArrayList<>();
+        options.docker().ifPresent(docker -> shield(options.meshPort(), input, FilterMatch.in(docker.name())));
+        return new HostRules(
+                input,
+                options.expectPolicy()
+                        ? List.of(
+                                FilterRule.of(Verdict.DROP, FilterMatch.in(options.bridge())),
+                                FilterRule.of(Verdict.DROP, FilterMatch.out(options.bridge())))
+                        : forward(options),
+                options.expectPolicy() ? Optional.empty() : Optional.of(expose(facts.networks())),
+                joined ? List.of(bridged(options)) : List.of(),
+                nat(options, facts.owned().stream().map(FilterMatch::to).toList(), facts.networks()),
+                Optional.empty());
     }
 
     /** All rules in shared chains that an agent may have left, with any options. */
     static Set<FilterRule> known(RuleOptions options) {
+        return known(options, RuleFamily.IPV4);
+    }
+
+    static Set<FilterRule> known(RuleOptions options, RuleFamily family) {
         Set<FilterRule> known = new HashSet<>();
         for (boolean policy : new boolean[] {false, true}) {
-            HostRules rules = of(options.expecting(policy), new HostRulesKeeper.Facts(List.of(), List.of(), true));
+            HostRules rules = family == RuleFamily.IPV4
+                    ? of(options.expecting(policy), new HostRulesKeeper.Facts(List.of(), List.of(), true))
+                    : ofIpv6(options.expecting(policy), new HostRulesKeeper.Ipv6(List.of(), List.of()), true);
             known.addAll(rules.input());
             known.addAll(rules.forward());
             known.addAll(rules.bridged());
@@ -92,7 +125,7 @@ record HostRules(
         options.controlPort()
                 .ifPresent(port -> rules.add(FilterRule.of(
                                 Verdict.DROP,
-                                FilterMatch.to(Cidr.parse("127.0.0.1/32")),
+                                FilterMatch.to(IpPrefix.parse("127.0.0.1/32")),
                                 new FilterMatch.Port(Protocol.TCP, port),
                                 new FilterMatch.FromElsewhere(),
                                 new FilterMatch.OfConnection(Connection.KNOWN, false))
@@ -106,13 +139,20 @@ record HostRules(
 
     private static void shield(RuleOptions.DockerBridge docker, int port, List<FilterRule> rules) {
         FilterMatch in = FilterMatch.in(docker.name());
-        docker.address().map(address -> FilterMatch.to(new Cidr(address, 32))).ifPresent(to -> {
-            rules.add(FilterRule.of(Verdict.DROP, in, to, new FilterMatch.Port(Protocol.TCP, port)));
-            rules.add(FilterRule.of(Verdict.DROP, in, to, new FilterMatch.Port(Protocol.UDP, port)));
-            rules.add(FilterRule.of(Verdict.DROP, in, to, new FilterMatch.Port(Protocol.UDP, port + 1)));
-        });
+        docker.address().ifPresent(address -> shield(port, rules, in, FilterMatch.to(IpPrefix.host(address))));
+
         rules.add(FilterRule.of(Verdict.ACCEPT, in, new FilterMatch.Port(Protocol.UDP, DNS)));
         rules.add(FilterRule.of(Verdict.ACCEPT, in, new FilterMatch.Port(Protocol.TCP, DNS)));
+    }
+
+    /** Drops such packets to the ports of mesh and overlays. */
+    private static void shield(int port, List<FilterRule> rules, FilterMatch... which) {
+        for (FilterMatch to : List.of(
+                new FilterMatch.Port(Protocol.TCP, port),
+                new FilterMatch.Port(Protocol.UDP, port),
+                new FilterMatch.Port(Protocol.UDP, port + 1))) {
+            rules.add(FilterRule.of(Verdict.DROP, ObjectArrays.concat(which, to)));
+        }
     }
 
     private static List<FilterRule> forward(RuleOptions options) {
@@ -140,9 +180,9 @@ record HostRules(
         return rules;
     }
 
-    private static List<FilterRule> expose(Collection<Exposure> exposures) {
+    private static List<FilterRule> expose(Collection<Network> exposures) {
         return exposures.stream()
-                .map(exposure -> exposure.address().network())
+                .map(Network::range)
                 .distinct()
                 .map(network -> FilterRule.of(Verdict.ACCEPT, FilterMatch.to(network)))
                 .toList();
@@ -156,18 +196,20 @@ record HostRules(
         return FilterRule.of(Verdict.ACCEPT, FilterMatch.out(options.bridge()), new FilterMatch.Bridged());
     }
 
-    private static List<FilterRule> nat(RuleOptions options, Collection<Exposure> exposures) {
+    private static List<FilterRule> nat(RuleOptions options, List<FilterMatch> owned, Collection<Network> exposures) {
         List<FilterRule> rules = new ArrayList<>();
         if (!options.masqueradeOwned()) {
-            rules.add(FilterRule.of(Verdict.RETURN, new FilterMatch.TowardsOwned())
-                    .with(NOT_TO_OWNED));
+            owned.forEach(each -> rules.add(FilterRule.of(Verdict.RETURN, each).with(NOT_TO_OWNED)));
         }
         exposures.stream()
-                .filter(Exposure::masquerade)
-                .map(exposure -> exposure.address().network())
+                .filter(Network::masquerade)
+                .map(Network::range)
                 .distinct()
                 .forEach(network -> {
-                    rules.add(FilterRule.of(Verdict.RETURN, FilterMatch.from(network), FilterMatch.to(MULTICAST)));
+                    rules.add(FilterRule.of(
+                            Verdict.RETURN,
+                            FilterMatch.from(network),
+                            FilterMatch.to(network.isIpv6() ? MULTICAST_IPV6 : MULTICAST)));
                     rules.add(FilterRule.of(Verdict.MASQUERADE, FilterMatch.notFrom(network), FilterMatch.to(network)));
                     rules.add(FilterRule.of(Verdict.MASQUERADE, FilterMatch.from(network), FilterMatch.notTo(network)));
                 });

@@ -5,11 +5,13 @@ import io.fastdp.controller.config.RuleTables;
 import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * again.
  */
 public final class HostRulesKeeper implements AutoCloseable {
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
-    private static final Duration SURVEY_INTERVAL = Duration.ofMinutes(1);
+    private static final String UNJUDGED =
+            "packets of containers are dropped, since the policy controller beside the agent judges only IPv4";
+
     /** How long callers wait for the rules. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -38,7 +41,8 @@ public final class HostRulesKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostRulesKeeper.class);
 
     private final RuleTools tools;
-    private final BackendSelector backends;
+    private final Supplier<FamilyRules> makeIpv6;
+    private final FamilyRules ipv4;
     private final Supplier<Facts> facts;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-rules"));
@@ -47,16 +51,22 @@ public final class HostRulesKeeper implements AutoCloseable {
     private RuleOptions options;
 
     private PolicyHooks hooks;
-    private @Nullable HostRules last;
-    private String reported = "";
+
+    /** Made when it is needed: most hosts have no IPv6 rules, and their programs are not run. */
+    private volatile @Nullable FamilyRules ipv6;
     /** Whether the rules were correct after the last check. */
     private boolean isSettled;
 
-    private long surveyDue = System.nanoTime();
-
-    HostRulesKeeper(RuleTools tools, RuleTables asked, RuleOptions options, PolicyHooks hooks, Supplier<Facts> facts) {
+    HostRulesKeeper(
+            RuleTools tools,
+            RuleTools ofIpv6,
+            RuleTables asked,
+            RuleOptions options,
+            PolicyHooks hooks,
+            Supplier<Facts> facts) {
         this.tools = tools;
-        this.backends = new BackendSelector(tools, asked, options);
+        this.ipv4 = new FamilyRules(tools, RuleFamily.IPV4, asked, options);
+        this.makeIpv6 = () -> new FamilyRules(ofIpv6, RuleFamily.IPV6, asked, options);
         this.options = options;
         this.hooks = hooks;
         this.facts = facts;
@@ -72,7 +82,8 @@ public final class HostRulesKeeper implements AutoCloseable {
      */
     public static HostRulesKeeper start(
             NetlinkKernel kernel, RuleTables asked, RuleOptions options, PolicyHooks hooks, Supplier<Facts> facts) {
-        HostRulesKeeper keeper = new HostRulesKeeper(RuleTools.host(kernel), asked, options, hooks, facts);
+        HostRulesKeeper keeper = new HostRulesKeeper(
+                RuleTools.host(kernel), RuleTools.host(kernel, RuleFamily.IPV6), asked, options, hooks, facts);
         keeper.thread.execute(keeper::look);
         return keeper;
     }
@@ -109,7 +120,7 @@ public final class HostRulesKeeper implements AutoCloseable {
         CompletableFuture<Void> done = new CompletableFuture<>();
         try {
             thread.execute(() -> {
-                surveyDue = System.nanoTime(); // the user may have just started Docker, so examine the host again
+                survey(); // the user may have just started Docker, so examine the host again
                 turn();
                 done.complete(null);
             });
@@ -128,8 +139,7 @@ public final class HostRulesKeeper implements AutoCloseable {
         return onThread(() -> {
             hooks = isThere ? PolicyHooks.ON : PolicyHooks.OFF;
             options = options.expecting(isThere);
-            backends.expectPolicy(isThere);
-            surveyDue = System.nanoTime();
+            survey();
             turn();
             return isSettled;
         });
@@ -179,74 +189,61 @@ public final class HostRulesKeeper implements AutoCloseable {
         }
     }
 
+    private void survey() {
+        ipv4.survey(options.expectPolicy());
+        Optional.ofNullable(ipv6).ifPresent(rules -> rules.survey(options.expectPolicy()));
+    }
+
     /** Checks the rules once; returns the time until the next check. */
     Duration turn() {
         isSettled = false;
         try {
-            if (hooks == PolicyHooks.AS_FOUND && PolicyLeftovers.decide(tools)) {
-                status =
-                        new RulesStatus("left as they are until it is known whether a policy controller runs here", "");
-                return AFTER_FAILURE;
-            }
-            if (System.nanoTime() - surveyDue >= 0) {
-                backends.look();
-                surveyDue = System.nanoTime() + SURVEY_INTERVAL.toNanos();
-            }
-            if (backends.current().isPresent()) {
-                converge(backends.current().get());
-            }
-            report(backends.flaw(), true);
-            isSettled = true;
-            return backends.current().map(RuleBackend::interval).orElse(SURVEY_INTERVAL);
+            boolean waits = hooks == PolicyHooks.AS_FOUND && PolicyLeftovers.decide(tools);
+            Facts now = facts.get();
+            Duration pause = waits
+                    ? FamilyRules.AFTER_FAILURE
+                    : ipv4.keep(
+                            HostRules.of(options, now),
+                            () -> now.exposures()
+                                    .forEach(each -> LOG.info(
+                                            "Re-exposing {} on bridge \"{}\"", each.address(), options.bridge())));
+            isSettled = !waits && ipv4.isSettled();
+            RulesStatus ofIpv4 = waits
+                    ? new RulesStatus("left as they are until it is known whether a policy controller runs here", "")
+                    : ipv4.status();
+            RuleOptions ofIpv6 = options.expecting(waits || options.expectPolicy());
+            Duration other = keepIpv6(ofIpv6, now).orElse(pause);
+            status = Optional.ofNullable(ipv6)
+                    .map(FamilyRules::status)
+                    .map(it -> options.expectPolicy() && it.trouble().isEmpty()
+                            ? new RulesStatus(it.place(), UNJUDGED)
+                            : it)
+                    .map(ofIpv4::and)
+                    .orElse(ofIpv4);
+            return other.compareTo(pause) < 0 ? other : pause;
         } catch (IOException e) {
-            if (last == null && backends.refusesNftables()) {
-                LOG.info("This kernel does not take the rules in a table of nftables: {}", e.getMessage());
-                surveyDue = System.nanoTime();
-                return turn();
-            }
-            report(String.valueOf(e.getMessage()), false);
-        } catch (RuntimeException e) {
-            // top of this loop
+            ipv4.fail(e);
+            status = ipv4.status();
+        } catch (RuntimeException e) { // top of this loop
             LOG.error("Keeping the host's rules has failed", e);
             status = new RulesStatus("none", "not in place: a mistake of this program, which its log tells");
         }
-        return AFTER_FAILURE;
+        return FamilyRules.AFTER_FAILURE;
     }
 
-    private void converge(RuleBackend backend) throws IOException {
-        Facts now = facts.get();
-        HostRules wanted = HostRules.of(options, now);
-        boolean isNew = !wanted.equals(last);
-        RuleBackend.Outcome outcome = backend.converge(wanted);
-        last = wanted;
-        if (isNew || outcome == RuleBackend.Outcome.SAME) {
-            return;
+    /** Returns the time until the next check, if there are rules. */
+    private Optional<Duration> keepIpv6(RuleOptions wanted, Facts now) {
+        FamilyRules rules = ipv6;
+        if (now.ipv6().isPresent()) {
+            rules = rules == null ? makeIpv6.get() : rules;
+            ipv6 = rules;
+            return Optional.of(rules.keep(HostRules.ofIpv6(wanted, now.ipv6().get(), now.joined()), () -> {}));
         }
-        boolean iptables = backend.name().startsWith("iptables");
-        if (outcome == RuleBackend.Outcome.FLUSHED) {
-            if (iptables) {
-                LOG.info("iptables canary mangle/{} deleted", IptablesPlan.CANARY);
-            }
-            LOG.info("Reloading after {} flush", iptables ? "iptables" : backend.name());
+        if (rules != null && rules.remove()) {
+            ipv6 = null;
+            rules.close();
         }
-        LOG.info("Re-configuring {}", iptables ? "iptables" : backend.name());
-        now.exposures().forEach(each -> LOG.info("Re-exposing {} on bridge \"{}\"", each.address(), options.bridge()));
-    }
-
-    /** Logs a problem once, until it ends or changes. */
-    private void report(String trouble, boolean done) {
-        String where = backends.current().map(RuleBackend::name).orElse("none");
-        status = new RulesStatus(where, done ? trouble : "not in place: " + trouble);
-        String kind = trouble.replaceAll("\\d+", "0"); // messages may have the number of a process
-        if (kind.equals(reported)) {
-            return;
-        }
-        if (trouble.isEmpty()) {
-            LOG.info("Rules of this host are in place again");
-        } else {
-            LOG.warn("Rules of this host{}: {}", done ? "" : " are not in place", trouble);
-        }
-        reported = kind;
+        return Optional.empty();
     }
 
     /** Stops; the rules stay. Waits for a short time for a change that has begun. */
@@ -260,7 +257,8 @@ public final class HostRulesKeeper implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        backends.close();
+        ipv4.close();
+        Optional.ofNullable(ipv6).ifPresent(FamilyRules::close);
     }
 
     /**
@@ -269,11 +267,38 @@ public final class HostRulesKeeper implements AutoCloseable {
      * @param exposures the addresses of the containers' bridge
      * @param owned the networks that this node owns
      * @param joined whether other bridges are joined to the containers'
+     * @param ipv6 absent = there are to be no rules for IPv6
      */
-    public record Facts(List<Exposure> exposures, List<Cidr> owned, boolean joined) {
+    public record Facts(List<Exposure> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6> ipv6) {
+
+        Facts(List<Exposure> exposures, List<Cidr> owned, boolean joined) {
+            this(exposures, owned, joined, Optional.empty());
+        }
+
         public Facts {
             exposures = List.copyOf(exposures);
             owned = List.copyOf(owned);
+        }
+    }
+
+    /**
+     * The same for IPv6. Immutable.
+     *
+     * @param networks of the bridge's addresses
+     * @param owned the networks that this node owns
+     */
+    public record Ipv6(List<Network> networks, List<IpPrefix> owned) {}
+
+    /**
+     * A network of containers. Immutable.
+     *
+     * @param address any of it, with its prefix length
+     * @param masquerade whether packets between it and others get this host's address
+     */
+    public record Network(IpPrefix address, boolean masquerade) {
+
+        IpPrefix range() {
+            return new IpPrefix(address.network(), address.length());
         }
     }
 }

@@ -3,7 +3,6 @@ package io.fastdp.controller.rules;
 import io.fastdp.controller.rules.HostProgram.Ended;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -64,43 +63,37 @@ interface Iptables {
 
     /** The host's programs of this flavour, for IPv4. */
     static Optional<Iptables> find(Flavour flavour) throws IOException {
-        return find(flavour, "iptables");
+        return find(flavour, RuleFamily.IPV4);
     }
 
-    /** The same for IPv6. */
-    static Optional<Iptables> findIpv6(Flavour flavour) throws IOException {
-        return find(flavour, "ip6tables");
-    }
-
-    private static Optional<Iptables> find(Flavour flavour, String name) throws IOException {
-        Optional<Iptables> named = pair(flavour.text().replace("iptables", name), flavour);
+    /** The same for either. */
+    static Optional<Iptables> find(Flavour flavour, RuleFamily family) throws IOException {
+        String name = family.named("iptables");
+        Optional<Iptables> named = pair(family.named(flavour.text()), flavour, family);
         if (named.isPresent()) {
             return named;
         }
         Optional<HostProgram> plain = HostProgram.find(name + "-save");
         boolean fits = plain.isPresent()
                 && plain.get().run("", "--version").output().contains("nf_tables") == (flavour == Flavour.NFT);
-        return fits ? pair(name, flavour) : Optional.empty();
+        return fits ? pair(name, flavour, family) : Optional.empty();
     }
 
-    private static Optional<Iptables> pair(String prefix, Flavour flavour) {
+    private static Optional<Iptables> pair(String prefix, Flavour flavour, RuleFamily family) {
         Optional<HostProgram> save = HostProgram.find(prefix + "-save");
         Optional<HostProgram> restore = HostProgram.find(prefix + "-restore");
         return save.isPresent() && restore.isPresent()
-                ? Optional.of(new Programs(flavour, save.get(), restore.get()))
+                ? Optional.of(new Programs(flavour, family, save.get(), restore.get()))
                 : Optional.empty();
     }
 
     /** Runs the host's programs. */
-    record Programs(Flavour flavour, HostProgram saver, HostProgram restorer) implements Iptables {
+    record Programs(Flavour flavour, RuleFamily family, HostProgram saver, HostProgram restorer) implements Iptables {
         /** {@code RESOURCE_PROBLEM} of the programs: the lock was not free in time. */
         private static final int LOCKED = 4;
 
         /** Seconds that the programs wait for the lock. The agent then retries, so that it can end in between. */
         private static final String WAIT = "2";
-
-        /** The kernel's list of tables that are in use, in the network namespace of this thread. */
-        private static final Path IN_USE = Path.of("/proc/thread-self/net/ip_tables_names");
 
         @Override
         public String save() throws IOException {
@@ -112,7 +105,8 @@ interface Iptables {
             if (flavour == Flavour.NFT) {
                 return Iptables.super.read();
             }
-            List<String> inUse = Files.exists(IN_USE) ? Files.readAllLines(IN_USE) : List.of();
+            List<String> inUse =
+                    Files.exists(family.tablesInUse()) ? Files.readAllLines(family.tablesInUse()) : List.of();
             if (inUse.isEmpty()) {
                 return IptablesTables.parse("");
             }

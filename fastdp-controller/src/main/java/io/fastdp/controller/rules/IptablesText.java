@@ -2,7 +2,7 @@ package io.fastdp.controller.rules;
 
 import io.fastdp.controller.rules.FilterMatch.Connection;
 import io.fastdp.controller.rules.FilterMatch.Protocol;
-import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,7 +50,7 @@ final class IptablesText implements FilterMatch.Handler {
     }
 
     @Override
-    public void network(boolean source, Cidr network, boolean is) {
+    public void network(boolean source, IpPrefix network, boolean is) {
         add(is, source ? "-s" : "-d", network.toString());
     }
 

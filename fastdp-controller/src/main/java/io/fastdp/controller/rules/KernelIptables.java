@@ -6,7 +6,6 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
-import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.TableChanges;
@@ -26,7 +25,7 @@ import java.util.OptionalInt;
  *
  * @param programs of iptables-nft
  */
-record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptables {
+record KernelIptables(Iptables programs, RuleFamily family, NetlinkKernel kernel) implements Iptables {
     /** Deletions in one transaction, which must fit the socket's buffer. */
     private static final int MOST = 1000;
 
@@ -73,7 +72,7 @@ record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptabl
             // Copies of a rule, of which there may be 100,000, share their words.
             Map<List<String>, List<String>> known = new HashMap<>();
             for (String name : ENTRIES.keySet()) {
-                Map<String, Chain> chains = read(nft, new TableName(NftFamily.IP, name), known);
+                Map<String, Chain> chains = read(nft, new TableName(family.nft(), name), known);
                 if (!chains.isEmpty()) {
                     tables.put(name, chains);
                 }
@@ -82,7 +81,7 @@ record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptabl
         }
     }
 
-    private static Map<String, Chain> read(NftNetlink nft, TableName table, Map<List<String>, List<String>> known)
+    private Map<String, Chain> read(NftNetlink nft, TableName table, Map<List<String>, List<String>> known)
             throws NetlinkException {
         for (int attempt = 1; ; attempt++) {
             Map<String, Chain> chains = new HashMap<>();
@@ -96,7 +95,7 @@ record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptabl
             try {
                 nft.eachRule(table, rule -> {
                     Chain chain = chains.computeIfAbsent(rule.chain(), name -> new Chain("-"));
-                    List<String> words = KernelText.words(rule.rule());
+                    List<String> words = KernelText.words(rule.rule(), family);
                     chain.rules().add(known.computeIfAbsent(words, same -> same));
                     chain.handles().add(rule.handle());
                 });
@@ -129,8 +128,8 @@ record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptabl
         }
     }
 
-    private static NftChange change(Removal removal) {
-        TableChanges table = new TableChanges(new TableName(NftFamily.IP, removal.table()));
+    private NftChange change(Removal removal) {
+        TableChanges table = new TableChanges(new TableName(family.nft(), removal.table()));
         return switch (removal.what()) {
             case RULE -> table.deleteRule(removal.chain(), removal.handle());
             case RULES -> table.flushChain(removal.chain());
@@ -142,14 +141,14 @@ record KernelIptables(Iptables programs, NetlinkKernel kernel) implements Iptabl
     private void checkEntries() throws IOException {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
             for (Map.Entry<String, Map<String, NftChain.Base>> table : ENTRIES.entrySet()) {
-                for (NftChain chain : nft.chains(new TableName(NftFamily.IP, table.getKey()))) {
+                for (NftChain chain : nft.chains(new TableName(family.nft(), table.getKey()))) {
                     Optional<NftChain.Base> wanted =
                             Optional.ofNullable(table.getValue().get(chain.name()));
                     if (wanted.isPresent()
                             && !chain.base()
                                     .filter(base -> isSame(base, wanted.get()))
                                     .isPresent()) {
-                        String name = "ip " + table.getKey() + " " + chain.name();
+                        String name = family.nft() + " " + table.getKey() + " " + chain.name();
                         throw new IOException(
                                 "chain " + name + " has not the hook and priority that iptables gives it, so"
                                         + " that its programs write no rules there: nft rename chain " + name + " "

@@ -3,14 +3,17 @@ package io.fastdp.controller.rules;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.netlink.AttributeReader;
+import io.fastdp.netlink.InetAddressText;
 import io.fastdp.netlink.MalformedMessageException;
 import io.fastdp.netlink.nft.NftExpression;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftVerdict;
+import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -45,10 +48,13 @@ final class KernelText {
     private static final int NETWORK_HEADER = 1;
     private static final int TRANSPORT_HEADER = 2;
 
-    // RFC 791, 793, 768
-    private static final int PROTOCOL_AT = 9;
-    private static final int SOURCE_AT = 12;
-    private static final int DESTINATION_AT = 16;
+    /** Where an IP header has its fields, and how long addresses are (RFC 791, 8200). */
+    private record Header(int protocol, int source, int destination, int octets) {}
+
+    private static final Header IPV4 = new Header(9, 12, 16, 4);
+    private static final Header IPV6 = new Header(6, 8, 24, 16);
+
+    // RFC 793, 768
     private static final int DESTINATION_PORT_AT = 2;
 
     private static final Map<Integer, String> PROTOCOLS = Map.of(1, "icmp", 6, "tcp", 17, "udp");
@@ -59,11 +65,15 @@ final class KernelText {
     private final List<String> words = new ArrayList<>();
     private final Map<Integer, Loaded> registers = new HashMap<>();
 
-    private KernelText() {}
+    private final Header header;
+
+    private KernelText(Header header) {
+        this.header = header;
+    }
 
     /** The words of a rule, without its chain. */
-    static List<String> words(NftRule rule) {
-        KernelText text = new KernelText();
+    static List<String> words(NftRule rule, RuleFamily family) {
+        KernelText text = new KernelText(family == RuleFamily.IPV4 ? IPV4 : IPV6);
         for (NftExpression each : rule.expressions()) {
             try {
                 text.expression(each);
@@ -201,11 +211,11 @@ final class KernelText {
     }
 
     private void payload(Loaded loaded, boolean is, byte[] value) {
-        if (loaded.key() == NETWORK_HEADER && loaded.offset() == PROTOCOL_AT && value.length == 1) {
+        if (loaded.key() == NETWORK_HEADER && loaded.offset() == header.protocol() && value.length == 1) {
             protocol(is, value[0]);
-        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == SOURCE_AT) {
+        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == header.source()) {
             network(is, "-s", value, loaded.mask());
-        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == DESTINATION_AT) {
+        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == header.destination()) {
             network(is, "-d", value, loaded.mask());
         } else if (loaded.key() == TRANSPORT_HEADER
                 && loaded.offset() == DESTINATION_PORT_AT
@@ -219,16 +229,18 @@ final class KernelText {
 
     /** Of a prefix that ends with an octet only those octets are compared. */
     private void network(boolean is, String option, byte[] value, Optional<byte[]> mask) {
-        StringBuilder address = new StringBuilder();
-        int bits = 0;
-        for (int i = 0; i < Integer.BYTES; i++) {
-            address.append(i == 0 ? "" : ".").append(i < value.length ? value[i] & 0xff : 0);
-            int octet = i >= value.length ? 0 : mask.isPresent() ? mask.get()[i] & 0xff : 0xff;
-            bits = bits << Byte.SIZE | octet;
+        byte[] bits = new byte[header.octets()];
+        for (int i = 0; i < Math.min(value.length, bits.length); i++) {
+            bits[i] = mask.isPresent() ? mask.get()[i] : -1;
         }
-        int length = Integer.bitCount(bits);
-        boolean isPrefix = length == 0 || bits == -1 << (Integer.SIZE - length);
-        add(is, option, address + "/" + (isPrefix ? length : hex(bits)));
+        BigInteger number = new BigInteger(1, bits);
+        int length = number.bitCount();
+        boolean isPrefix = length == 0 || number.getLowestSetBit() == bits.length * Byte.SIZE - length;
+        add(
+                is,
+                option,
+                InetAddressText.format(Arrays.copyOf(value, bits.length)) + "/"
+                        + (isPrefix ? length : "0x" + number.toString(16)));
     }
 
     private void state(boolean is, int bits) {

@@ -1,8 +1,12 @@
 package io.fastdp.controller.rules;
 
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +21,7 @@ final class NftablesBackend implements RuleBackend {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final NftNetlink nft;
+    private final TableName table;
     private @Nullable HostRules last;
     private Content installed = Content.NONE;
     private int generation;
@@ -27,7 +32,8 @@ final class NftablesBackend implements RuleBackend {
     }
 
     /** @param nft owned by the back end */
-    NftablesBackend(NftNetlink nft) {
+    NftablesBackend(NftNetlink nft, RuleFamily family) {
+        this.table = NftablesText.table(family);
         this.nft = nft;
     }
 
@@ -53,7 +59,7 @@ final class NftablesBackend implements RuleBackend {
             outcome = found.equals(Content.NONE) ? Outcome.FLUSHED : Outcome.CHANGED;
         }
         last = null; // null until all is written
-        nft.commit(NftablesText.table(wanted));
+        nft.commit(NftablesText.table(new TableChanges(table), wanted));
         installed = read();
         generation = now;
         last = wanted;
@@ -61,13 +67,21 @@ final class NftablesBackend implements RuleBackend {
     }
 
     private Content read() throws IOException {
-        return new Content(nft.rules(NftablesText.TABLE), nft.elements(NftablesText.TABLE, NftablesText.OWNED));
+        return new Content(nft.rules(table), nft.elements(table, NftablesText.OWNED));
     }
 
     @Override
     public boolean remove() throws IOException {
         last = null;
-        return nft.delete(NftablesText.TABLE.name());
+        try {
+            nft.commit(List.of(new TableChanges(table).deleteTable()));
+            return true;
+        } catch (NetlinkException e) {
+            if (e.is(Errno.ENOENT)) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
+import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -25,7 +26,6 @@ final class NftablesText implements FilterMatch.Handler {
     static final TableName TABLE = new TableName(NftFamily.IP, "fastdp");
     static final NftSet OWNED =
             NftSet.of(HostRules.OWNED, FieldType.IPV4_ADDRESS).ofRanges();
-    private static final TableChanges MAKE = new TableChanges(TABLE);
 
     private static final int IPPROTO_TCP = 6;
     private static final int IPPROTO_UDP = 17;
@@ -34,25 +34,29 @@ final class NftablesText implements FilterMatch.Handler {
 
     private NftablesText() {}
 
+    static TableName table(RuleFamily family) {
+        return new TableName(family.nft(), TABLE.name());
+    }
+
     /** Replaces whatever table has the name. */
-    static List<NftChange> table(HostRules wanted) {
-        List<NftChange> changes = new ArrayList<>(MAKE.emptyTable());
+    static List<NftChange> table(TableChanges make, HostRules wanted) {
+        List<NftChange> changes = new ArrayList<>(make.emptyTable());
         wanted.owned().ifPresent(owned -> {
-            changes.add(MAKE.addSet(OWNED));
-            changes.add(MAKE.addElements(OWNED, ranges(owned)));
+            changes.add(make.addSet(OWNED));
+            changes.add(make.addElements(OWNED, ranges(owned)));
         });
-        wanted.expose().ifPresent(rules -> add(changes, NftChain.of(HostRules.EXPOSE), rules));
-        add(changes, NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
-        add(changes, NftChain.at(NftHook.FORWARD, 0, false, "forward"), wanted.forward());
-        add(changes, NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), wanted.nat());
+        wanted.expose().ifPresent(rules -> add(make, changes, NftChain.of(HostRules.EXPOSE), rules));
+        add(make, changes, NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
+        add(make, changes, NftChain.at(NftHook.FORWARD, 0, false, "forward"), wanted.forward());
+        add(make, changes, NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), wanted.nat());
         return changes;
     }
 
-    private static void add(List<NftChange> changes, NftChain chain, List<FilterRule> rules) {
+    private static void add(TableChanges make, List<NftChange> changes, NftChain chain, List<FilterRule> rules) {
         boolean nat =
                 chain.base().filter(base -> base.hook() == NftHook.POSTROUTING).isPresent();
-        changes.add(nat ? MAKE.addNatChain(chain) : MAKE.addChain(chain));
-        rules.forEach(each -> changes.add(MAKE.appendRule(chain.name(), rule(each))));
+        changes.add(nat ? make.addNatChain(chain) : make.addChain(chain));
+        rules.forEach(each -> changes.add(make.appendRule(chain.name(), rule(each))));
     }
 
     private static List<NftElement> ranges(Collection<Cidr> networks) {
@@ -88,11 +92,11 @@ final class NftablesText implements FilterMatch.Handler {
     }
 
     @Override
-    public void network(boolean source, Cidr network, boolean is) {
+    public void network(boolean source, IpPrefix network, boolean is) {
         if (source) {
-            rule.source(network.address(), network.prefixLength(), is);
+            rule.source(network, is);
         } else {
-            rule.destination(network.address(), network.prefixLength(), is);
+            rule.destination(network, is);
         }
     }
 

@@ -24,21 +24,28 @@ interface RuleTools {
     /** Foreign tables of nftables that drop packets of containers on this host. */
     List<String> refusals(String bridge);
 
-    /** The tools of this host. */
+    /** The tools of this host for IPv4. */
     static RuleTools host(NetlinkKernel kernel) {
+        return host(kernel, RuleFamily.IPV4);
+    }
+
+    /** The same for either family. */
+    static RuleTools host(NetlinkKernel kernel, RuleFamily family) {
         return new RuleTools() {
             @Override
             public Optional<Iptables> iptables(Flavour flavour) throws IOException {
-                Optional<Iptables> programs = Iptables.find(flavour);
+                Optional<Iptables> programs = Iptables.find(flavour, family);
                 if (flavour == Flavour.LEGACY || programs.isEmpty()) {
                     return programs;
                 }
-                return hasNftables() ? Optional.of(new KernelIptables(programs.get(), kernel)) : Optional.empty();
+                return hasNftables()
+                        ? Optional.of(new KernelIptables(programs.get(), family, kernel))
+                        : Optional.empty();
             }
 
             @Override
             public Optional<IpSet> ipset() {
-                return IpSet.find();
+                return family == RuleFamily.IPV4 ? IpSet.find() : Optional.empty();
             }
 
             private boolean hasNftables() throws NetlinkException {
@@ -59,7 +66,7 @@ interface RuleTools {
                     NftNetlink nft = NftNetlink.open(kernel);
                     try {
                         nft.generation();
-                        return Optional.of(new NftablesBackend(nft));
+                        return Optional.of(new NftablesBackend(nft, family));
                     } catch (NetlinkException e) {
                         nft.close();
                         return absent(e);
@@ -72,7 +79,7 @@ interface RuleTools {
             @Override
             public List<String> refusals(String bridge) {
                 try (NftNetlink nft = NftNetlink.open(kernel)) {
-                    return ForeignTables.refusals(nft, bridge);
+                    return ForeignTables.refusals(nft, family, bridge);
                 } catch (NetlinkException e) {
                     absent(e);
                     return List.of();

@@ -9,6 +9,7 @@ import io.fastdp.netlink.nft.NftExpression;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -151,12 +152,12 @@ public final class RuleWalk {
     }
 
     private static List<String> listing(boolean ipv6, Flavour flavour) throws IOException {
-        Path inUse = Path.of("/proc/thread-self/net", ipv6 ? "ip6_tables_names" : "ip_tables_names");
+        Path inUse = RuleFamily.of(ipv6).tablesInUse();
         if (flavour == Flavour.LEGACY
                 && (!Files.exists(inUse) || Files.readString(inUse).isBlank())) {
             return List.of();
         }
-        Optional<Iptables> programs = ipv6 ? Iptables.findIpv6(flavour) : Iptables.find(flavour);
+        Optional<Iptables> programs = Iptables.find(flavour, RuleFamily.of(ipv6));
         try {
             return programs.isPresent() ? List.of(programs.get().saveWithCounters()) : List.of();
         } catch (IOException e) {
@@ -180,7 +181,13 @@ public final class RuleWalk {
      * @param condition an expression with the name {@code match}
      */
     public static Optional<Boolean> fits(NftExpression condition, Passing packet) {
-        Fit fit = new Options(KernelText.words(new NftRule(List.of(condition), "")), packet, 0).fit();
+        Fit fit = new Options(
+                        KernelText.words(
+                                new NftRule(List.of(condition), ""),
+                                RuleFamily.of(packet.source() instanceof Inet6Address)),
+                        packet,
+                        0)
+                .fit();
         return fit == Fit.MAYBE ? Optional.empty() : Optional.of(fit == Fit.YES);
     }
 

@@ -2,7 +2,9 @@ package io.fastdp.controller.rules;
 
 import io.fastdp.controller.rules.Iptables.Flavour;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.Sysctl;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,16 +25,25 @@ public final class RulesRemoval {
      * @throws IOException with a line for the operator; the rest is removed
      */
     public static List<String> removeAll(NetlinkKernel kernel, String bridge) throws IOException {
-        return removeAll(RuleTools.host(kernel), bridge);
+        List<String> removed = new ArrayList<>(removeAll(RuleTools.host(kernel), bridge));
+        if (Files.isDirectory(Sysctl.directory().resolve("ipv6"))) {
+            removeAll(RuleTools.host(kernel, RuleFamily.IPV6), RuleFamily.IPV6, bridge)
+                    .forEach(what -> removed.add(RuleFamily.IPV6.named(what) + " for IPv6"));
+        }
+        return removed;
     }
 
     static List<String> removeAll(RuleTools tools, String bridge) throws IOException {
+        return removeAll(tools, RuleFamily.IPV4, bridge);
+    }
+
+    private static List<String> removeAll(RuleTools tools, RuleFamily family, String bridge) throws IOException {
         RuleOptions options = new RuleOptions(bridge, false, true, OptionalInt.empty(), MESH_PORT, Optional.empty());
         List<RuleBackend> backends = new ArrayList<>();
         for (Flavour flavour : Flavour.values()) {
             tools.iptables(flavour)
                     .ifPresent(programs -> backends.add(new IptablesBackend(
-                            programs, Optional.empty(), HostRules.known(options), System::nanoTime)));
+                            programs, Optional.empty(), HostRules.known(options, family), System::nanoTime)));
         }
         tools.nftables().ifPresent(backends::add);
         List<String> removed = new ArrayList<>();

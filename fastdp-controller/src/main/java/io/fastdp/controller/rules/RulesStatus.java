@@ -7,6 +7,14 @@ package io.fastdp.controller.rules;
  * @param trouble what is wrong with them; blank if nothing is
  */
 public record RulesStatus(String place, String trouble) {
+    /** These rules, for IPv4, together with those for IPv6. */
+    RulesStatus and(RulesStatus ipv6) {
+        String more = ipv6.trouble.isEmpty() || ipv6.trouble.equals(trouble)
+                ? ""
+                : (trouble.isEmpty() ? "" : "; ") + "IPv6: " + ipv6.trouble;
+        return new RulesStatus(ipv6.place.equals(place) ? place : place + ", IPv6 " + ipv6.place, trouble + more);
+    }
+
     /** Both, on one line. */
     @Override
     public String toString() {

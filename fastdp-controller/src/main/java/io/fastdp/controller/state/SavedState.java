@@ -16,7 +16,6 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -109,8 +108,8 @@ public record SavedState(
     private static Path path(VxlanPath link, boolean encrypted) {
         return new Path(
                 link.peer().toString(),
-                link.local().getHostAddress(),
-                link.remote().getHostAddress(),
+                InetAddresses.toAddrString(link.local()),
+                InetAddresses.toAddrString(link.remote()),
                 link.udpPort(),
                 encrypted);
     }
@@ -193,16 +192,13 @@ public record SavedState(
     public List<NeighbourPaths.Kept> paths() {
         return links.stream()
                 .map(p -> new NeighbourPaths.Kept(
-                        new VxlanPath(PeerName.parse(p.peer()), address(p.local()), address(p.remote()), p.udpPort()),
+                        new VxlanPath(
+                                PeerName.parse(p.peer()),
+                                InetAddresses.forString(p.local()),
+                                InetAddresses.forString(p.remote()),
+                                p.udpPort()),
                         p.encrypted()))
                 .toList();
-    }
-
-    private static Inet4Address address(String text) {
-        if (InetAddresses.forString(text) instanceof Inet4Address address) {
-            return address;
-        }
-        throw new IllegalArgumentException(text + " is no IPv4 address");
     }
 
     /** The saved endpoints. */

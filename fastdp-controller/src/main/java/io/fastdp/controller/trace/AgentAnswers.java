@@ -11,6 +11,7 @@ import io.fastdp.controller.trace.Facts.Owner;
 import io.fastdp.controller.trace.Facts.PathToPeer;
 import io.fastdp.controller.trace.Facts.Policies;
 import io.fastdp.controller.trace.Facts.Target;
+import io.fastdp.controller.trace.FilterProgram.IpHeader;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.net.URLEncoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** What the agent knows of other nodes, and of network policies. Without an agent there is nothing. Confined to one thread. */
 final class AgentAnswers {
@@ -61,6 +64,14 @@ final class AgentAnswers {
     int meshPort() {
         int port = Json.number(Json.object(report, "Router"), "Port");
         return port == 0 ? MESH_PORT : port;
+    }
+
+    /** The headers of packets to other nodes; both if no connection is known. */
+    Set<IpHeader> underlay() {
+        Set<IpHeader> used = Json.objects(Json.object(report, "Router"), "Connections").stream()
+                .map(each -> IpHeader.of(Json.text(each, "Address").startsWith("[")))
+                .collect(Collectors.toSet());
+        return used.isEmpty() ? Set.of(IpHeader.IPV4, IpHeader.IPV6) : used;
     }
 
     String nodeName() {
@@ -196,14 +207,14 @@ final class AgentAnswers {
             throws IOException {
         Map<String, Object> attributes = Json.object(connection, "Attrs");
         String address = Json.text(connection, "Address");
-        InetAddress host4 = address.isEmpty()
+        InetAddress peer = address.isEmpty()
                 ? InetAddress.getByAddress(new byte[4])
                 : InetAddresses.forString(HostAndPort.fromString(address).getHost());
-        Optional<Facts.Hop> hop = address.isEmpty() ? Optional.empty() : host.hop(host4);
+        Optional<Facts.Hop> hop = address.isEmpty() ? Optional.empty() : host.hop(peer);
         String state = Json.text(connection, "State");
         return new PathToPeer(
                 nickname,
-                host4,
+                peer,
                 hop.flatMap(Facts.Hop::source),
                 // One that is held has no state.
                 !address.isEmpty() && (state.equals("established") || state.isEmpty()),

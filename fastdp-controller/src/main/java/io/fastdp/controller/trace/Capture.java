@@ -5,6 +5,7 @@ import io.fastdp.controller.bridge.ContainerDevice;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.trace.FactReader.End;
+import io.fastdp.controller.trace.FilterProgram.IpHeader;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.PacketPoll;
@@ -25,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Captures the packets of a pod, or of one of its connections, at all devices of this node and of the pod that they pass. */
@@ -40,6 +42,7 @@ public final class Capture implements Closeable {
     private final String node;
     private final End pod;
     private final int snapLength;
+    private final Set<IpHeader> underlay;
     private final List<Tap> taps = new ArrayList<>();
     private final List<Seen> waiting = new ArrayList<>();
 
@@ -61,7 +64,8 @@ public final class Capture implements Closeable {
      */
     public record Summary(long packets, long octets, long lost, String end) {}
 
-    private Capture(String node, End pod, int snapLength) {
+    private Capture(String node, End pod, int snapLength, Set<IpHeader> underlay) {
+        this.underlay = underlay;
         this.node = node;
         this.pod = pod;
         this.snapLength = snapLength;
@@ -96,7 +100,7 @@ public final class Capture implements Closeable {
                     ? List.of(end.address())
                     : List.copyOf(end.pod().get().addresses());
             CaptureFilter filter = new CaptureFilter(own, far, protocol, port);
-            Capture capture = new Capture(reader.nodeName(), end, snapLength);
+            Capture capture = new Capture(reader.nodeName(), end, snapLength, reader.underlay());
             try {
                 capture.listen(filter, Optional.empty());
                 if (end.pod().isPresent()) {
@@ -121,7 +125,7 @@ public final class Capture implements Closeable {
     }
 
     private Tap listenHere(CaptureFilter filter, Optional<String> owner) throws IOException {
-        return new Tap(PacketTap.open(filter.program(), snapLength, BUFFER), owner, devices());
+        return new Tap(PacketTap.open(filter.program(underlay), snapLength, BUFFER), owner, devices());
     }
 
     private static Map<LinkIndex, Link> devices() throws IOException {

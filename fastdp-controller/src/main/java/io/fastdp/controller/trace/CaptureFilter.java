@@ -1,11 +1,13 @@
 package io.fastdp.controller.trace;
 
-import com.google.common.primitives.Ints;
+import static io.fastdp.controller.trace.FilterProgram.and;
+import static io.fastdp.controller.trace.FilterProgram.is;
+
 import io.fastdp.controller.trace.FilterProgram.IpHeader;
 import io.fastdp.netlink.packet.SocketFilter;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,11 +27,12 @@ record CaptureFilter(List<InetAddress> own, Optional<InetAddress> other, int pro
     /** From a header of ICMPv6 to the address that a neighbour is asked about, or tells of. */
     private static final int NEIGHBOUR = 8;
 
-    SocketFilter program() {
+    /** @param underlay the headers of packets between nodes; the kernel limits the size of a filter */
+    SocketFilter program(Collection<IpHeader> underlay) {
         FilterProgram program = new FilterProgram();
         for (InetAddress address : own) {
             IpHeader header = IpHeader.of(address instanceof Inet6Address);
-            for (int ip : FilterProgram.INSIDE) {
+            for (int ip : FilterProgram.inside(underlay)) {
                 resolution(program, ip, header, address);
                 // Routers and packet filters complain about its packets.
                 program.any(and(
@@ -70,21 +73,5 @@ record CaptureFilter(List<InetAddress> own, Optional<InetAddress> other, int pro
         for (int field : new int[] {header.length(), header.length() + Short.BYTES}) {
             program.any(and(ends, FilterProgram.half(ip + field, port)));
         }
-    }
-
-    private static List<FilterProgram.Condition> is(int offset, InetAddress address) {
-        byte[] octets = address.getAddress();
-        List<FilterProgram.Condition> words = new ArrayList<>();
-        for (int i = 0; i < octets.length; i += Integer.BYTES) {
-            int word = Ints.fromBytes(octets[i], octets[i + 1], octets[i + 2], octets[i + 3]);
-            words.add(FilterProgram.word(offset + i, word));
-        }
-        return words;
-    }
-
-    private static List<FilterProgram.Condition> and(List<FilterProgram.Condition> some, FilterProgram.Condition one) {
-        List<FilterProgram.Condition> all = new ArrayList<>(some);
-        all.add(one);
-        return all;
     }
 }

@@ -47,6 +47,10 @@ final class FactReader implements Closeable {
         return agent.nodeName();
     }
 
+    Set<FilterProgram.IpHeader> underlay() {
+        return agent.underlay();
+    }
+
     /**
      * An end as it was found.
      *
@@ -179,6 +183,7 @@ final class FactReader implements Closeable {
         Host seen = host.host(agent.nodeName(), source.pod(), Optional.of(question.source()), address);
         Optional<MacAddress> mac = Optional.ofNullable(seen.neighbours().get(address))
                 .or(() -> seen.hop().flatMap(Facts.Hop::mac));
+        Facts.Agent way = agent.towards(mac, host);
         return new Facts(
                 question,
                 new Source(
@@ -191,8 +196,8 @@ final class FactReader implements Closeable {
                 pods,
                 seen,
                 rules,
-                NodeTraffic.of(rules, question.isIpv6(), agent.meshPort()),
-                agent.towards(mac, host),
+                NodeTraffic.of(rules, question.isIpv6(), way.peer(), agent.meshPort()),
+                way,
                 agent.policies(question, source.pod().isPresent(), target));
     }
 
@@ -214,7 +219,11 @@ final class FactReader implements Closeable {
         boolean ipv6 = facts.question().isIpv6();
         PacketFilter rules = again ? PacketFilter.readWithServices(ipv6) : facts.rules();
         return StepCounters.read(
-                host, Site.NODE, ends, rules, again ? NodeTraffic.of(rules, ipv6, agent.meshPort()) : facts.traffic());
+                host,
+                Site.NODE,
+                ends,
+                rules,
+                again ? NodeTraffic.of(rules, ipv6, facts.agent().peer(), agent.meshPort()) : facts.traffic());
     }
 
     private Target target(

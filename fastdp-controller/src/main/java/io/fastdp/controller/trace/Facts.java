@@ -203,7 +203,13 @@ record Facts(
      * @param owner the node that has the target; absent if that is this one, or unknown
      * @param connection by which that node is reached
      */
-    record Agent(Optional<String> trouble, Optional<Owner> owner, Optional<PathToPeer> connection) {}
+    record Agent(Optional<String> trouble, Optional<Owner> owner, Optional<PathToPeer> connection) {
+
+        /** The address of the next node. */
+        Optional<InetAddress> peer() {
+            return connection.map(PathToPeer::address);
+        }
+    }
 
     /**
      * Another node.

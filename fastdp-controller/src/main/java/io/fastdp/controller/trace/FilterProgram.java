@@ -1,10 +1,14 @@
 package io.fastdp.controller.trace;
 
+import com.google.common.primitives.Ints;
 import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.packet.SocketFilter;
+import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A filter that takes a packet if all conditions of any one group hold. Not for several threads. */
 final class FilterProgram {
@@ -15,11 +19,19 @@ final class FilterProgram {
     static final int DATAGRAM_HEADER = 8;
     static final int ETHERNET = 14;
 
-    /** From an IP header to that of the packet inside: none, in VXLAN, in sleeve. */
-    static final List<Integer> INSIDE = List.of(
-            0,
-            ProbePacket.IP_HEADER + DATAGRAM_HEADER + VXLAN_HEADER + ETHERNET,
-            ProbePacket.IP_HEADER + DATAGRAM_HEADER + SLEEVE_HEADER + ETHERNET);
+    /**
+     * From an IP header to that of the packet inside: none, in VXLAN, in sleeve.
+     *
+     * @param outer by which nodes reach each other
+     */
+    static List<Integer> inside(Collection<IpHeader> outer) {
+        return Stream.concat(
+                        Stream.of(0),
+                        outer.stream()
+                                .flatMap(header -> Stream.of(VXLAN_HEADER, SLEEVE_HEADER)
+                                        .map(overlay -> header.length() + DATAGRAM_HEADER + overlay + ETHERNET)))
+                .toList();
+    }
 
     /**
      * Where an IP header has what.
@@ -57,6 +69,20 @@ final class FilterProgram {
 
     static Condition word(int offset, int value) {
         return new Condition(4, offset, value);
+    }
+
+    /** The packet has an address there. */
+    static List<Condition> is(int offset, InetAddress address) {
+        byte[] octets = address.getAddress();
+        List<Condition> words = new ArrayList<>();
+        for (int i = 0; i < octets.length; i += Integer.BYTES) {
+            words.add(word(offset + i, Ints.fromBytes(octets[i], octets[i + 1], octets[i + 2], octets[i + 3])));
+        }
+        return words;
+    }
+
+    static List<Condition> and(List<Condition> some, Condition... more) {
+        return Stream.concat(some.stream(), Stream.of(more)).toList();
     }
 
     void any(Condition... all) {

@@ -5,11 +5,12 @@ import io.fastdp.controller.trace.FilterProgram.IpHeader;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.packet.SocketFilter;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,7 +20,7 @@ import java.util.Optional;
  * @param probe that was sent
  * @param peer the other node, if frames to it are encrypted
  */
-record Marks(ProbePacket probe, Optional<Inet4Address> peer) {
+record Marks(ProbePacket probe, Optional<InetAddress> peer) {
     private static final int ETHERNET_TYPE = 12;
     private static final int TAG = 0x8100;
     private static final int TAG_BYTES = 4;
@@ -57,17 +58,18 @@ record Marks(ProbePacket probe, Optional<Inet4Address> peer) {
     /** Lets a tap take such packets only. */
     SocketFilter filter() {
         FilterProgram program = new FilterProgram();
-        peer.map(InetSocketName::toInt).ifPresent(address -> {
-            IpHeader outer = IpHeader.IPV4;
+        peer.ifPresent(address -> {
+            IpHeader outer = IpHeader.of(address instanceof Inet6Address);
             for (int field : new int[] {outer.source(), outer.destination()}) {
-                program.any(FilterProgram.octet(outer.protocol(), ESP), FilterProgram.word(field, address));
-                program.any(
+                List<FilterProgram.Condition> ofPeer = FilterProgram.is(field, address);
+                program.any(FilterProgram.and(ofPeer, FilterProgram.octet(outer.protocol(), ESP)));
+                program.any(FilterProgram.and(
+                        ofPeer,
                         FilterProgram.octet(outer.protocol(), ProbePacket.UDP),
-                        FilterProgram.half(outer.length() + (field == outer.source() ? 0 : 2), SLEEVE_PORT),
-                        FilterProgram.word(field, address));
+                        FilterProgram.half(outer.length() + (field == outer.source() ? 0 : 2), SLEEVE_PORT)));
             }
         });
-        for (int ip : FilterProgram.INSIDE) {
+        for (int ip : FilterProgram.inside(List.of(IpHeader.IPV4, IpHeader.IPV6))) {
             int body = ip + probe.header();
             program.any(
                     FilterProgram.octet(ip + IpHeader.of(probe.isIpv6()).protocol(), ProbePacket.UDP),
@@ -117,18 +119,18 @@ record Marks(ProbePacket probe, Optional<Inet4Address> peer) {
             int port = hasPort ? half(octets, body + 2) : 0;
             return Optional.of(new Found(kind.get(), sender, new InetSocketAddress(receiver, port)));
         }
-        // Nodes reach each other by IPv4.
-        return isIpv6 ? Optional.empty() : betweenNodes(octets, ip, body, sender, receiver);
+        return betweenNodes(octets, protocol, body, sender, receiver);
     }
 
-    private Optional<Found> betweenNodes(byte[] octets, int ip, int body, InetAddress sender, InetAddress receiver) {
-        boolean isSleeve = octets[ip + IpHeader.IPV4.protocol()] == ProbePacket.UDP
+    private Optional<Found> betweenNodes(
+            byte[] octets, int protocol, int body, InetAddress sender, InetAddress receiver) {
+        boolean isSleeve = protocol == ProbePacket.UDP
                 && (half(octets, body) == SLEEVE_PORT || half(octets, body + 2) == SLEEVE_PORT);
-        if (peer.isPresent() && (octets[ip + IpHeader.IPV4.protocol()] == ESP || isSleeve)) {
+        if (peer.isPresent() && (protocol == ESP || isSleeve)) {
             Kind kind = sender.equals(peer.get()) ? Kind.UNSEALED : Kind.SEALED;
             return Optional.of(new Found(kind, sender, new InetSocketAddress(receiver, 0)));
         }
-        if (octets[ip + IpHeader.IPV4.protocol()] != ProbePacket.UDP) {
+        if (protocol != ProbePacket.UDP) {
             return Optional.empty();
         }
         return isSleeve

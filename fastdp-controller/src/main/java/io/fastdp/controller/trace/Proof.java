@@ -8,7 +8,6 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -53,10 +52,8 @@ record Proof(List<Sighting> sightings, Optional<String> unsent) {
      * @param isOver whether all that others are asked about it is known, too
      */
     static Proof send(Facts facts, ProbePacket probe, Duration patience, BooleanSupplier isOver) throws IOException {
-        Optional<Inet4Address> sealed = facts.agent()
-                .connection()
-                .filter(Facts.PathToPeer::encrypted)
-                .map(path -> (Inet4Address) path.address());
+        Optional<InetAddress> sealed =
+                facts.agent().connection().filter(Facts.PathToPeer::encrypted).map(Facts.PathToPeer::address);
         Marks marks = new Marks(probe, sealed);
         try (Watch watch = new Watch(marks)) {
             watch.open(Site.NODE, Optional.empty());

@@ -195,14 +195,14 @@ record StepCounters(Map<Meter, Long> values, Map<Site, ContainerDevice> pods, Pa
     /** By the other host's address; those of both directions together. */
     private static Map<String, Long> ipsec() {
         try (XfrmNetlink xfrm = XfrmNetlink.open(NetlinkKernel.host())) {
-            List<InstalledAssociation> all = xfrm.associations();
+            List<InstalledAssociation> all = xfrm.allAssociations();
             Map<String, Long> packets = new HashMap<>(all.stream()
                     .collect(groupingBy(
-                            each -> each.association().destination().getHostAddress(),
+                            each -> each.association().receiver().getHostAddress(),
                             summingLong(InstalledAssociation::packets))));
             all.stream()
                     .collect(groupingBy(
-                            each -> each.association().source().getHostAddress(),
+                            each -> each.association().sender().getHostAddress(),
                             summingLong(InstalledAssociation::packets)))
                     .forEach((host, received) -> packets.merge(host, received, Long::sum));
             return packets;

@@ -18,7 +18,6 @@ import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -78,9 +77,7 @@ public final class TraceWitness implements Answerer {
     @Override
     public Map<String, Object> answer(PeerName asker, Map<String, Object> arguments) throws IOException {
         ProbePacket probe = probe(arguments);
-        if (!(address(arguments, "underlay") instanceof Inet4Address underlay)) {
-            throw new IOException("nodes reach each other by IPv4");
-        }
+        InetAddress underlay = address(arguments, "underlay");
         boolean encrypted = Boolean.TRUE.equals(arguments.get("encrypted"));
         Marks marks = new Marks(probe, encrypted ? Optional.of(underlay) : Optional.empty());
         // First, since the packet may come while all else is read.
@@ -113,7 +110,7 @@ public final class TraceWitness implements Answerer {
                     pods,
                     host.host("", Optional.empty(), Optional.empty(), probe.destination()),
                     rules,
-                    NodeTraffic.of(rules, probe.isIpv6(), meshPort),
+                    NodeTraffic.of(rules, probe.isIpv6(), Optional.of(underlay), meshPort),
                     new Agent(Optional.empty(), Optional.empty(), Optional.of(path(arguments, underlay, uplink))),
                     new Policies(blocked.isPresent(), blocked, Optional.empty(), ""));
             Forecast forecast =
@@ -123,8 +120,11 @@ public final class TraceWitness implements Answerer {
                     watch.arrival(Duration.ofMillis(Math.min(LONGEST_MILLIS, Json.number(arguments, "milliseconds"))));
             boolean again = forecast.isCountedByRules();
             PacketFilter now = again ? PacketFilter.read(probe.isIpv6()) : rules;
-            StepCounters after =
-                    counters(host, pod, now, again ? NodeTraffic.of(now, probe.isIpv6(), meshPort) : facts.traffic());
+            StepCounters after = counters(
+                    host,
+                    pod,
+                    now,
+                    again ? NodeTraffic.of(now, probe.isIpv6(), Optional.of(underlay), meshPort) : facts.traffic());
             return FarHalf.of(facts, forecast, proof, new StepCounters.Span(before, after))
                     .fields();
         }
@@ -138,7 +138,7 @@ public final class TraceWitness implements Answerer {
     }
 
     /** As the asker sends. */
-    private static PathToPeer path(Map<String, Object> arguments, Inet4Address underlay, Optional<Hop> uplink) {
+    private static PathToPeer path(Map<String, Object> arguments, InetAddress underlay, Optional<Hop> uplink) {
         return new PathToPeer(
                 "",
                 underlay,

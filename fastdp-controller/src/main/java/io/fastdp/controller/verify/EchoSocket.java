@@ -1,5 +1,6 @@
 package io.fastdp.controller.verify;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
@@ -9,9 +10,12 @@ import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.UdpSocket;
 import io.fastdp.netlink.packet.UdpSocket.Fragmentation;
+import io.fastdp.netlink.xfrm.Network;
 import java.io.Closeable;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,8 +29,10 @@ final class EchoSocket implements Closeable {
     /** Of UDP; in the endpoint's own namespace, so that no other program has it. */
     private static final int PORT = 6799;
 
-    /** IPv4 and UDP headers. */
+    /** IP and UDP headers. */
     private static final int HEADERS = 28;
+
+    private static final int HEADERS_OF_IPV6 = 48;
 
     private static final int RUN = 0;
     private static final int KIND = 8;
@@ -47,7 +53,7 @@ final class EchoSocket implements Closeable {
     private final DatagramBatch arrived = new DatagramBatch(SLOTS);
     private final NativeMemory question = NativeMemory.ofNetworkOrder(LARGEST);
     private final DatagramQueue leaving = new DatagramQueue(1);
-    private final Set<Integer> heard = new TreeSet<>();
+    private final Set<InetAddress> heard = new HashSet<>();
     private volatile PathTest test;
 
     private EchoSocket(UdpSocket socket, PacketPoll poll, long run) {
@@ -59,7 +65,7 @@ final class EchoSocket implements Closeable {
 
     /** Opens one in the calling thread's network namespace. */
     static EchoSocket open(long run) throws NetlinkException {
-        UdpSocket socket = UdpSocket.open(0, PORT, RECEIVE_BYTES);
+        UdpSocket socket = UdpSocket.open(Network.ANY_IPV6.first(), PORT, RECEIVE_BYTES);
         try {
             return new EchoSocket(socket, PacketPoll.open(socket), run);
         } catch (NetlinkException | RuntimeException | Error e) {
@@ -69,40 +75,45 @@ final class EchoSocket implements Closeable {
     }
 
     /** A test of the paths to these, which hears of answers as long as it is the last one. */
-    PathTest begin(List<Inet4Address> targets) {
+    PathTest begin(List<InetAddress> targets) {
         PathTest made = test(targets);
         test = made;
         return made;
     }
 
-    private PathTest test(List<Inet4Address> targets) {
-        int[] addresses = targets.stream().mapToInt(InetSocketName::toInt).toArray();
-        return new PathTest(addresses.length, new PathTest.Sender() {
+    private PathTest test(List<InetAddress> targets) {
+
+        return new PathTest(targets.size(), new PathTest.Sender() {
             @Override
             public void send(int target, int size) throws NetlinkException {
-                ask(addresses[target], target, size);
+                ask(targets.get(target), target, size);
             }
 
             @Override
             public int limit(int target) throws NetlinkException {
-                return socket.pathMtu(addresses[target]);
+                return socket.pathMtu(targets.get(target));
             }
         });
     }
 
-    private synchronized void ask(int address, int target, int size) throws NetlinkException {
+    private synchronized void ask(InetAddress address, int target, int size) throws NetlinkException {
         question.bytes()
                 .putLong(RUN, run)
                 .put(KIND, QUESTION)
                 .putShort(TARGET, (short) target)
                 .putLong(SENT_AT, System.nanoTime());
-        send(question, 0, size - HEADERS, address, PORT);
+        send(question, 0, size - headers(address), address, PORT);
+    }
+
+    private static int headers(InetAddress address) {
+        return address instanceof Inet6Address ? HEADERS_OF_IPV6 : HEADERS;
     }
 
     /** What the kernel refuses, as it does what is too large for the path, is lost like what a hop drops. */
-    private void send(NativeMemory memory, int offset, int length, int address, int port) throws NetlinkException {
+    private void send(NativeMemory memory, int offset, int length, InetAddress address, int port)
+            throws NetlinkException {
         leaving.clear();
-        leaving.add(memory, offset, length, address, port);
+        leaving.add(memory, offset, length, InetSocketName.high(address), InetSocketName.low(address), port);
         socket.send(leaving, Fragmentation.FORBIDDEN);
     }
 
@@ -124,23 +135,22 @@ final class EchoSocket implements Closeable {
         if (length < HEAD || octets.getLong(offset + RUN) != run) {
             return;
         }
+        InetAddress sender = InetSocketName.toAddress(arrived.high(datagram), arrived.low(datagram));
         if (octets.get(offset + KIND) == ANSWER) {
             long nanos = System.nanoTime() - octets.getLong(offset + SENT_AT);
-            test.answered(octets.getShort(offset + TARGET), length + HEADERS, nanos);
+            test.answered(octets.getShort(offset + TARGET), length + headers(sender), nanos);
             return;
         }
         if (heard.size() < MOST_HEARD) {
-            heard.add(arrived.address(datagram));
+            heard.add(sender);
         }
         octets.put(offset + KIND, ANSWER);
-        send(arrived.memory(), offset, length, arrived.address(datagram), arrived.port(datagram));
+        send(arrived.memory(), offset, length, sender, arrived.port(datagram));
     }
 
     /** The endpoints from which anything came. */
     synchronized Set<String> heard() {
-        return heard.stream()
-                .map(address -> InetSocketName.toAddress(address).getHostAddress())
-                .collect(Collectors.toCollection(TreeSet::new));
+        return heard.stream().map(InetAddresses::toAddrString).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Ends {@link #serve} with a {@link NetlinkClosedException}. */

@@ -3,7 +3,7 @@ package io.fastdp.controller.verify;
 import io.fastdp.netlink.NetworkNamespace;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
@@ -71,7 +71,7 @@ final class LoadSocket implements Closeable {
      * @return Mbit/s that arrived
      * @throws IOException it cannot be reached, or took nothing
      */
-    long measure(Inet4Address target, Duration time) throws IOException {
+    long measure(InetAddress target, Duration time) throws IOException {
         try (SocketChannel channel = namespace.call(SocketChannel::open)) {
             channel.socket().connect(new InetSocketAddress(target, PORT), CONNECT_MILLIS);
             ByteBuffer piece = ByteBuffer.allocateDirect(PIECE).putLong(0, run);

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
  * answers.
  */
 final class PathTest {
-    /** Octets of an IPv4 packet with the smallest probe. */
-    static final int SMALL = 64;
+    /** Octets of a packet with the smallest probe, which fits behind the headers of IPv6. */
+    static final int SMALL = 72;
 
     private static final Duration PAUSE = Duration.ofMillis(100);
     /** An endpoint that is new is known everywhere by then. */

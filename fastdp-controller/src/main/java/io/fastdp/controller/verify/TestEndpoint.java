@@ -8,6 +8,7 @@ import io.fastdp.controller.bridge.InterfaceRequest;
 import io.fastdp.controller.bridge.NamespaceRef;
 import io.fastdp.controller.bridge.PodRoute;
 import io.fastdp.controller.bridge.WantedAddress;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.threads.Threads;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
@@ -18,6 +19,7 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -55,14 +57,14 @@ final class TestEndpoint implements Closeable {
     private final LoadSocket load;
     private final Thread echoing = Threads.of("fastdp-verify", this::echo);
     private final Thread loading = Threads.of("fastdp-verify-tcp", this::load);
-    private final Optional<InetAddress> gateway;
+    private final Optional<Inet4Address> gateway;
     private final int mtu;
 
     private TestEndpoint(
             Attachments network,
             NetworkNamespace namespace,
             Cidr address,
-            Optional<InetAddress> gateway,
+            Optional<Inet4Address> gateway,
             int mtu,
             EchoSocket echo,
             LoadSocket load) {
@@ -90,13 +92,13 @@ final class TestEndpoint implements Closeable {
         try {
             Cidr address = answer(network.assign(IDENTIFIER, WantedAddress.ANY).answer());
             opened.add(0, () -> release(addresses));
-            Optional<InetAddress> gateway = Gateway.of(
-                            address,
-                            answer(network.ports().bridgeAddresses()),
-                            Optional.of(addresses.status().range()))
-                    .map(InetAddress.class::cast);
+            Optional<Inet4Address> gateway = Gateway.of(
+                    address,
+                    answer(network.ports().bridgeAddresses()),
+                    Optional.of(addresses.status().range()));
             List<WantedAddress> given = List.of(new WantedAddress.Given(address));
-            answer(network.attach(new AttachRequest(IDENTIFIER, given, false, link(namespace, gateway)))
+            answer(network.attach(new AttachRequest(
+                            IDENTIFIER, given, false, link(namespace, address, gateway, network.ipv6()), false))
                     .answer());
             EchoSocket echo = namespace.call(() -> EchoSocket.open(run));
             opened.add(0, echo);
@@ -121,15 +123,25 @@ final class TestEndpoint implements Closeable {
         }
     }
 
-    private static InterfaceRequest link(NetworkNamespace namespace, Optional<InetAddress> gateway) {
-        List<PodRoute> routes = gateway.isPresent() ? List.of(PodRoute.DEFAULT.via(gateway)) : List.of();
+    /** It has IPv4 also where containers go without, since every node is tested by that. */
+    private static InterfaceRequest link(
+            NetworkNamespace namespace, Cidr address, Optional<Inet4Address> gateway, Optional<Ipv6Range> ipv6) {
+        List<PodRoute> routes = new ArrayList<>();
+        if (gateway.isPresent()) {
+            routes.add(PodRoute.DEFAULT.via(gateway));
+            ipv6.ifPresent(range -> routes.add(PodRoute.DEFAULT_IPV6.via(gateway.map(range::twin))));
+        }
         return new InterfaceRequest(
                 IDENTIFIER,
                 new NamespaceRef.OfPath(Path.of("/proc/self/fd/" + namespace.fd())),
                 List.of(),
                 InterfaceRequest.DEFAULT_INTERFACE,
                 Optional.of(IDENTIFIER),
-                new InterfaceOptions(true, OptionalInt.empty(), List.of(), routes));
+                new InterfaceOptions(
+                        true,
+                        OptionalInt.empty(),
+                        ipv6.map(range -> range.twin(address)).stream().toList(),
+                        routes));
     }
 
     /** Gives back what it had, or one before it that was killed. */
@@ -185,12 +197,17 @@ final class TestEndpoint implements Closeable {
         return address;
     }
 
+    /** Its IPv6 address, if containers of this node get any. */
+    Optional<InetAddress> twin() {
+        return network.ipv6().map(range -> range.twin(address.address()));
+    }
+
     NetworkNamespace namespace() {
         return namespace;
     }
 
     /** By which it reaches what is outside of the containers' network, if this node is exposed. */
-    Optional<InetAddress> gateway() {
+    Optional<Inet4Address> gateway() {
         return gateway;
     }
 

@@ -1,5 +1,6 @@
 package io.fastdp.controller.verify;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.controller.questions.Answerer;
 import io.fastdp.controller.threads.Threads;
@@ -8,7 +9,8 @@ import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -119,8 +121,12 @@ public final class TestRun implements Answerer, Closeable {
             watch(mine);
         }
         return Map.of(
-                "address", mine.endpoint.address().address().getHostAddress(),
-                "exposed", mine.endpoint.gateway().isPresent());
+                "address",
+                mine.endpoint.address().address().getHostAddress(),
+                "address6",
+                mine.endpoint.twin().map(InetAddresses::toAddrString).orElse(""),
+                "exposed",
+                mine.endpoint.gateway().isPresent());
     }
 
     private static long run(String number) throws IOException {
@@ -167,11 +173,11 @@ public final class TestRun implements Answerer, Closeable {
         return found;
     }
 
-    private static List<Inet4Address> addresses(Map<String, Object> arguments) throws IOException {
-        List<Inet4Address> addresses = new ArrayList<>();
+    private static List<InetAddress> addresses(Map<String, Object> arguments) throws IOException {
+        List<InetAddress> addresses = new ArrayList<>();
         try {
             for (String text : Json.text(arguments, "to").split(" ", MOST_TARGETS)) {
-                addresses.add(Cidr.parseAddress(text));
+                addresses.add(text.contains(":") ? InetAddresses.forString(text) : Cidr.parseAddress(text));
             }
         } catch (IllegalArgumentException e) {
             throw new IOException("a test needs addresses of endpoints: " + e.getMessage(), e);
@@ -179,7 +185,7 @@ public final class TestRun implements Answerer, Closeable {
         return addresses;
     }
 
-    private static Map<String, Object> paths(TestEndpoint endpoint, List<Inet4Address> targets)
+    private static Map<String, Object> paths(TestEndpoint endpoint, List<InetAddress> targets)
             throws IOException, InterruptedException {
         List<Object> paths = new ArrayList<>();
         for (PathTest.Result result : endpoint.packets().begin(targets).run(endpoint.mtu())) {
@@ -191,7 +197,7 @@ public final class TestRun implements Answerer, Closeable {
         return Map.of("paths", paths);
     }
 
-    private static Map<String, Object> load(TestEndpoint endpoint, List<Inet4Address> targets) throws IOException {
+    private static Map<String, Object> load(TestEndpoint endpoint, List<InetAddress> targets) throws IOException {
         return Map.of("mbits", Json.numeral(endpoint.stream().measure(targets.get(0), LOAD)));
     }
 
@@ -199,6 +205,10 @@ public final class TestRun implements Answerer, Closeable {
         List<Object> ways = new ArrayList<>();
         if (endpoint.gateway().isPresent()) {
             for (Way way : outside.get()) {
+                if (way.address().getAddress() instanceof Inet6Address
+                        && endpoint.twin().isEmpty()) {
+                    continue;
+                }
                 Map<String, Object> tried = new LinkedHashMap<>();
                 tried.put("name", way.name());
                 tried.put("failure", connect(endpoint, way).orElse(""));

@@ -63,7 +63,8 @@ public final class FakeBridge implements BridgePorts, AddressControl {
 
     /** What attaches to this bridge. */
     public Attachments attachments() {
-        Attachments all = new Attachments("weave", this, allocates ? Optional.of(this) : Optional.empty(), later::add);
+        Attachments all = new Attachments(
+                "weave", this, allocates ? Optional.of(this) : Optional.empty(), Optional.empty(), later::add);
         all.admitBy(port -> policyObstacle
                 .<CompletionStage<Void>>map(why -> CompletableFuture.failedFuture(new IOException(why)))
                 .orElseGet(() -> CompletableFuture.completedFuture(null)));

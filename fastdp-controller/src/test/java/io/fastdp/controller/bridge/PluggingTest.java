@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.netlink.NetlinkKernel;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +23,10 @@ class PluggingTest {
             route -> new Attacher(route, "weave"),
             new Plugging.Host(
                     new AttachedList(event -> {}),
-                    new Exposing(new SavedExposures(new StateFile(Path.of("/nonexistent/exposed"))), "weave")),
+                    new Exposing(
+                            new SavedExposures(new StateFile(Path.of("/nonexistent/exposed"))),
+                            "weave",
+                            Optional.empty())),
             containers,
             outOfPatience::complete);
 

@@ -41,6 +41,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What each variable of the launcher does to the agent that is started. */
 class KubeLaunchCommandTest {
@@ -56,6 +58,7 @@ class KubeLaunchCommandTest {
     private Optional<String> overlap = Optional.empty();
     private Optional<Boolean> listed = Optional.empty();
     private Optional<String> rival = Optional.empty();
+    private Optional<String> kubeadm = Optional.empty();
     private Nodes nodes = () -> List.of("192.0.2.31");
     private int count = 1;
 
@@ -86,6 +89,21 @@ class KubeLaunchCommandTest {
         assertThat(config.identity().nickName()).isEqualTo("node-a");
         assertThat(config.identity().name()).contains("4a:0f:f6:ec:1c:93");
         assertThat(prepared).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "IPV6_ONLY, 1, 'fd00:32::/56, without IPv4'",
+        "NO_MASQ6, 1, 'fd00:32::/56, routed'",
+        "IPALLOC_RANGE6, fd00:33::/64, fd00:33::/64",
+        "IPALLOC_RANGE6, none,"
+    })
+    void variablesOfIpv6WinOverKubeadm(String variable, String value, String range) throws IOException {
+        kubeadm = Optional.of("podSubnet: 10.32.0.0/12,fd00:32::/56");
+        environment.put("DB_PREFIX", directory + "/weave");
+        environment.put(variable, value);
+
+        assertThat(launch().ipam().ipv6().map(Object::toString)).isEqualTo(Optional.ofNullable(range));
     }
 
     @Test
@@ -351,10 +369,12 @@ class KubeLaunchCommandTest {
     void checkpointDisableChangesNothing() throws IOException {
         LaunchConfig without = launch();
         launched.clear();
+        String said = errors();
+        errors.reset();
         environment.put("CHECKPOINT_DISABLE", "1");
 
         assertThat(launch()).isEqualTo(without);
-        assertThat(errors()).isEmpty();
+        assertThat(errors()).isEqualTo(said);
     }
 
     @Test
@@ -481,6 +501,12 @@ class KubeLaunchCommandTest {
     }
 
     private final class FakeCluster implements KubernetesCluster {
+
+        @Override
+        public Optional<String> kubeadmConfiguration() {
+            return kubeadm;
+        }
+
         @Override
         public NodeList.Others others(String node, Duration patience) throws IOException {
             return new NodeList.Others(nodes.get(), count, new TreeMap<>());

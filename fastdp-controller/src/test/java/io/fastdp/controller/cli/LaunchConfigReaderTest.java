@@ -3,12 +3,14 @@ package io.fastdp.controller.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.LogLevel;
 import io.fastdp.controller.config.PolicyHooks;
 import io.fastdp.controller.config.RuleTables;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.IpPrefix;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +47,19 @@ class LaunchConfigReaderTest {
         assertThat(config.log().level()).isEqualTo(LogLevel.INFO);
         assertThat(config.optionLine()).isEqualTo("Command line options: map[]");
         assertThat(config.withoutEffect()).isEmpty();
+    }
+
+    @Test
+    void ipv6AddressIsThePrefixAndTheIpv4Address() throws FlagException {
+        Ipv6Range range = read(Map.of("IPALLOC_RANGE6", " FD00:32:0:0:0:1::/96"))
+                .ipam()
+                .ipv6()
+                .orElseThrow();
+
+        assertThat(range.addresses(Cidr.parse("192.168.0.1/24")))
+                .map(IpPrefix::toString)
+                .containsExactly("192.168.0.1/24", "fd00:32::1:c0a8:1/120");
+        assertThat(read(Map.of()).ipam().ipv6()).isEmpty();
     }
 
     @Test
@@ -189,6 +204,11 @@ class LaunchConfigReaderTest {
                 "--port=0 | --port must be in range [1,65534], not 0",
                 "--port=65535 | --port must be in range [1,65534], not 65535",
                 "--mtu=100 | --mtu must be in range [576,65535], not 100",
+                "--ipalloc-range6=10.0.0.0/8 | Unable to parse --ipalloc-range6: invalid CIDR address: 10.0.0.0/8, should be like fd00:32::/64",
+                "--ipalloc-range6=fd00::/97 | Unable to parse --ipalloc-range6: fd00::/97 has no room for an IPv4 address: it must be /96 or shorter",
+                "--ipalloc-range6=fd00::1/64 | Unable to parse --ipalloc-range6: fd00::1/64 has bits after its prefix: the network is fd00::/64",
+                "--ipalloc-range6=fe80::/64 | Unable to parse --ipalloc-range6: fe80::/64 has no addresses for hosts: choose a part of fd00::/8, or a routed prefix",
+                "--ipalloc-range6=fd00::/64 --mtu=1279 | --mtu must be 1280 or more with --ipalloc-range6, not 1279: below that the kernel removes IPv6 addresses",
                 "--rekey-after=900ms | --rekey-after must be 1s at least",
                 "--conn-limit=-1 | --conn-limit must be in range [0,2147483647], not -1",
                 "--name=bob | invalid peer name \"bob\", should be like 4a:0f:f6:ec:1c:93",

@@ -40,6 +40,8 @@ class LaunchFlagTest {
             ipalloc-default-subnet TEXT ""
             ipalloc-init TEXT ""
             ipalloc-range TEXT "10.32.0.0/12"
+            ipalloc-range6 TEXT ""
+            ipv6-only SWITCH "false"
             log-level TEXT "info"
             max-list-size NUMBER "1024"
             metrics-addr TEXT ""
@@ -53,6 +55,7 @@ class LaunchFlagTest {
             no-dns SWITCH "false"
             no-fastdp SWITCH "false"
             no-masq-local SWITCH "false"
+            no-masq6 SWITCH "false"
             no-multicast-route SWITCH "false"
             no-openvswitch SWITCH "false"
             no-rewrite-hosts SWITCH "false"
@@ -115,6 +118,7 @@ class LaunchFlagTest {
                         "WEAVE_HTTP_ADDR http-addr",
                         "WEAVE_STATUS_ADDR status-addr",
                         "WEAVE_METRICS_ADDR metrics-addr",
+                        "IPALLOC_RANGE6 ipalloc-range6",
                         "DOCKER_HOST docker-api",
                         "IPTABLES_BACKEND host-rules");
     }

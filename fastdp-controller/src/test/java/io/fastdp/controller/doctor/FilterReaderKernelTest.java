@@ -22,7 +22,7 @@ class FilterReaderKernelTest {
         RealKernel.requireRoot();
         HostParts parts = new HostParts("weave", "datapath", folder + "/weave");
         try (NetworkNamespace own = NetworkNamespace.create()) {
-            Filter filter = own.call(() -> FilterReader.read(parts, 6783, List.of(), Path.of("/")));
+            Filter filter = own.call(() -> FilterReader.read(parts, 6783, List.of(), false, Path.of("/")));
 
             assertThat(filter.rules()).isPresent();
             assertThat(filter.cuts()).isEmpty();

@@ -187,7 +187,7 @@ final class MadeUpReadings {
                 new Devices("weave", "datapath", links, addresses, routes, vports, flows, lostNeighbours, managers),
                 List.of(pod),
                 duplicates,
-                new Filter(rules, blocks, services, cuts),
+                new Filter(rules, blocks, services, cuts, false),
                 refusals,
                 new Host(settings, grown, neighbours),
                 files,

@@ -3,7 +3,7 @@ package io.fastdp.controller.forwarding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.mesh.connection.CloseReason;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -193,7 +193,7 @@ class HeartbeatTest {
         scene.tunnelled(Scene.underlay(host), 2, 1, HeartbeatFrame.encode(Scene.uid(2), 1376));
     }
 
-    private Inet4Address leadsTo() {
+    private InetAddress leadsTo() {
         return scene.state.links().connection(2).orElseThrow().link().remote();
     }
 

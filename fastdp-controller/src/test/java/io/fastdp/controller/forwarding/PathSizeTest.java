@@ -29,10 +29,12 @@ class PathSizeTest {
 
     @Test
     void theSizeOfEspIsComputedLikeTheKernelDoes() {
-        assertThat(Encapsulation.inner(1500, false)).isEqualTo(1450);
-        assertThat(Encapsulation.inner(1500, true)).as("measured").isEqualTo(1416);
+        assertThat(new Encapsulation(false, false).inner(1500)).isEqualTo(1450);
+        assertThat(new Encapsulation(false, true).inner(1500)).as("measured").isEqualTo(1416);
+        assertThat(new Encapsulation(true, false).inner(1500)).isEqualTo(1430);
+        assertThat(new Encapsulation(true, true).inner(1500)).isEqualTo(1396);
         for (int packet = 1280; packet < 9100; packet++) {
-            int inner = Encapsulation.inner(packet, true);
+            int inner = new Encapsulation(false, true).inner(packet);
             assertThat(espPacket(inner)).isLessThanOrEqualTo(packet);
             assertThat(espPacket(inner + 1)).isGreaterThan(packet);
         }

@@ -20,7 +20,7 @@ class PlainSendersTest {
 
     @Test
     void eachPortIsClosedToAllButTrustedNetworks() {
-        assertThat(new PlainSenders(ImmutableSet.of(TRUSTED)).policies(Set.of(6784, 7784)))
+        assertThat(new PlainSenders(ImmutableSet.of(TRUSTED)).policies(Set.of(6784, 7784), Network.ANY))
                 .containsExactlyInAnyOrder(
                         from(Network.ANY, 6784, false),
                         from(TRUSTED, 6784, true),
@@ -30,8 +30,8 @@ class PlainSendersTest {
 
     @Test
     void trustingAllNetworksClosesNoPort() {
-        assertThat(PlainSenders.ALL.policies(Set.of(6784))).isEmpty();
-        assertThat(new PlainSenders(ImmutableSet.of(TRUSTED, Network.ANY)).policies(Set.of(6784)))
+        assertThat(PlainSenders.ALL.policies(Set.of(6784), Network.ANY)).isEmpty();
+        assertThat(new PlainSenders(ImmutableSet.of(TRUSTED, Network.ANY)).policies(Set.of(6784), Network.ANY))
                 .isEmpty();
     }
 }

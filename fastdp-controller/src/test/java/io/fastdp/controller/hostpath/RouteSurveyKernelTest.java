@@ -57,7 +57,12 @@ class RouteSurveyKernelTest {
         return host.call(() -> {
             try (RouteNetlink route = RouteNetlink.open(host.kernel())) {
                 return RouteSurvey.look(
-                                route, "weave", List.of(PEER), Optional.of(PacketFilter.read(false)), Path.of("/"))
+                                route,
+                                "weave",
+                                false,
+                                List.of(PEER),
+                                Optional.of(PacketFilter.read(false)),
+                                Path.of("/"))
                         .stream()
                         .map(RouteSurveyKernelTest::text)
                         .toList();

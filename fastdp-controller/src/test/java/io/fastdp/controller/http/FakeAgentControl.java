@@ -39,7 +39,7 @@ final class FakeAgentControl implements AgentControl {
 
     @Override
     public Optional<Attachments> attachments() {
-        return Optional.of(new Attachments("weave", bridge, addresses, later -> {}));
+        return Optional.of(new Attachments("weave", bridge, addresses, Optional.empty(), later -> {}));
     }
 
     @Override

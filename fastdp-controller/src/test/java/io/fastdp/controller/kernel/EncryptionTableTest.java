@@ -173,7 +173,7 @@ class EncryptionTableTest {
     @Test
     void policiesAgainstPlaintextSurviveARestartAndEndWithThePassword() throws NetlinkException {
         PlainSenders trusted = new PlainSenders(ImmutableSet.of(new Network(PEER, 24)));
-        table.want(EncryptionPlan.NOTHING.with(trusted.policies(Set.of(6784, 7784))));
+        table.want(EncryptionPlan.NOTHING.with(trusted.policies(Set.of(6784, 7784), Network.ANY)));
         assertThat(ipsec.policies()).hasSize(4);
         kernel.changes();
 
@@ -181,7 +181,7 @@ class EncryptionTableTest {
         next.audit();
         assertThat(kernel.changes()).as("before anything is wanted").isEmpty();
 
-        next.want(EncryptionPlan.NOTHING.with(PlainSenders.ALL.policies(Set.of(6784, 7784))));
+        next.want(EncryptionPlan.NOTHING.with(PlainSenders.ALL.policies(Set.of(6784, 7784), Network.ANY)));
         assertThat(ipsec.policies()).isEmpty();
     }
 

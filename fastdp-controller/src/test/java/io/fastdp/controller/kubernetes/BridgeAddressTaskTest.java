@@ -134,7 +134,8 @@ class BridgeAddressTaskTest {
 
     /** Supports only the methods that are called. */
     private AgentControl agent() {
-        Attachments attachments = new Attachments("weave", bridge, Optional.of(new Allocator()), later -> {});
+        Attachments attachments =
+                new Attachments("weave", bridge, Optional.of(new Allocator()), Optional.empty(), later -> {});
         return (AgentControl) Proxy.newProxyInstance(
                 AgentControl.class.getClassLoader(),
                 new Class<?>[] {AgentControl.class},

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class QuestionTest {
@@ -28,7 +29,9 @@ class QuestionTest {
         NameTable table = new NameTable(PeerName.of(1), InstantSource.system(), any -> true);
         table.add("web.weave.local.", "c1", Cidr.parseAddress("10.32.0.1"));
         Resolver resolver = new Resolver(
-                table, new NameOptions("weave.local.", Optional.empty(), "docker0", 1, Duration.ZERO, Path.of("/")));
+                table,
+                new NameOptions("weave.local.", Optional.empty(), "docker0", 1, Duration.ZERO, Path.of("/")),
+                Set::of);
         Random random = new Random(1);
         int answered = 0;
         for (int round = Integer.getInteger("fastdp.fuzz.iterations", 5000); round > 0; round--) {

@@ -96,13 +96,15 @@ final class FakeHost implements PolicyHost {
     }
 
     @Override
-    public List<Cidr> ownNetworks() {
-        return List.of(Cidr.parse("10.32.0.0/16"));
+    public List<IpPrefix> ownNetworks() {
+        return List.of(Cidr.parse("10.32.0.0/16")).stream().map(Cidr::prefix).toList();
     }
 
     @Override
-    public Optional<Cidr> podNetwork() {
-        return Optional.of(Cidr.parse("10.32.0.0/12"));
+    public List<IpPrefix> podNetworks() {
+        return Optional.of(Cidr.parse("10.32.0.0/12")).stream()
+                .map(Cidr::prefix)
+                .toList();
     }
 
     /** Makes another node have a bridge. */

@@ -54,7 +54,8 @@ class ForeignTablesKernelTest {
             assertThat(ended.errors()).doesNotContain("syntax error");
             Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.complaint());
 
-            assertThat(ForeignTables.refusals(nft, "weave")).isEqualTo(refuses ? List.of(table.strip()) : List.of());
+            assertThat(ForeignTables.refusals(nft, RuleFamily.IPV4, "weave"))
+                    .isEqualTo(refuses ? List.of(table.strip()) : List.of());
         }
     }
 }

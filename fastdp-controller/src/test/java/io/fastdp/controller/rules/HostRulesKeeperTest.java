@@ -21,6 +21,7 @@ class HostRulesKeeperTest {
     private final FakeIptables nft = new FakeIptables(Flavour.NFT);
     private final FakeIpSet sets = new FakeIpSet();
     private final Tools tools = new Tools();
+    private final Tools ofIpv6 = new Tools();
     private volatile HostRulesKeeper.Facts facts = new HostRulesKeeper.Facts(List.of(), List.of(), false);
     private Optional<HostRulesKeeper> keeper = Optional.empty();
 
@@ -91,7 +92,7 @@ class HostRulesKeeperTest {
     }
 
     private HostRulesKeeper keeper(RuleTables asked, RuleOptions options, PolicyHooks hooks) {
-        HostRulesKeeper made = new HostRulesKeeper(tools, asked, options, hooks, () -> facts);
+        HostRulesKeeper made = new HostRulesKeeper(tools, ofIpv6, asked, options, hooks, () -> facts);
         keeper = Optional.of(made);
         return made;
     }
@@ -122,6 +123,25 @@ class HostRulesKeeperTest {
 
         assertThat(legacy.save()).contains("MASQUERADE");
         assertThat(made.status()).isEqualTo(new RulesStatus("iptables-legacy", ""));
+    }
+
+    @Test
+    void rulesOfIpv6AreThereOnlyWhileContainersHaveIt() {
+        Kernel kernel = new Kernel(false);
+        ofIpv6.programs = false;
+        ofIpv6.kernel = Optional.of(kernel);
+        HostRulesKeeper made = keeper(RuleTables.AUTO, PLAIN);
+        made.turn();
+        assertThat(kernel.rules).isEmpty();
+
+        facts = new HostRulesKeeper.Facts(
+                List.of(), List.of(), false, Optional.of(new HostRulesKeeper.Ipv6(List.of(), List.of())));
+        made.turn();
+        assertThat(kernel.rules).isPresent();
+
+        facts = new HostRulesKeeper.Facts(List.of(), List.of(), false);
+        made.turn();
+        assertThat(kernel.rules).isEmpty();
     }
 
     @Test
@@ -199,7 +219,7 @@ class HostRulesKeeperTest {
     void rulesMoveToIptablesOnceTheHostUsesIt() {
         Kernel kernel = new Kernel(false);
         tools.kernel = Optional.of(kernel);
-        BackendSelector selector = new BackendSelector(tools, RuleTables.AUTO, PLAIN);
+        BackendSelector selector = new BackendSelector(tools, RuleFamily.IPV4, RuleTables.AUTO, PLAIN);
         look(selector);
         nft.forwardPolicy = "DROP";
         flush(nft);

@@ -212,7 +212,8 @@ class IptablesBackendKernelTest {
         assertThat(saver.toFile().setExecutable(true)).isTrue();
         inside(Flavour.LEGACY, (tables, set) -> {
             backend(tables, set).converge(WantedRules.plain());
-            Iptables half = new Iptables.Programs(Flavour.LEGACY, new HostProgram(saver), new HostProgram(saver));
+            Iptables half = new Iptables.Programs(
+                    Flavour.LEGACY, RuleFamily.IPV4, new HostProgram(saver), new HostProgram(saver));
 
             assertThatThrownBy(half::read).hasMessageContaining("does not show all of table");
         });

@@ -53,7 +53,7 @@ class KernelTextTest {
         recorded(version).forEach((line, rule) -> {
             List<String> printed = IptablesText.split(line.replace(" --reject-with icmp-port-unreachable", ""));
 
-            assertThat(IptablesText.normal(KernelText.words(rule)))
+            assertThat(IptablesText.normal(KernelText.words(rule, RuleFamily.IPV4)))
                     .as(line)
                     .isEqualTo(IptablesText.normal(printed.subList(2, printed.size())));
         });
@@ -76,7 +76,8 @@ class KernelTextTest {
                         new NftExpression(each.name(), ByteBuffer.wrap(octets, 0, random.nextInt(octets.length + 1))));
             }
 
-            assertThat(KernelText.words(new NftRule(damaged, ""))).isNotNull();
+            assertThat(KernelText.words(new NftRule(damaged, ""), RuleFamily.IPV4))
+                    .isNotNull();
         }
     }
 }

@@ -43,7 +43,7 @@ class NftablesBackendKernelTest {
         RealKernel.requireRoot();
         try (NetworkNamespace own = NetworkNamespace.create();
                 NftNetlink nft = NftNetlink.open(own.kernel());
-                NftablesBackend backend = new NftablesBackend(nft)) {
+                NftablesBackend backend = new NftablesBackend(nft, RuleFamily.IPV4)) {
             try {
                 nft.commit(new TableChanges(new TableName(NftFamily.IP, "probe")).emptyTable());
                 nft.delete("probe");

@@ -116,7 +116,7 @@ class SavedStateTest {
                 "{\"name\":\"00:00:00:00:00:01\",\"shortId\":1,\"ownBroadcastTo\":[],\"peers\":[null],\"relays\":[],"
                         + "\"links\":[],\"claims\":[]}",
                 "{\"name\":\"00:00:00:00:00:01\",\"shortId\":1,\"ownBroadcastTo\":[],\"peers\":[],\"relays\":[],"
-                        + "\"links\":[{\"peer\":\"::1\",\"local\":\"::1\",\"remote\":\"::1\",\"udpPort\":1}],\"claims\":[]}",
+                        + "\"links\":[{\"peer\":\"::1\",\"local\":\"node\",\"remote\":\"::1\",\"udpPort\":1}],\"claims\":[]}",
                 "{\"shortId\":1,\"ownBroadcastTo\":[],\"peers\":[],\"relays\":[],\"links\":[],\"claims\":[]}",
             })
     void somethingElseIsRefused(String json) {

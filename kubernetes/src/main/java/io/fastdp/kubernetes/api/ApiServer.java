@@ -112,6 +112,21 @@ public final class ApiServer {
         }
     }
 
+    /** The {@code ClusterConfiguration} of kubeadm, which is YAML; empty if kubeadm has not made this cluster. */
+    public Optional<String> kubeadmConfiguration() throws ApiException {
+        String what = "read the ConfigMap kubeadm-config";
+        try {
+            Map<String, Object> map =
+                    read(what, client.ask(Request.get(what, CONFIG_MAPS + "/kubeadm-config")), FieldTree.of("data"));
+            return Optional.of(Json.text(Json.object(map, "data"), "ClusterConfiguration"));
+        } catch (ApiException e) {
+            if (e.isNotFound()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     /** The peer list; empty if it was never written. */
     public Optional<StoredPeerList> peerList() throws ApiException {
         String what = "read the peer list";

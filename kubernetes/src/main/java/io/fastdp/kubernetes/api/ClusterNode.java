@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  * The parts of a Node object that a peer needs. Immutable.
  *
  * @param name of the Node object
- * @param addresses where its agent can be dialled, best first: IPv4 addresses, internal ones before others, then names
+ * @param addresses where its agent can be dialled, best first: IPv4 addresses, then those of IPv6, internal ones before others, then
+ *     names
  * @param hasNetwork whether its network was reported to Kubernetes
  * @param ready the status of its condition Ready: {@code True}, {@code False}, {@code Unknown}, or empty
  * @param readySince when that status began; empty if it is not known
@@ -44,6 +45,10 @@ public record ClusterNode(
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1?\\d?\\d)";
     /** Others than this host itself. */
     private static final Pattern IPV4 = Pattern.compile("(?!0\\.|127\\.)" + OCTET + "(\\." + OCTET + "){3}");
+
+    /** Neither loopback, link-local nor multicast. */
+    private static final Pattern IPV6 =
+            Pattern.compile("(?i)(?!fe[89ab].:|ff..:)[0-9a-f]{1,4}:[0-9a-f]{0,4}:[0-9a-f:]*");
 
     private static final Pattern HOST = Pattern.compile("(?=.*[A-Za-z])[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*\\.?");
 
@@ -91,7 +96,7 @@ public record ClusterNode(
 
     private static List<String> addresses(Map<String, Object> status) {
         List<Map<String, Object>> all = Json.objects(status, "addresses");
-        return Stream.of(IPV4, HOST)
+        return Stream.of(IPV4, IPV6, HOST)
                 .flatMap(form -> Stream.of("InternalIP", "ExternalIP", "InternalDNS", "Hostname", "ExternalDNS")
                         .flatMap(type -> all.stream()
                                 .filter(each -> Json.text(each, "type").equals(type)))

@@ -33,7 +33,7 @@ public record NodeList(List<ClusterNode> nodes) {
     /**
      * The other nodes on which agents run or will run.
      *
-     * @param targets where they are dialled
+     * @param targets where they are dialled: by IPv4 if both ends have it
      * @param count how many there are, also those that cannot be dialled
      * @param unclear nodes that report no address of their own: what each reports though it is ours, or an empty text
      */
@@ -52,6 +52,10 @@ public record NodeList(List<ClusterNode> nodes) {
      */
     public Others others(Viewer viewer, Predicate<String> hasJoined, Instant now) {
         String self = self(viewer);
+        boolean ipv6First = nodes.stream()
+                .filter(node -> node.name().equals(self))
+                .flatMap(node -> node.addresses().stream().limit(1))
+                .anyMatch(NodeList::isIpv6);
         List<String> targets = new ArrayList<>();
         SortedMap<String, String> unclear = new TreeMap<>();
         int count = 0;
@@ -63,13 +67,21 @@ public record NodeList(List<ClusterNode> nodes) {
             List<String> own = node.addresses().stream()
                     .filter(address -> !viewer.addresses().contains(address))
                     .toList();
-            own.stream().findFirst().ifPresent(targets::add);
+            own.stream()
+                    .filter(address -> ipv6First && isIpv6(address))
+                    .findFirst()
+                    .or(() -> own.stream().findFirst())
+                    .ifPresent(targets::add);
             Optional<String> first = node.addresses().stream().findFirst();
             if (own.isEmpty() || !own.get(0).equals(first.get())) {
                 unclear.put(node.name(), first.orElse(""));
             }
         }
         return new Others(targets.stream().distinct().toList(), count, unclear);
+    }
+
+    private static boolean isIpv6(String address) {
+        return address.contains(":");
     }
 
     /** If no node has the viewer's name, it is the one with its address. */

@@ -124,7 +124,8 @@ public final class FakeApiServer implements Closeable {
     /** Where it listens. */
     public URI uri() {
         InetSocketAddress at = server.getAddress();
-        return URI.create("http://" + at.getAddress().getHostAddress() + ":" + at.getPort());
+        String host = at.getAddress().getHostAddress();
+        return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + at.getPort());
     }
 
     /** Answers requests, given as {@code METHOD target}, for which there is a fault by it. */

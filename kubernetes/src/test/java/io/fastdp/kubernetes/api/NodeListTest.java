@@ -33,7 +33,8 @@ class NodeListTest {
             InternalIP=127.0.0.1,Hostname=node-b        | node-b
             Hostname=node-b                             | node-b
             Hostname=10.0.0.2                           | 10.0.0.2
-            InternalIP=fd00::2,Hostname=node-b          | node-b
+            InternalIP=fd00::2,Hostname=node-b          | fd00::2
+            InternalIP=fe80::2,Hostname=node-b          | node-b
             """)
     void nodeIsDialledAtTheFirstAddressThatCanBeUsed(String reported, String dialled) {
         Others others = others(reporting("b", reported));
@@ -44,8 +45,7 @@ class NodeListTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"InternalIP=10.0.2.15", "InternalIP=", "InternalIP=10.0.2", "InternalIP=fd00::2", "Unheard=x"})
+    @ValueSource(strings = {"InternalIP=10.0.2.15", "InternalIP=", "InternalIP=10.0.2", "InternalIP=::1", "Unheard=x"})
     void nodeWithoutAnAddressOfItsOwnCountsAndIsNamed(String reported) {
         Others others = others(reporting("b", reported));
 

@@ -32,7 +32,12 @@ public record NftChain(String name, Optional<Base> base) {
 
     /** Whether forwarded packets of IPv4 enter it, in this table. */
     public boolean forwardsIpv4(TableName table) {
-        return (table.family() == NftFamily.IP || table.family() == NftFamily.INET)
+        return forwards(NftFamily.IP, table);
+    }
+
+    /** The same for packets of {@link NftFamily#IP} or {@link NftFamily#IP6}. */
+    public boolean forwards(NftFamily packets, TableName table) {
+        return (table.family() == packets || table.family() == NftFamily.INET)
                 && base.filter(at -> at.hook() == NftHook.FORWARD).isPresent();
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.netlink.nft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -72,6 +73,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         private static final int ADDRESS = 4;
         private static final int IP_CHECKSUM = 10;
         private static final int DESTINATION6 = 24; // RFC 8200
+        private static final int SOURCE6 = 8;
         private static final int ADDRESS6 = 16;
         private static final int TCP_CHECKSUM = 16; // RFC 793
         private static final int PORT = 2; // RFC 793, 768: of the destination, and how long
@@ -106,23 +108,32 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         /** The source is in the network, or is not. */
         public Builder source(Inet4Address network, int prefixLength, boolean is) {
-            return network(SOURCE, network, prefixLength, is);
+            return source(new IpPrefix(network, prefixLength), is);
         }
 
         /** The destination is in the network, or is not. */
         public Builder destination(Inet4Address network, int prefixLength, boolean is) {
-            return network(DESTINATION, network, prefixLength, is);
+            return destination(new IpPrefix(network, prefixLength), is);
         }
 
-        private Builder network(int offset, Inet4Address network, int prefixLength, boolean is) {
-            long bits = -1L << (Integer.SIZE - prefixLength);
-            byte[] mask = ByteBuffer.allocate(ADDRESS).putInt((int) bits).array();
-            byte[] value = network.getAddress();
-            for (int i = 0; i < ADDRESS; i++) {
-                value[i] &= mask[i];
+        /** The same for a network of either family, which the packet must have. */
+        public Builder source(IpPrefix network, boolean is) {
+            return network(network.isIpv6() ? SOURCE6 : SOURCE, network, is);
+        }
+
+        /** The same for the destination. */
+        public Builder destination(IpPrefix network, boolean is) {
+            return network(network.isIpv6() ? DESTINATION6 : DESTINATION, network, is);
+        }
+
+        private Builder network(int offset, IpPrefix network, boolean is) {
+            byte[] value = network.network().getAddress();
+            byte[] mask = network.last().getAddress();
+            for (int i = 0; i < mask.length; i++) {
+                mask[i] = (byte) ~(mask[i] ^ value[i]);
             }
             return add(
-                    NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, offset, ADDRESS),
+                    NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, offset, value.length),
                     NftExpression.and(mask),
                     NftExpression.compare(is, value));
         }
@@ -232,6 +243,16 @@ public record NftRule(List<NftExpression> expressions, String comment) {
                     NftExpression.andThenXor(
                             new byte[] {(byte) 0xff, (byte) ~bits}, new byte[] {0, (byte) (set ? bits : 0)}),
                     NftExpression.write(Nft.NFT_PAYLOAD_NETWORK_HEADER, 0, 2, IP_CHECKSUM, false));
+        }
+
+        /** The same for the traffic class of a packet of IPv6, which lies across two octets. */
+        public Builder trafficClassBits(int bits, boolean set) {
+            byte[] kept = {(byte) ~(bits >>> 4), (byte) ~(bits << 4)};
+            byte[] turned = set ? new byte[] {(byte) (bits >>> 4), (byte) (bits << 4)} : new byte[2];
+            return add(
+                    NftExpression.payload(Nft.NFT_PAYLOAD_NETWORK_HEADER, 0, 2),
+                    NftExpression.andThenXor(kept, turned),
+                    NftExpression.write(Nft.NFT_PAYLOAD_NETWORK_HEADER, 0, 2, 0, false));
         }
 
         /** Counts the packet in the rule itself, where the program nft shows it. */

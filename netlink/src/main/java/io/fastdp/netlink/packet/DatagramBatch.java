@@ -25,7 +25,8 @@ public final class DatagramBatch {
     private final NativeMemory memory;
     private final int[] offsets;
     private final int[] lengths;
-    private final int[] addresses;
+    private final long[] highs;
+    private final long[] lows;
     private final int[] ports;
     private int count;
     private long truncated;
@@ -36,7 +37,8 @@ public final class DatagramBatch {
         this.memory = NativeMemory.ofNetworkOrder(slots * SLOT_BYTES);
         this.offsets = new int[slots * MOST_JOINED];
         this.lengths = new int[slots * MOST_JOINED];
-        this.addresses = new int[slots * MOST_JOINED];
+        this.highs = new long[slots * MOST_JOINED];
+        this.lows = new long[slots * MOST_JOINED];
         this.ports = new int[slots * MOST_JOINED];
         for (int slot = 0; slot < slots; slot++) {
             messages.vector(slot, memory.address() + (long) slot * SLOT_BYTES, SLOT_BYTES);
@@ -57,11 +59,15 @@ public final class DatagramBatch {
                 continue;
             }
             int name = messages.nameOffset(slot);
-            split(slot, InetSocketName.address(messages.names(), name), InetSocketName.port(messages.names(), name));
+            split(
+                    slot,
+                    InetSocketName.high(messages.names(), name),
+                    InetSocketName.low(messages.names(), name),
+                    InetSocketName.port(messages.names(), name));
         }
     }
 
-    private void split(int slot, int address, int port) {
+    private void split(int slot, long high, long low, int port) {
         int left = messages.transferred(slot);
         int each = Math.max(joinedBytes(slot, left), 1);
         int at = slot * SLOT_BYTES;
@@ -69,7 +75,8 @@ public final class DatagramBatch {
             int length = Math.min(each, left);
             offsets[count] = at;
             lengths[count] = length;
-            addresses[count] = address;
+            highs[count] = high;
+            lows[count] = low;
             ports[count] = port;
             count++;
             at += length;
@@ -106,7 +113,17 @@ public final class DatagramBatch {
 
     /** The sender's IPv4 address; {@link InetSocketName#toAddress} makes an object of it. */
     public int address(int datagram) {
-        return addresses[datagram];
+        return (int) lows[datagram];
+    }
+
+    /** The first half of the sender's address of either family, as {@link InetSocketName} has it. */
+    public long high(int datagram) {
+        return highs[datagram];
+    }
+
+    /** The second half. */
+    public long low(int datagram) {
+        return lows[datagram];
     }
 
     /** The sender's UDP port. */

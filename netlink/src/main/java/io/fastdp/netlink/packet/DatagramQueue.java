@@ -25,7 +25,8 @@ public final class DatagramQueue {
     private static final int CONTROL_BYTES = 18;
 
     private final MessageVector messages;
-    private final int[] addresses;
+    private final long[] highs;
+    private final long[] lows;
     private final int[] ports;
     private final int[] lengths;
     private final long[] memory;
@@ -39,7 +40,8 @@ public final class DatagramQueue {
 
     public DatagramQueue(int capacity) {
         this.messages = new MessageVector(capacity, capacity, InetSocketName.BYTES, CONTROL_SPACE);
-        this.addresses = new int[capacity];
+        this.highs = new long[capacity];
+        this.lows = new long[capacity];
         this.ports = new int[capacity];
         this.lengths = new int[capacity];
         this.memory = new long[capacity];
@@ -55,10 +57,16 @@ public final class DatagramQueue {
 
     /** Adds a datagram; false if there is no room. After sending, {@link #clear} comes first. */
     public boolean add(NativeMemory from, int offset, int length, int address, int port) {
-        if (count == addresses.length) {
+        return add(from, offset, length, 0, InetSocketName.low(address), port);
+    }
+
+    /** The same to an address of either family, as {@link InetSocketName} has it. */
+    public boolean add(NativeMemory from, int offset, int length, long high, long low, int port) {
+        if (count == ports.length) {
             return false;
         }
-        addresses[count] = address;
+        highs[count] = high;
+        lows[count] = low;
         ports[count] = port;
         lengths[count] = length;
         memory[count] = from.address() + offset;
@@ -88,7 +96,7 @@ public final class DatagramQueue {
     }
 
     public int address(int datagram) {
-        return addresses[datagram];
+        return (int) lows[datagram];
     }
 
     public int port(int datagram) {
@@ -130,7 +138,8 @@ public final class DatagramQueue {
         int first = firsts[messageCount - 1];
         return lengths[datagram] > 0
                 && lengths[datagram] <= lengths[first]
-                && addresses[datagram] == addresses[first]
+                && lows[datagram] == lows[first]
+                && highs[datagram] == highs[first]
                 && ports[datagram] == ports[first]
                 && datagram - first < MOST_JOINED
                 && messageBytes + lengths[datagram] <= MOST_BYTES;
@@ -147,7 +156,7 @@ public final class DatagramQueue {
         int first = firsts[message];
         int number = firsts[message + 1] - first;
         messages.compose(message, first, number);
-        InetSocketName.write(messages.names(), messages.nameOffset(message), addresses[first], ports[first]);
+        InetSocketName.write(messages.names(), messages.nameOffset(message), highs[first], lows[first], ports[first]);
         messages.controlLength(message, number > 1 ? CONTROL_SPACE : 0);
         if (number > 1) {
             messages.controls().putShort(messages.controlOffset(message) + 16, (short) lengths[first]);

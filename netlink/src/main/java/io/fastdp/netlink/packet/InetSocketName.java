@@ -8,47 +8,97 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * {@code struct sockaddr_in} ({@code linux/in.h}) in buffers in network byte order, and IPv4 addresses as ints, which
- * need no allocation: 10.0.0.1 is {@code 0x0a000001}. Stateless.
+ * {@code struct sockaddr_in} and {@code sockaddr_in6} in buffers in network byte order, and addresses as numbers, which need no
+ * allocation: 10.0.0.1 is the int {@code 0x0a000001}. An address of either family is two longs, <em>high</em> and <em>low</em>, with
+ * IPv4 as {@code ::ffff:10.0.0.1}. Stateless.
  */
 public final class InetSocketName {
-    static final int BYTES = 16;
 
-    /** The family alone is in native byte order. */
-    private static final short FAMILY = ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN
-            ? (short) LibC.AF_INET
-            : Short.reverseBytes((short) LibC.AF_INET);
+    /** Of the longer struct; the kernel ignores what follows the shorter one. */
+    static final int BYTES = 28;
 
+    private static final short IPV4 = family(LibC.AF_INET);
+    private static final short IPV6 = family(LibC.AF_INET6);
+    private static final long MAPPED = 0xffff;
     private static final int PORT = 2;
     private static final int ADDRESS = 4;
+    private static final int FLOW = 4;
+    private static final int HIGH = 8;
+    private static final int LOW = 16;
+    private static final int SCOPE = 24;
 
     private InetSocketName() {}
+
+    /** The family alone is in native byte order. */
+    private static short family(int number) {
+        return ByteOrder.nativeOrder() == ByteOrder.BIG_ENDIAN ? (short) number : Short.reverseBytes((short) number);
+    }
 
     public static int toInt(Inet4Address address) {
         return ByteBuffer.wrap(address.getAddress()).getInt();
     }
 
+    public static long high(InetAddress address) {
+        return address instanceof Inet4Address
+                ? 0
+                : ByteBuffer.wrap(address.getAddress()).getLong();
+    }
+
+    public static long low(InetAddress address) {
+        return address instanceof Inet4Address ipv4
+                ? low(toInt(ipv4))
+                : ByteBuffer.wrap(address.getAddress()).getLong(Long.BYTES);
+    }
+
+    /** Of an IPv4 address, whose high half is zero. */
+    public static long low(int address) {
+        return MAPPED << Integer.SIZE | Integer.toUnsignedLong(address);
+    }
+
+    public static boolean isIpv4(long high, long low) {
+        return high == 0 && low >>> Integer.SIZE == MAPPED;
+    }
+
     public static Inet4Address toAddress(int address) {
+        return (Inet4Address) toAddress(0, low(address));
+    }
+
+    public static InetAddress toAddress(long high, long low) {
         try {
-            byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(address).array();
-            return (Inet4Address) InetAddress.getByAddress(bytes);
+            return InetAddress.getByAddress(ByteBuffer.allocate(2 * Long.BYTES)
+                    .putLong(high)
+                    .putLong(low)
+                    .array());
         } catch (UnknownHostException e) {
-            throw new AssertionError("four bytes are an address", e);
+            throw new AssertionError("sixteen bytes are an address", e);
         }
     }
 
-    static ByteBuffer of(int address, int port) {
+    static ByteBuffer of(InetAddress address, int port) {
         ByteBuffer name = ByteBuffer.allocateDirect(BYTES);
-        write(name, 0, address, port);
+        write(name, 0, high(address), low(address), port);
         return name;
     }
 
-    static void write(ByteBuffer names, int at, int address, int port) {
-        names.putShort(at, FAMILY).putShort(at + PORT, (short) port).putInt(at + ADDRESS, address);
+    static void write(ByteBuffer names, int at, long high, long low, int port) {
+        names.putShort(at + PORT, (short) port);
+        if (isIpv4(high, low)) {
+            names.putShort(at, IPV4).putInt(at + ADDRESS, (int) low);
+        } else {
+            names.putShort(at, IPV6)
+                    .putInt(at + FLOW, 0)
+                    .putLong(at + HIGH, high)
+                    .putLong(at + LOW, low)
+                    .putInt(at + SCOPE, 0);
+        }
     }
 
-    static int address(ByteBuffer names, int at) {
-        return names.getInt(at + ADDRESS);
+    static long high(ByteBuffer names, int at) {
+        return names.getShort(at) == IPV4 ? 0 : names.getLong(at + HIGH);
+    }
+
+    static long low(ByteBuffer names, int at) {
+        return names.getShort(at) == IPV4 ? low(names.getInt(at + ADDRESS)) : names.getLong(at + LOW);
     }
 
     static int port(ByteBuffer names, int at) {

@@ -89,7 +89,7 @@ public record ProbePacket(
     /** {@code struct sockaddr_in6} of linux/in6.h, or that of IPv4. */
     private ByteBuffer name() {
         if (destination instanceof Inet4Address ipv4) {
-            return InetSocketName.of(InetSocketName.toInt(ipv4), 0);
+            return InetSocketName.of(ipv4, 0);
         }
         ByteBuffer name = ByteBuffer.allocateDirect(IPV6_NAME).order(ByteOrder.nativeOrder());
         return name.putShort(0, (short) AF_INET6).put(Long.BYTES, destination.getAddress());

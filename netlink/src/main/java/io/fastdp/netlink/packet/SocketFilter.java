@@ -2,6 +2,8 @@ package io.fastdp.netlink.packet;
 
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.route.LinkIndex;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collection;
@@ -36,6 +38,7 @@ public final class SocketFilter {
     private static final int IP_HEADER = -0x10_0000;
 
     private static final int IP_SOURCE = 12;
+    private static final int IPV6_SOURCE = 8;
 
     private final long[] instructions;
 
@@ -112,6 +115,16 @@ public final class SocketFilter {
         /** Like {@link #requireWord} for the source address, as {@link InetSocketName#toInt}. */
         public Writer requireSource(int ip, int orElse) {
             return require(LOAD_WORD, IP_HEADER + IP_SOURCE, ip, orElse);
+        }
+
+        /** The same for an address of either family: three instructions for IPv4, twelve for IPv6. */
+        public Writer requireSource(InetAddress address, int orElse) {
+            ByteBuffer words = ByteBuffer.wrap(address.getAddress());
+            int offset = address instanceof Inet4Address ? IP_SOURCE : IPV6_SOURCE;
+            for (int at = 0; at < words.limit(); at += Integer.BYTES) {
+                requireIpWord(offset + at, words.getInt(at), orElse);
+            }
+            return this;
         }
 
         /** The same of a word of what is on a link, counted from the IP header on. */

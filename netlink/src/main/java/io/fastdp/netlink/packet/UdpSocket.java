@@ -1,12 +1,16 @@
 package io.fastdp.netlink.packet;
 
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.InetAddressText;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 
 /**
- * A UDP socket over IPv4 ({@code udp(7)}, {@code ip(7)}) for many peers, which sends with the don't-fragment bit or without
+ * A UDP socket ({@code udp(7)}, {@code ip(7)}, {@code ipv6(7)}) for many peers, which sends with the don't-fragment bit or without
  * it. Never connected, so that an ICMP error about one peer is no error of the others.
  */
 public final class UdpSocket extends PacketSocket {
@@ -17,6 +21,10 @@ public final class UdpSocket extends PacketSocket {
     private static final int SOL_IP = 0;
     private static final int IP_MTU_DISCOVER = 10;
     private static final int IP_MTU = 14;
+    private static final int SOL_IPV6 = 41;
+    private static final int IPV6_MTU_DISCOVER = 23;
+    private static final int IPV6_MTU = 24;
+    private static final int IPV6_V6ONLY = 26;
     private static final int IP_PMTUDISC_DONT = 0;
     private static final int IP_PMTUDISC_DO = 2;
     private static final int SO_MEMINFO = 55;
@@ -43,12 +51,15 @@ public final class UdpSocket extends PacketSocket {
     /** A socket that is connected to addresses in order to read their path MTU. Never sends. */
     private final int inquirer;
 
+    private final boolean ipv6;
+
     private final NativeMemory option = NativeMemory.ofNativeOrder(Integer.BYTES);
     private Fragmentation current = Fragmentation.ALLOWED;
     private boolean joins = true;
 
-    private UdpSocket(String name, int fd, int inquirer) {
+    private UdpSocket(String name, int fd, int inquirer, boolean ipv6) {
         super(name, fd);
+        this.ipv6 = ipv6;
         this.inquirer = inquirer;
     }
 
@@ -59,22 +70,40 @@ public final class UdpSocket extends PacketSocket {
      * @param receiveBytes how much may wait to be received
      */
     public static UdpSocket open(int address, int port, int receiveBytes) throws NetlinkException {
-        String host = InetSocketName.toAddress(address).getHostAddress();
-        String name = "UDP socket on " + host + ":" + port;
-        int inquirer = descriptor(name, LibC.AF_INET, LibC.SOCK_DGRAM);
+        return open(InetSocketName.toAddress(address), port, receiveBytes);
+    }
+
+    /** The same on an address of either family; {@code ::} stands for all of both, or of IPv4 where the kernel has no IPv6. */
+    public static UdpSocket open(InetAddress address, int port, int receiveBytes) throws NetlinkException {
+        String host = InetAddressText.format(address.getAddress());
+        boolean ipv6 = address instanceof Inet6Address;
+        String name = "UDP socket on " + (ipv6 ? "[" + host + "]" : host) + ":" + port;
+        int family = ipv6 ? LibC.AF_INET6 : LibC.AF_INET;
+        int inquirer;
+        try {
+            inquirer = descriptor(name, family, LibC.SOCK_DGRAM);
+        } catch (NetlinkException e) {
+            if (ipv6 && address.isAnyLocalAddress() && e.is(Errno.EAFNOSUPPORT)) {
+                return open(0, port, receiveBytes);
+            }
+            throw e;
+        }
         UdpSocket socket;
         try {
-            LibC.checked("bind to " + host, LibC.bind(inquirer, InetSocketName.of(address, 0)));
-            socket = new UdpSocket(name, descriptor(name, LibC.AF_INET, LibC.SOCK_DGRAM), inquirer);
+            bind("to " + host, inquirer, address, 0);
+            socket = new UdpSocket(name, descriptor(name, family, LibC.SOCK_DGRAM), inquirer, ipv6);
         } catch (NetlinkException | RuntimeException | Error e) {
             LibC.close(inquirer);
             throw e;
         }
         try {
-            LibC.checked("bind " + name, LibC.bind(socket.fd(), InetSocketName.of(address, port)));
+            bind(name, socket.fd(), address, port);
             socket.setReceiveBuffer(receiveBytes);
             socket.limitSendWait();
             socket.set("switch path MTU discovery off", SOL_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DONT);
+            if (ipv6) {
+                socket.set("switch path MTU discovery off", SOL_IPV6, IPV6_MTU_DISCOVER, IP_PMTUDISC_DONT);
+            }
             // Linux 5.0; without it datagrams come one by one.
             LibC.setsockopt(
                     socket.fd(), SOL_UDP, UDP_GRO, LibC.allocate(Integer.BYTES).putInt(0, 1));
@@ -83,6 +112,14 @@ public final class UdpSocket extends PacketSocket {
             socket.close();
             throw e;
         }
+    }
+
+    private static void bind(String what, int fd, InetAddress address, int port) throws NetlinkException {
+        if (address instanceof Inet6Address) {
+            // Whatever net.ipv6.bindv6only says.
+            LibC.checked("allow IPv4 " + what, LibC.setsockopt(fd, SOL_IPV6, IPV6_V6ONLY, 0));
+        }
+        LibC.checked("bind " + what, LibC.bind(fd, InetSocketName.of(address, port)));
     }
 
     @Override
@@ -136,6 +173,9 @@ public final class UdpSocket extends PacketSocket {
         try {
             option.bytes().putInt(0, wanted.option);
             int result = LibC.setsockopt(fd(), SOL_IP, IP_MTU_DISCOVER, option.address(), Integer.BYTES);
+            if (result >= 0 && ipv6) {
+                result = LibC.setsockopt(fd(), SOL_IPV6, IPV6_MTU_DISCOVER, option.address(), Integer.BYTES);
+            }
             if (result < 0) {
                 LibC.checked("choose fragmentation " + wanted + " of " + name(), result);
             }
@@ -179,15 +219,24 @@ public final class UdpSocket extends PacketSocket {
      * less after an ICMP message about any packet of this host.
      */
     public int pathMtu(int address) throws NetlinkException {
-        String operation =
-                "find path MTU to " + InetSocketName.toAddress(address).getHostAddress() + " from " + name();
+        return pathMtu(InetSocketName.toAddress(address));
+    }
+
+    /** The same for an address of either family. */
+    public int pathMtu(InetAddress address) throws NetlinkException {
+        String operation = "find path MTU to " + InetAddressText.format(address.getAddress()) + " from " + name();
+
         enter();
         try {
             // Disconnects first: otherwise the source address for the last destination would influence the route.
             LibC.connect(inquirer, ByteBuffer.allocateDirect(InetSocketName.BYTES));
             LibC.checked(operation, LibC.connect(inquirer, InetSocketName.of(address, 1)));
             ByteBuffer mtu = LibC.allocate(Integer.BYTES);
-            LibC.checked(operation, LibC.getsockopt(inquirer, SOL_IP, IP_MTU, mtu));
+            LibC.checked(
+                    operation,
+                    address instanceof Inet6Address
+                            ? LibC.getsockopt(inquirer, SOL_IPV6, IPV6_MTU, mtu)
+                            : LibC.getsockopt(inquirer, SOL_IP, IP_MTU, mtu));
             return mtu.getInt(0);
         } finally {
             leave();

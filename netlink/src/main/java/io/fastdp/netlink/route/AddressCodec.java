@@ -12,13 +12,19 @@ import java.util.Optional;
 
 /** Encodes and decodes {@code ifaddrmsg} and its attributes. */
 final class AddressCodec {
+    static final int IFA_F_NODAD = 2;
+
     private static final int IFADDRMSG = 8;
 
     private AddressCodec() {}
 
     static AttributeWriter write(InterfaceAddress address) {
+        return write(address, 0);
+    }
+
+    static AttributeWriter write(InterfaceAddress address, int flags) {
         IpPrefix prefix = address.prefix();
-        AttributeWriter body = header(family(prefix.address()), prefix.length(), address.link())
+        AttributeWriter body = header(family(prefix.address()), prefix.length(), flags, address.link())
                 .ip(IFA_LOCAL, prefix.address())
                 .ip(IFA_ADDRESS, prefix.address());
         // A /31 or /32 has no broadcast address, IPv6 none at all.
@@ -29,14 +35,14 @@ final class AddressCodec {
     }
 
     static AttributeWriter list(LinkIndex link) {
-        return header(AF_UNSPEC, 0, link);
+        return header(AF_UNSPEC, 0, 0, link);
     }
 
-    private static AttributeWriter header(int family, int prefixLength, LinkIndex link) {
+    private static AttributeWriter header(int family, int prefixLength, int flags, LinkIndex link) {
         return new AttributeWriter()
                 .putU8(family)
                 .putU8(prefixLength)
-                .putU8(0)
+                .putU8(flags)
                 .putU8(0)
                 .putU32(link.value());
     }

@@ -38,9 +38,18 @@ public final class Addresses {
      * @return false if the link has it already
      */
     public boolean add(InterfaceAddress address) throws NetlinkException {
+        return add(address, 0);
+    }
+
+    /** The same without IPv6's search for duplicates, during which the address could not be used. */
+    public boolean addUnique(InterfaceAddress address) throws NetlinkException {
+        return add(address, AddressCodec.IFA_F_NODAD);
+    }
+
+    private boolean add(InterfaceAddress address, int flags) throws NetlinkException {
         String operation = "add address " + address.prefix() + " to link " + address.link();
         return socket.executeUnless(
-                Errno.EEXIST, operation, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, AddressCodec.write(address));
+                Errno.EEXIST, operation, RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, AddressCodec.write(address, flags));
     }
 
     /**

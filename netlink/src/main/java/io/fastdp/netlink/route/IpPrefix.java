@@ -1,5 +1,6 @@
 package io.fastdp.netlink.route;
 
+import io.fastdp.netlink.InetAddressText;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -12,6 +13,7 @@ import java.net.UnknownHostException;
  */
 public record IpPrefix(InetAddress address, int length) {
     private static final int IPV4_BYTES = 4;
+    private static final int IPV6_BYTES = 16;
 
     public IpPrefix {
         int bits = address.getAddress().length * Byte.SIZE;
@@ -23,6 +25,33 @@ public record IpPrefix(InetAddress address, int length) {
     /** The prefix that holds one address only. */
     public static IpPrefix host(InetAddress address) {
         return new IpPrefix(address, address.getAddress().length * Byte.SIZE);
+    }
+
+    /**
+     * Reads {@code 10.0.0.1/8} or {@code fd00::1/64}; never asks a resolver.
+     *
+     * @throws IllegalArgumentException for any other text
+     */
+    public static IpPrefix parse(String text) {
+        int slash = text.indexOf('/');
+        if (slash < 0 || !text.substring(slash + 1).matches("0|[1-9][0-9]{0,2}")) {
+            throw new IllegalArgumentException("'" + text + "' has no prefix length");
+        }
+        String address = text.substring(0, slash);
+        return new IpPrefix(
+                of(InetAddressText.parse(address, address.contains(":") ? IPV6_BYTES : IPV4_BYTES)),
+                Integer.parseInt(text.substring(slash + 1)));
+    }
+
+    /** Whether the address is of IPv6. */
+    public boolean isIpv6() {
+        return address instanceof Inet6Address;
+    }
+
+    /** Whether an address lies in this network; one of the other family never does. */
+    public boolean contains(InetAddress other) {
+        return isIpv6() == other instanceof Inet6Address
+                && new IpPrefix(other, length).network().equals(network());
     }
 
     /** The address with all bits after the prefix cleared. */
@@ -42,6 +71,10 @@ public record IpPrefix(InetAddress address, int length) {
             int old = bytes[bit / Byte.SIZE];
             bytes[bit / Byte.SIZE] = (byte) (ones ? old | mask : old & ~mask);
         }
+        return of(bytes);
+    }
+
+    private static InetAddress of(byte[] bytes) {
         try {
             // The plain factory would turn a mapped address into an IPv4 one.
             return bytes.length == IPV4_BYTES
@@ -54,6 +87,6 @@ public record IpPrefix(InetAddress address, int length) {
 
     @Override
     public String toString() {
-        return address.getHostAddress() + "/" + length;
+        return InetAddressText.format(address.getAddress()) + "/" + length;
     }
 }

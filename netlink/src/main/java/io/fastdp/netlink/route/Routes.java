@@ -32,8 +32,20 @@ public final class Routes {
 
     /** IPv4 routes of the main table. */
     public List<Route> list() throws NetlinkException {
+        return list(AF_INET);
+    }
+
+    /** IPv6 routes of the main table. */
+    public List<Route> listIpv6() throws NetlinkException {
+        // A kernel without IPv6 answers with the routes of all other families.
+        return list(Rtnetlink.AF_INET6).stream()
+                .filter(route -> route.destination().isIpv6())
+                .toList();
+    }
+
+    private List<Route> list(int family) throws NetlinkException {
         var query = new TableSocket.Query<>("list routes", RTM_GETROUTE, RTM_NEWROUTE, RouteCodec::read);
-        return socket.dump(query, RouteCodec.list(AF_INET)).stream()
+        return socket.dump(query, RouteCodec.list(family)).stream()
                 .filter(route -> route.table() == Route.MAIN_TABLE)
                 .toList();
     }

@@ -32,6 +32,7 @@ final class VxlanCodec {
     private static final int IFLA_VXLAN_LINK = 3;
     private static final int IFLA_VXLAN_LOCAL = 4;
     private static final int IFLA_VXLAN_TTL = 5;
+    private static final int IFLA_VXLAN_LOCAL6 = 17;
     private static final int IFLA_VXLAN_UDP_CSUM = 18;
     private static final int IFLA_VXLAN_DF = 29;
     private static final int NDA_VNI = 7;
@@ -40,7 +41,7 @@ final class VxlanCodec {
 
     private VxlanCodec() {}
 
-    static AttributeWriter create(String name, int vni, Inet4Address local, int udpPort, LinkIndex parent) {
+    static AttributeWriter create(String name, int vni, InetAddress local, int udpPort, LinkIndex parent) {
         return LinkWriter.byIndex(LinkIndex.NONE)
                 .string(IFLA_IFNAME, name)
                 .nest(
@@ -50,7 +51,11 @@ final class VxlanCodec {
                                         IFLA_INFO_DATA,
                                         data -> data.u32(IFLA_VXLAN_ID, vni)
                                                 .u32(IFLA_VXLAN_LINK, parent.value())
-                                                .ip(IFLA_VXLAN_LOCAL, local)
+                                                .ip(
+                                                        local instanceof Inet4Address
+                                                                ? IFLA_VXLAN_LOCAL
+                                                                : IFLA_VXLAN_LOCAL6,
+                                                        local)
                                                 .be16(IFLA_VXLAN_PORT, udpPort)
                                                 .u8(IFLA_VXLAN_LEARNING, 0)
                                                 .u8(IFLA_VXLAN_TTL, TTL)
@@ -81,14 +86,14 @@ final class VxlanCodec {
             switch (data.type()) {
                 case IFLA_VXLAN_ID -> vni = data.u32();
                 case IFLA_VXLAN_PORT -> udpPort = data.be16();
-                case IFLA_VXLAN_LOCAL -> local = data.ip();
+                case IFLA_VXLAN_LOCAL, IFLA_VXLAN_LOCAL6 -> local = data.ip();
                 default -> {
                     // Settings that all of ours have alike.
                 }
             }
         }
-        return local instanceof Inet4Address address
-                ? Optional.of(new VxlanDevice(link, vni, address, udpPort, sent(fixed.attributes())))
+        return local != null
+                ? Optional.of(new VxlanDevice(link, vni, local, udpPort, sent(fixed.attributes())))
                 : Optional.empty();
     }
 
@@ -123,8 +128,8 @@ final class VxlanCodec {
                 }
             }
         }
-        return forAll && remote instanceof Inet4Address address
-                ? Optional.of(Map.entry(fixed.index(4), new Remote(address, vni)))
+        return forAll && remote != null
+                ? Optional.of(Map.entry(fixed.index(4), new Remote(remote, vni)))
                 : Optional.empty();
     }
 }

@@ -13,7 +13,7 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
-import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,15 +29,14 @@ public final class VxlanDevices {
     }
 
     /**
-     * Makes one that is down, has no remote and learns none. Its packets have a TTL of 64, no UDP checksum, and from Linux 5.0
-     * on the don't-fragment bit.
+     * Makes one that is down, has no remote and learns none. Its packets have a TTL of 64. Those of IPv4 have no UDP checksum,
+     * and from Linux 5.0 on the don't-fragment bit; those of IPv6 have a checksum.
      *
-     * @param parent the kernel removes the device with this link; packets are routed without regard to it. Its MTU less 50
+     * @param parent the kernel removes the device with this link; packets are routed without regard to it. Its MTU less 50 (IPv6: 70)
      *     is that of the device
      * @throws NetlinkException EOPNOTSUPP if the kernel has no VXLAN; EEXIST if the name is taken, or the identifier on this port
      */
-    public void create(String name, int vni, Inet4Address local, int udpPort, LinkIndex parent)
-            throws NetlinkException {
+    public void create(String name, int vni, InetAddress local, int udpPort, LinkIndex parent) throws NetlinkException {
         socket.execute(
                 "create vxlan " + name,
                 RTM_NEWLINK,
@@ -45,7 +44,7 @@ public final class VxlanDevices {
                 VxlanCodec.create(name, vni, local, udpPort, parent));
     }
 
-    /** Those of all programs that have a local address of IPv4. */
+    /** Those of all programs that have a local address. */
     public List<VxlanDevice> list() throws NetlinkException {
         return socket.dump(
                 new TableSocket.Query<>("list VXLAN devices", RTM_GETLINK, RTM_NEWLINK, VxlanCodec::read),

@@ -1,20 +1,44 @@
 package io.fastdp.netlink.xfrm;
 
 import java.net.Inet4Address;
+import java.net.InetAddress;
 
 /**
  * A security association, without its key: ESP in transport mode from one host to another, AES-256-GCM with extended sequence
  * numbers. Immutable.
  *
- * @param source the host that encrypts
- * @param destination the host that decrypts, which chose the SPI
+ * @param sender the host that encrypts
+ * @param receiver the host that decrypts, which chose the SPI
  * @param spi identifies it among those to the same destination
  * @param reqId links it to the policies that require it; can also identify the program that made it
  * @param limits when it expires
  */
-public record Association(Inet4Address source, Inet4Address destination, Spi spi, int reqId, Limits limits) {
+public record Association(InetAddress sender, InetAddress receiver, Spi spi, int reqId, Limits limits) {
+
+    /** Checks that both hosts have addresses of one family. */
+    public Association {
+        if (sender instanceof Inet4Address != receiver instanceof Inet4Address) {
+            throw new IllegalArgumentException(sender + " and " + receiver + " are of different families");
+        }
+    }
+
+    /** One over IPv4. */
+    public Association(Inet4Address source, Inet4Address destination, Spi spi, int reqId, Limits limits) {
+        this((InetAddress) source, (InetAddress) destination, spi, reqId, limits);
+    }
+
+    /** The sender of one over IPv4; throws {@link IllegalStateException} for IPv6. */
+    public Inet4Address source() {
+        return Network.ipv4(sender);
+    }
+
+    /** The receiver of one over IPv4; throws {@link IllegalStateException} for IPv6. */
+    public Inet4Address destination() {
+        return Network.ipv4(receiver);
+    }
+
     @Override
     public String toString() {
-        return "ESP " + source.getHostAddress() + " -> " + destination.getHostAddress() + " spi " + spi;
+        return "ESP " + Network.of(sender) + " -> " + Network.of(receiver) + " spi " + spi;
     }
 }

@@ -1,52 +1,72 @@
 package io.fastdp.netlink.xfrm;
 
+import io.fastdp.netlink.InetAddressText;
+import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 
 /**
- * An IPv4 network. Immutable.
+ * A network of IPv4 or IPv6. Immutable.
  *
- * @param address the first address
- * @param prefixLength how many leading bits they share, 0 to 32
+ * @param first the first address
+ * @param prefixLength how many leading bits they share, 0 to 32 or 128
  */
-public record Network(Inet4Address address, int prefixLength) {
-    private static final int BITS = 32;
+public record Network(InetAddress first, int prefixLength) {
 
-    /** Every host. */
-    public static final Network ANY = new Network(zero(), 0);
+    /** Every host of IPv4. */
+    public static final Network ANY = new Network(IpPrefix.parse("0.0.0.0/0").address(), 0);
+
+    /** Every host of IPv6. */
+    public static final Network ANY_IPV6 = new Network(IpPrefix.parse("::/0").address(), 0);
 
     /** Checks the prefix length. */
     public Network {
-        if (!isPrefixLength(prefixLength)) {
-            throw new IllegalArgumentException("prefix length " + prefixLength + " is not between 0 and " + BITS);
-        }
+        var unused = new IpPrefix(first, prefixLength);
+    }
+
+    /** One of IPv4. */
+    public Network(Inet4Address address, int prefixLength) {
+        this((InetAddress) address, prefixLength);
+    }
+
+    /** One host of IPv4 alone. */
+    public static Network of(Inet4Address host) {
+        return of((InetAddress) host);
     }
 
     /** One host alone. */
-    public static Network of(Inet4Address host) {
-        return new Network(host, BITS);
+    public static Network of(InetAddress host) {
+        return new Network(host, bits(host));
     }
 
-    static boolean isPrefixLength(int number) {
-        return number >= 0 && number <= BITS;
+    /** The first address of a network of IPv4; throws {@link IllegalStateException} for IPv6. */
+    public Inet4Address address() {
+        return ipv4(first);
+    }
+
+    /** Whether an address lies in this network; one of the other family never does. */
+    public boolean contains(InetAddress host) {
+        return new IpPrefix(first, prefixLength).contains(host);
+    }
+
+    static Inet4Address ipv4(InetAddress address) {
+        if (address instanceof Inet4Address ipv4) {
+            return ipv4;
+        }
+        throw new IllegalStateException(of(address) + " is no IPv4 address");
+    }
+
+    static int bits(InetAddress address) {
+        return address.getAddress().length * Byte.SIZE;
     }
 
     boolean isOneHost() {
-        return prefixLength == BITS;
+        return prefixLength == bits(first);
     }
 
     /** The address, with the prefix length unless it is one host. */
     @Override
     public String toString() {
-        return address.getHostAddress() + (isOneHost() ? "" : "/" + prefixLength);
-    }
-
-    private static Inet4Address zero() {
-        try {
-            return (Inet4Address) InetAddress.getByAddress(new byte[Integer.BYTES]);
-        } catch (UnknownHostException e) {
-            throw new AssertionError(e);
-        }
+        return InetAddressText.format(first.getAddress()) + (isOneHost() ? "" : "/" + prefixLength);
     }
 }

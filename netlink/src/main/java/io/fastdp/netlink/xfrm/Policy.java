@@ -1,6 +1,7 @@
 package io.fastdp.netlink.xfrm;
 
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.Locale;
 
 /**
@@ -18,9 +19,22 @@ import java.util.Locale;
 public record Policy(
         Direction direction, Network source, Network destination, int destinationPort, boolean optional, int reqId) {
 
-    /** A policy for packets from one host to another. */
+    /** Checks that both networks are of one family. */
+    public Policy {
+        if (Network.bits(source.first()) != Network.bits(destination.first())) {
+            throw new IllegalArgumentException(source + " and " + destination + " are of different families");
+        }
+    }
+
+    /** A policy for packets from one host of IPv4 to another. */
     public static Policy between(
             Direction direction, Inet4Address source, Inet4Address destination, int destinationPort, int reqId) {
+        return between(direction, (InetAddress) source, (InetAddress) destination, destinationPort, reqId);
+    }
+
+    /** A policy for packets from one host to another. */
+    public static Policy between(
+            Direction direction, InetAddress source, InetAddress destination, int destinationPort, int reqId) {
         return new Policy(direction, Network.of(source), Network.of(destination), destinationPort, false, reqId);
     }
 

@@ -3,6 +3,7 @@ package io.fastdp.netlink.xfrm;
 /** Numbers of {@code linux/xfrm.h} and the sizes of its structs in bytes, under their names in C. */
 final class Xfrm {
     static final int AF_INET = 2;
+    static final int AF_INET6 = 10;
     static final int IPPROTO_ESP = 50;
 
     static final int XFRM_MSG_NEWSA = 0x10;

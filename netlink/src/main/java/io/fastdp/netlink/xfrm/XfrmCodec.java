@@ -1,12 +1,14 @@
 package io.fastdp.netlink.xfrm;
 
 import static io.fastdp.netlink.xfrm.Xfrm.*;
+import static io.fastdp.netlink.xfrm.Xfrm.AF_INET6;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.MalformedMessageException;
 import io.fastdp.netlink.NetlinkMessage;
 import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -27,9 +29,6 @@ final class XfrmCodec {
 
     private static final long UNLIMITED = -1;
     private static final int IPPROTO_UDP = 17;
-    /** Bits of the prefixes of source and destination, for a policy between two hosts. */
-    private static final int BOTH_PREFIXES = 64;
-
     private static final int ANY_ALGORITHM = -1;
     private static final int WHOLE_PORT = 0xffff;
 
@@ -64,13 +63,13 @@ final class XfrmCodec {
     static AttributeWriter association(Association association, AeadKey key) {
         AttributeWriter body = new AttributeWriter();
         zeros(body, SELECTOR);
-        address(body, association.destination());
+        address(body, association.receiver());
         body.putBe32(association.spi().value()).putU8(IPPROTO_ESP);
         zeros(body, 3);
-        address(body, association.source());
+        address(body, association.sender());
         limits(body, association.limits());
         zeros(body, SA_REQ_ID - SA_USAGE);
-        body.putU32(association.reqId()).putU16(AF_INET).putU8(XFRM_MODE_TRANSPORT);
+        body.putU32(association.reqId()).putU16(family(association.sender())).putU8(XFRM_MODE_TRANSPORT);
         // With extended sequence numbers the window is in the attribute, and this one must be 0.
         body.putU8(0).putU8(XFRM_STATE_ESN);
         zeros(body, USERSA_INFO - body.length());
@@ -101,27 +100,28 @@ final class XfrmCodec {
     /** Identifies an association, to delete it. */
     static AttributeWriter associationId(Association association) {
         AttributeWriter body = new AttributeWriter();
-        address(body, association.destination());
+        address(body, association.receiver());
         body.putBe32(association.spi().value())
-                .putU16(AF_INET)
+                .putU16(family(association.sender()))
                 .putU8(IPPROTO_ESP)
                 .putU8(0);
-        return body.bytes(XFRMA_SRCADDR, padded(association.source()));
+        return body.bytes(XFRMA_SRCADDR, padded(association.sender()));
     }
 
-    /** An association of our kind: ESP in transport mode over IPv4. */
+    /** An association of our kind: ESP in transport mode. */
     static Optional<InstalledAssociation> readAssociation(ByteBuffer payload) {
         ByteBuffer info = struct(payload, USERSA_INFO, "xfrm_usersa_info");
         int spi = bigEndian(info).getInt(SA_SPI);
-        if (Short.toUnsignedInt(info.getShort(SA_FAMILY)) != AF_INET
+        int octets = addressOctets(info.getShort(SA_FAMILY));
+        if (octets == 0
                 || Byte.toUnsignedInt(info.get(SA_PROTOCOL)) != IPPROTO_ESP
                 || info.get(SA_MODE) != XFRM_MODE_TRANSPORT
                 || Integer.compareUnsigned(spi, Spi.MIN) < 0) {
             return Optional.empty();
         }
         Association association = new Association(
-                address(info, SA_SOURCE),
-                address(info, SA_DESTINATION),
+                address(info, SA_SOURCE, octets),
+                address(info, SA_DESTINATION, octets),
                 new Spi(spi),
                 info.getInt(SA_REQ_ID),
                 limits(info, SA_LIMITS));
@@ -129,7 +129,7 @@ final class XfrmCodec {
                 new InstalledAssociation(association, info.getLong(SA_USAGE), info.getLong(SA_USAGE + Long.BYTES)));
     }
 
-    /** Reads the expiry of an association; empty for other messages. */
+    /** Reads the expiry of an association over IPv4; empty for other messages. */
     static Optional<XfrmExpiry> readExpiry(NetlinkMessage message) {
         if (message.type() != XFRM_MSG_EXPIRE) {
             return Optional.empty();
@@ -137,6 +137,7 @@ final class XfrmCodec {
         ByteBuffer payload = message.payload();
         ByteBuffer expire = struct(payload, USERSA_INFO + 1, "xfrm_user_expire");
         return readAssociation(payload)
+                .filter(installed -> installed.association().sender() instanceof Inet4Address)
                 .map(installed -> new XfrmExpiry.Reached(installed.association(), expire.get(EXPIRE_HARD) != 0));
     }
 
@@ -147,7 +148,7 @@ final class XfrmCodec {
         zeros(body, POLICY_PRIORITY - body.length());
         // The policy with the lowest priority number applies. The kernel chooses the index.
         int prefixes = policy.source().prefixLength() + policy.destination().prefixLength();
-        body.putU32(BOTH_PREFIXES - prefixes).putU32(0);
+        body.putU32(2 * Network.bits(policy.source().first()) - prefixes).putU32(0);
         body.putU8(policy.direction().number());
         zeros(body, USERPOLICY_INFO - body.length());
         return body.bytes(XFRMA_TMPL, template(policy));
@@ -155,12 +156,12 @@ final class XfrmCodec {
 
     private static ByteBuffer template(Policy policy) {
         AttributeWriter template = new AttributeWriter();
-        address(template, policy.destination().address());
+        address(template, policy.destination().first());
         // No SPI: any association with the request id matches, so a new one is used as soon as it exists.
         template.putU32(0).putU8(IPPROTO_ESP);
         zeros(template, 3);
-        template.putU16(AF_INET).putU16(0);
-        address(template, policy.source().address());
+        template.putU16(family(policy.source().first())).putU16(0);
+        address(template, policy.source().first());
         template.putU32(policy.reqId()).putU8(XFRM_MODE_TRANSPORT).putU8(0);
         template.putU8(policy.optional() ? 1 : 0).putU8(0);
         return template.putU32(ANY_ALGORITHM)
@@ -178,7 +179,7 @@ final class XfrmCodec {
         return body;
     }
 
-    /** A policy of our kind: UDP to one port, over IPv4, with one template. */
+    /** A policy of our kind: UDP to one port, with one template. */
     static Optional<Policy> readPolicy(ByteBuffer payload) {
         ByteBuffer info = struct(payload, USERPOLICY_INFO, "xfrm_userpolicy_info");
         Optional<Direction> direction = direction(info.get(POLICY_DIRECTION));
@@ -195,19 +196,22 @@ final class XfrmCodec {
                 || template.get(TMPL_PROTOCOL) != IPPROTO_ESP) {
             return Optional.empty();
         }
+        int octets = addressOctets(info.getShort(SELECTOR_FAMILY));
         return Optional.of(new Policy(
                 direction.get(),
-                new Network(address(info, SELECTOR_SOURCE), info.get(SELECTOR_PREFIXES + 1)),
-                new Network(address(info, 0), info.get(SELECTOR_PREFIXES)),
+                new Network(
+                        address(info, SELECTOR_SOURCE, octets), Byte.toUnsignedInt(info.get(SELECTOR_PREFIXES + 1))),
+                new Network(address(info, 0, octets), Byte.toUnsignedInt(info.get(SELECTOR_PREFIXES))),
                 Short.toUnsignedInt(bigEndian(info).getShort(SELECTOR_PORT)),
                 template.get(TMPL_OPTIONAL) != 0,
                 template.getInt(TMPL_REQ_ID)));
     }
 
     private static boolean selectsOnePort(ByteBuffer selector) {
-        return Short.toUnsignedInt(selector.getShort(SELECTOR_FAMILY)) == AF_INET
-                && Network.isPrefixLength(selector.get(SELECTOR_PREFIXES))
-                && Network.isPrefixLength(selector.get(SELECTOR_PREFIXES + 1))
+        int bits = addressOctets(selector.getShort(SELECTOR_FAMILY)) * Byte.SIZE;
+        return bits > 0
+                && Byte.toUnsignedInt(selector.get(SELECTOR_PREFIXES)) <= bits
+                && Byte.toUnsignedInt(selector.get(SELECTOR_PREFIXES + 1)) <= bits
                 && selector.get(SELECTOR_PROTOCOL) == IPPROTO_UDP
                 && selector.getShort(SELECTOR_PORT + 2) == (short) WHOLE_PORT;
     }
@@ -219,10 +223,10 @@ final class XfrmCodec {
     }
 
     private static void selector(AttributeWriter body, Policy policy) {
-        address(body, policy.destination().address());
-        address(body, policy.source().address());
+        address(body, policy.destination().first());
+        address(body, policy.source().first());
         body.putBe16(policy.destinationPort()).putBe16(WHOLE_PORT).putU32(0);
-        body.putU16(AF_INET);
+        body.putU16(family(policy.source().first()));
         body.putU8(policy.destination().prefixLength()).putU8(policy.source().prefixLength());
         body.putU8(IPPROTO_UDP);
         zeros(body, SELECTOR - SELECTOR_PROTOCOL - 1);
@@ -253,19 +257,28 @@ final class XfrmCodec {
         return Duration.ofSeconds(number < 0 ? 0 : number);
     }
 
-    private static void address(AttributeWriter body, Inet4Address address) {
+    private static void address(AttributeWriter body, InetAddress address) {
         body.putBytes(padded(address));
     }
 
-    private static byte[] padded(Inet4Address address) {
+    private static byte[] padded(InetAddress address) {
         return Arrays.copyOf(address.getAddress(), ADDRESS);
     }
 
-    private static Inet4Address address(ByteBuffer info, int at) {
-        byte[] octets = new byte[4];
+    private static int family(InetAddress address) {
+        return address instanceof Inet4Address ? AF_INET : AF_INET6;
+    }
+
+    /** Zero for other families than those of IP. */
+    private static int addressOctets(int family) {
+        return family == AF_INET ? Integer.BYTES : family == AF_INET6 ? ADDRESS : 0;
+    }
+
+    private static InetAddress address(ByteBuffer info, int at, int length) {
+        byte[] octets = new byte[length];
         info.get(at, octets);
         try {
-            return (Inet4Address) InetAddress.getByAddress(octets);
+            return length == ADDRESS ? Inet6Address.getByAddress(null, octets, -1) : InetAddress.getByAddress(octets);
         } catch (UnknownHostException e) {
             throw new AssertionError(e);
         }

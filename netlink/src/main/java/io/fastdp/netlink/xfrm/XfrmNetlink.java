@@ -17,6 +17,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.TableSocket;
 import java.io.Closeable;
+import java.net.Inet4Address;
 import java.util.List;
 
 /**
@@ -40,6 +41,13 @@ public final class XfrmNetlink implements Closeable {
 
     /** ESP associations in transport mode over IPv4, made by any program. */
     public List<InstalledAssociation> associations() throws NetlinkException {
+        return allAssociations().stream()
+                .filter(each -> each.association().sender() instanceof Inet4Address)
+                .toList();
+    }
+
+    /** The same over IPv4 and IPv6. */
+    public List<InstalledAssociation> allAssociations() throws NetlinkException {
         return socket.dump(
                 new TableSocket.Query<>(
                         "list security associations", XFRM_MSG_GETSA, XFRM_MSG_NEWSA, XfrmCodec::readAssociation),
@@ -73,6 +81,13 @@ public final class XfrmNetlink implements Closeable {
 
     /** Policies for UDP over IPv4 to one port, made by any program. */
     public List<Policy> policies() throws NetlinkException {
+        return allPolicies().stream()
+                .filter(each -> each.source().first() instanceof Inet4Address)
+                .toList();
+    }
+
+    /** The same over IPv4 and IPv6. */
+    public List<Policy> allPolicies() throws NetlinkException {
         return socket.dump(
                 new TableSocket.Query<>(
                         "list IPsec policies", XFRM_MSG_GETPOLICY, XFRM_MSG_NEWPOLICY, XfrmCodec::readPolicy),

@@ -132,14 +132,31 @@ class XfrmGoldenTest {
     }
 
     @Test
+    void policyOfIpv6HasWholeAddressesAndItsFamily() throws UnknownHostException {
+        Policy policy = new Policy(
+                Direction.IN,
+                new Network(InetAddress.getByName("fd00::1"), 128),
+                Network.ANY_IPV6,
+                6784,
+                true,
+                0x66647001);
+        String octets = hex(XfrmCodec.policy(policy));
+
+        assertThat(at(octets, 0, 32)).isEqualTo("00".repeat(16) + "fd" + "00".repeat(14) + "01");
+        assertThat(at(octets, 40, 4)).isEqualTo("0a00" + "0080");
+        assertThat(XfrmCodec.readPolicy(ByteBuffer.wrap(bytes(XfrmCodec.policy(policy)))))
+                .contains(policy);
+    }
+
+    @Test
     void objectsOfOtherKindsAreLeftOut() {
         byte[] tunnel = bytes(XfrmCodec.association(ASSOCIATION, key()));
         tunnel[214] = 1;
-        byte[] sixth = bytes(XfrmCodec.policy(POLICY));
-        sixth[40] = 10;
+        byte[] unknown = bytes(XfrmCodec.policy(POLICY));
+        unknown[40] = 28;
 
         assertThat(XfrmCodec.readAssociation(ByteBuffer.wrap(tunnel))).isEmpty();
-        assertThat(XfrmCodec.readPolicy(ByteBuffer.wrap(sixth))).isEmpty();
+        assertThat(XfrmCodec.readPolicy(ByteBuffer.wrap(unknown))).isEmpty();
     }
 
     @Test

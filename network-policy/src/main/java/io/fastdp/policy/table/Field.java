@@ -15,6 +15,8 @@ public enum Field {
     IPV6_DESTINATION_BEGIN(FieldType.PROTOCOL, PacketField.network(24, 1)),
     /** The type of service of IPv4; its bits can be changed by {@link RuleAction.Label}. */
     IPV4_SERVICE(FieldType.PROTOCOL, PacketField.network(1, 1)),
+    /** The first two octets of IPv6, with the traffic class in their middle. */
+    IPV6_SERVICE(FieldType.PORT, PacketField.network(0, 2)),
     /** EtherType of a frame on a bridge: IPv4, IPv6, ARP. */
     ETHER_TYPE(FieldType.PORT, PacketField.ETHER_TYPE),
     /** The sender's IPv4 address; the rule must also match ARP. */

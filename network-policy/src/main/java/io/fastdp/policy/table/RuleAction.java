@@ -29,8 +29,14 @@ public sealed interface RuleAction {
      */
     record Reset(Field destination) implements RuleAction {}
 
-    /** Sets or clears {@link #LABEL} in the packet, which must be IPv4, and goes on to the next rule. */
-    record Label(boolean set) implements RuleAction {}
+    /** Sets or clears {@link #LABEL} in a field, the packet's type of service or traffic class, and goes on to the next rule. */
+    record Label(Field service, boolean set) implements RuleAction {
+
+        /** The bit as it lies in such a field. */
+        public static int bit(Field service) {
+            return service == Field.IPV6_SERVICE ? LABEL << 4 : LABEL;
+        }
+    }
 
     /**
      * The lowest bit of the code point in the type of service (RFC 2474), which no standard service with priority over

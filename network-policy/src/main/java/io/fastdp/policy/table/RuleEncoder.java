@@ -53,7 +53,10 @@ public final class RuleEncoder {
             return canReset ? builder.resetTcp(reset.destination() == Field.IPV4_DESTINATION) : builder.drop();
         }
         if (action instanceof RuleAction.Label label) {
-            return builder.serviceBits(RuleAction.LABEL, label.set()).goOn();
+            return (label.service() == Field.IPV6_SERVICE
+                            ? builder.trafficClassBits(RuleAction.LABEL, label.set())
+                            : builder.serviceBits(RuleAction.LABEL, label.set()))
+                    .goOn();
         }
         return builder.count(((RuleAction.Count) action).counter()).goOn();
     }
@@ -76,7 +79,9 @@ public final class RuleEncoder {
         boolean ipv4 = all.contains(Field.IPV4_SOURCE)
                 || all.contains(Field.IPV4_DESTINATION)
                 || all.contains(Field.IPV4_SERVICE);
-        boolean ipv6 = all.contains(Field.IPV6_SOURCE) || all.contains(Field.IPV6_DESTINATION);
+        boolean ipv6 = all.contains(Field.IPV6_SOURCE)
+                || all.contains(Field.IPV6_DESTINATION)
+                || all.contains(Field.IPV6_SERVICE);
         if (!ipv4 && !ipv6) {
             return;
         }

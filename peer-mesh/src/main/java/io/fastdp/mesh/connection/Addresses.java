@@ -1,5 +1,7 @@
 package io.fastdp.mesh.connection;
 
+import io.netty.util.NetUtil;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -7,8 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Socket addresses as text: {@code ip:port}. */
+/** Socket addresses as text: {@code ip:port}, with an address of IPv6 in brackets. */
 public final class Addresses {
+
+    private static final int LONGEST = 53;
+
     private Addresses() {}
 
     /** {@code ip:port}; {@code :port} for a wildcard, as the original prints it; a name that has no address as it is. */
@@ -17,10 +22,25 @@ public final class Addresses {
             return address.getHostString() + ":" + address.getPort();
         }
         boolean wildcard = address.getAddress().isAnyLocalAddress();
-        return (wildcard ? "" : address.getAddress().getHostAddress()) + ":" + address.getPort();
+        return (wildcard ? "" : host(address.getAddress())) + ":" + address.getPort();
     }
 
-    /** The address in a peer's description, or null if it is no IPv4 address with a port (text of a remote). */
+    private static String host(InetAddress address) {
+        return address instanceof Inet6Address
+                ? "[" + NetUtil.toAddressString(address) + "]"
+                : address.getHostAddress();
+    }
+
+    /** Whether the text is an address of IPv6, without brackets and port. */
+    public static boolean isIpv6(String text) {
+        try {
+            return text.contains(":") && Subnet.literal(text) instanceof Inet6Address;
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** The address in a peer's description, or null if it is no IP address with a port (text of a remote). */
     static @Nullable InetSocketAddress parse(String text) {
         return parse(text, new HashMap<>());
     }
@@ -28,7 +48,7 @@ public final class Addresses {
     /** The same, where {@code hosts} keeps the hosts that were parsed. */
     static @Nullable InetSocketAddress parse(String text, Map<String, InetAddress> hosts) {
         int colon = text.lastIndexOf(':');
-        if (colon < 0 || text.length() > 21) {
+        if (colon < 0 || text.length() > LONGEST) {
             return null;
         }
         try {
@@ -39,7 +59,11 @@ public final class Addresses {
             String host = text.substring(0, colon);
             InetAddress address = hosts.get(host);
             if (address == null) {
-                address = Subnet.literal(host);
+                boolean brackets = host.startsWith("[") && host.endsWith("]");
+                if (brackets != host.contains(":")) {
+                    return null;
+                }
+                address = Subnet.literal(brackets ? host.substring(1, host.length() - 1) : host);
                 hosts.put(host, address);
             }
             return new InetSocketAddress(address, port);

@@ -3,11 +3,14 @@ package io.fastdp.mesh.connection;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,7 @@ public final class ConnectionMaker {
     private final Map<String, DirectPeer> direct = new LinkedHashMap<>();
     private final Map<InetSocketAddress, Target> targets = new LinkedHashMap<>();
     private int port;
+    private Predicate<InetAddress> hasRoute = address -> true;
 
     public ConnectionMaker(Settings settings, RandomGenerator random) {
         this.settings = settings;
@@ -77,6 +82,14 @@ public final class ConnectionMaker {
         port = chosen;
     }
 
+    /**
+     * Sets how to ask for routes. A learnt address without one is no target if no connection has its family: in a mesh of both, a peer
+     * with one family reaches the others through peers with both.
+     */
+    public void routesBy(Predicate<InetAddress> question) {
+        hasRoute = question;
+    }
+
     /** Adds direct peers, and resets the retry times of their targets. */
     public void connect(Collection<DirectPeer> peers, boolean replace) {
         if (replace) {
@@ -90,6 +103,26 @@ public final class ConnectionMaker {
                 targets.remove(address);
             }
         }
+    }
+
+    /**
+     * Moves a direct peer whose dial has failed to the next of its addresses. That is dialled at once; after the last one, the first is
+     * when the failed one would have been.
+     */
+    public void tryNext(DirectPeer failed, List<InetAddress> all, Duration now) {
+        Target target = targets.get(failed.socketAddress(port));
+        if (all.size() < 2 || target == null || !target.isIdle() || target.isNever()) {
+            return;
+        }
+        // Name servers shuffle their answers.
+        List<InetAddress> turns = all.stream()
+                .sorted(Comparator.comparing((InetAddress each) -> each instanceof Inet6Address)
+                        .thenComparing(InetAddress::getAddress, Arrays::compareUnsigned))
+                .toList();
+        int turn = (turns.indexOf(failed.address()) + 1) % turns.size();
+        DirectPeer next = new DirectPeer(failed.given(), turns.get(turn), failed.port());
+        direct.put(next.given(), next);
+        targets.computeIfAbsent(next.socketAddress(port), address -> target.elsewhere(turn == 0 ? target.due() : now));
     }
 
     /** Forgets direct peers, identified by the given texts. */
@@ -226,15 +259,19 @@ public final class ConnectionMaker {
                 if (other.equals(settings.self()) || snapshot.peers().contains(other)) {
                     continue;
                 }
-                InetSocketAddress address = learntAddress(connection, hosts);
+                InetSocketAddress address = learntAddress(connection.plain(), hosts);
                 boolean another = settings.discovery() && valid.size() < LEARNT_TARGETS;
                 if (address != null
                         && !snapshot.addresses().contains(address)
-                        && (another || valid.containsKey(address))) {
+                        && (valid.containsKey(address) || (another && mayReach(address.getAddress(), snapshot)))) {
                     valid.merge(address, connection.established(), Boolean::logicalOr);
                 }
             }
         }
+    }
+
+    private boolean mayReach(InetAddress address, Snapshot snapshot) {
+        return snapshot.families().contains(address.getClass()) || hasRoute.test(address);
     }
 
     private @Nullable InetSocketAddress learntAddress(ConnectionSummary connection, Map<String, InetAddress> hosts) {
@@ -307,12 +344,14 @@ public final class ConnectionMaker {
         return dials;
     }
 
-    private record Snapshot(Set<PeerName> peers, Set<InetSocketAddress> addresses, Set<InetAddress> inbound) {
+    private record Snapshot(
+            Set<PeerName> peers, Set<InetSocketAddress> addresses, Set<InetAddress> inbound, Set<Class<?>> families) {
         static Snapshot of(Collection<Live> live) {
-            Snapshot result = new Snapshot(new HashSet<>(), new HashSet<>(), new LinkedHashSet<>());
+            Snapshot result = new Snapshot(new HashSet<>(), new HashSet<>(), new LinkedHashSet<>(), new HashSet<>());
             for (Live connection : live) {
                 result.peers.add(connection.remote());
                 result.addresses.add(connection.address());
+                result.families.add(connection.address().getAddress().getClass());
                 if (!connection.outbound()) {
                     result.inbound.add(connection.address().getAddress());
                 }

@@ -1,6 +1,7 @@
 package io.fastdp.mesh.connection;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
@@ -41,5 +42,10 @@ public interface MeshTransport extends AutoCloseable {
 
         /** It failed; {@code text} is for example {@code dial tcp :0->192.0.2.16:6783: connect: connection refused} */
         void onDialFailed(String text);
+    }
+
+    /** Whether this host has a route to an address. Does not block, and sends nothing. */
+    default boolean hasRoute(InetAddress address) {
+        return true;
     }
 }

@@ -1,10 +1,16 @@
 package io.fastdp.mesh.connection;
 
 import java.net.InetAddress;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Turns host names into addresses without holding up the mesh loop. Thread-safe. */
 public interface NameResolver {
-    /** Completes with an IPv4 address, or exceptionally with the resolver's error. Literals complete at once. */
+    /** Completes with an address, or exceptionally with the resolver's error. Literals complete at once. */
     CompletionStage<InetAddress> resolve(String host);
+
+    /** The same with all addresses of the host, at least one; they are tried in turn. */
+    default CompletionStage<List<InetAddress>> resolveAll(String host) {
+        return resolve(host).thenApply(List::of);
+    }
 }

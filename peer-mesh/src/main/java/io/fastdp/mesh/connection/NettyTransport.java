@@ -24,7 +24,10 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -133,6 +136,16 @@ public final class NettyTransport implements MeshTransport {
                         listener.onDialFailed(what + ConnectErrors.text(connected.cause()));
                     }
                 });
+    }
+
+    @Override
+    public boolean hasRoute(InetAddress address) {
+        try (DatagramChannel probe = DatagramChannel.open()) {
+            probe.connect(new InetSocketAddress(address, 1));
+            return true;
+        } catch (IOException | UnsupportedAddressTypeException e) {
+            return false;
+        }
     }
 
     private ByteStream adopt(SocketChannel channel) {

@@ -1,56 +1,68 @@
 package io.fastdp.mesh.connection;
 
+import io.netty.util.NetUtil;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An IPv4 subnet whose addresses we trust: links to it run in clear if the remote trusts us too (mesh protocol,
+ * A subnet whose addresses we trust: links to it run in clear if the remote trusts us too (mesh protocol,
  * section 7). Immutable.
  *
- * @param address any address of the subnet, as a number
- * @param prefixLength 0..32
+ * @param member any address of the subnet
+ * @param prefixLength 0..32, for IPv6 0..128
  * @param text as given, for people
  */
-public record Subnet(int address, int prefixLength, String text) {
-    private static final Pattern CIDR = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})/(\\d{1,2})");
+public record Subnet(InetAddress member, int prefixLength, String text) {
+
+    private static final Pattern CIDR = Pattern.compile("([^/]+)/(\\d{1,3})");
+    private static final Pattern IPV4 = Pattern.compile("(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})\\.(\\d{1,3})");
+    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]+");
 
     public Subnet {
-        if (prefixLength < 0 || prefixLength > 32) {
+        if (prefixLength < 0 || prefixLength > member.getAddress().length * Byte.SIZE) {
             throw new IllegalArgumentException("invalid CIDR address: " + text);
         }
     }
 
-    /** Parses {@code 10.0.0.0/8}. */
+    /** @param address any address of an IPv4 subnet, as a number */
+    public Subnet(int address, int prefixLength, String text) {
+        this(ipv4(address), prefixLength, text);
+    }
+
+    /** Parses {@code 10.0.0.0/8} or {@code fd00::/8}. */
     public static Subnet parse(String cidr) {
         Matcher matcher = CIDR.matcher(cidr);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("invalid CIDR address: " + cidr);
         }
-        int address = 0;
-        for (int group = 1; group <= 4; group++) {
-            int octet = Integer.parseInt(matcher.group(group));
-            if (octet > 255) {
-                throw new IllegalArgumentException("invalid CIDR address: " + cidr);
-            }
-            address = (address << 8) | octet;
+        try {
+            return new Subnet(literal(matcher.group(1)), Integer.parseInt(matcher.group(2)), cidr);
+        } catch (UnknownHostException e) {
+            throw new IllegalArgumentException("invalid CIDR address: " + cidr, e);
         }
-        return new Subnet(address, Integer.parseInt(matcher.group(5)), cidr);
     }
 
-    /** Whether the address lies in the subnet; an IPv6 address never does. */
+    /** The member of an IPv4 subnet as a number; throws {@link IllegalStateException} for IPv6. */
+    public int address() {
+        if (!(member instanceof Inet4Address)) {
+            throw new IllegalStateException(text + " is no IPv4 subnet");
+        }
+        return ByteBuffer.wrap(member.getAddress()).getInt();
+    }
+
+    /** Whether the address lies in the subnet; one of the other family never does. */
     public boolean contains(InetAddress candidate) {
-        if (!(candidate instanceof Inet4Address)) {
-            return false;
+        byte[] ours = member.getAddress();
+        byte[] theirs = candidate.getAddress();
+        boolean same = ours.length == theirs.length;
+        for (int bit = 0; same && bit < prefixLength; bit++) {
+            same = ((ours[bit / Byte.SIZE] ^ theirs[bit / Byte.SIZE]) & (0x80 >> (bit % Byte.SIZE))) == 0;
         }
-        int number = 0;
-        for (byte octet : candidate.getAddress()) {
-            number = (number << 8) | (octet & 0xff);
-        }
-        int mask = prefixLength == 0 ? 0 : -1 << (32 - prefixLength);
-        return (number & mask) == (address & mask);
+        return same;
     }
 
     @Override
@@ -58,17 +70,33 @@ public record Subnet(int address, int prefixLength, String text) {
         return text;
     }
 
-    /** Parses an IPv4 literal without asking a resolver. */
+    /** Parses an address of either family without asking a resolver. */
     static InetAddress literal(String text) throws UnknownHostException {
+        Matcher matcher = IPV4.matcher(text);
+        if (!matcher.matches()) {
+            byte[] octets = IPV6.matcher(text).matches() ? NetUtil.createByteArrayFromIpAddressString(text) : null;
+            if (octets == null) {
+                throw new UnknownHostException(text);
+            }
+            return InetAddress.getByAddress(octets);
+        }
+        int address = 0;
+        for (int group = 1; group <= 4; group++) {
+            int octet = Integer.parseInt(matcher.group(group));
+            if (octet > 255) {
+                throw new UnknownHostException(text);
+            }
+            address = (address << 8) | octet;
+        }
+        return ipv4(address);
+    }
+
+    private static InetAddress ipv4(int address) {
         try {
-            Subnet host = parse(text + "/32");
-            int number = host.address();
             return InetAddress.getByAddress(
-                    new byte[] {(byte) (number >>> 24), (byte) (number >>> 16), (byte) (number >>> 8), (byte) number});
-        } catch (IllegalArgumentException e) {
-            UnknownHostException failure = new UnknownHostException(text);
-            failure.initCause(e);
-            throw failure;
+                    ByteBuffer.allocate(Integer.BYTES).putInt(address).array());
+        } catch (UnknownHostException e) {
+            throw new AssertionError("four octets are an address", e);
         }
     }
 }

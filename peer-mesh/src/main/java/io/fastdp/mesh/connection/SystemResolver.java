@@ -1,18 +1,35 @@
 package io.fastdp.mesh.connection;
 
-import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The machine's own resolver, each look-up on a short-lived thread because it may block for seconds. */
 public final class SystemResolver implements NameResolver {
     @Override
     public CompletionStage<InetAddress> resolve(String host) {
         CompletableFuture<InetAddress> result = new CompletableFuture<>();
+        var unused = resolveAll(host).whenComplete((all, error) -> {
+            if (error == null) {
+                result.complete(all.get(0));
+            } else {
+                result.completeExceptionally(error);
+            }
+        });
+        return result;
+    }
+
+    /** Those of IPv4 come first, since every peer has overlays for it. */
+    @Override
+    public CompletionStage<List<InetAddress>> resolveAll(String host) {
+        CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
         try {
-            result.complete(Subnet.literal(host));
+            result.complete(List.of(Subnet.literal(host)));
             return result;
         } catch (UnknownHostException noLiteral) {
             Thread thread = new Thread(() -> lookUp(host, result), "fastdp-resolve");
@@ -22,15 +39,13 @@ public final class SystemResolver implements NameResolver {
         }
     }
 
-    private static void lookUp(String host, CompletableFuture<InetAddress> result) {
+    private static void lookUp(String host, CompletableFuture<List<InetAddress>> result) {
         try {
-            for (InetAddress address : InetAddress.getAllByName(host)) {
-                if (address instanceof Inet4Address) {
-                    result.complete(address);
-                    return;
-                }
-            }
-            result.completeExceptionally(new UnknownHostException("lookup " + host + ": no IPv4 address"));
+            result.complete(Stream.of(InetAddress.getAllByName(host))
+                    .distinct()
+                    .sorted(Comparator.comparing(address -> address instanceof Inet6Address))
+                    .toList());
+
         } catch (UnknownHostException e) {
             UnknownHostException worded = new UnknownHostException("lookup " + host + ": no such host");
             worded.initCause(e);

@@ -32,6 +32,14 @@ final class Target {
         this.met = met;
     }
 
+    /** A target at another address of the same name, which goes on with this one's pauses. */
+    Target elsewhere(Duration at) {
+        Target next = new Target(at, false);
+        next.interval = interval;
+        next.error = error;
+        return next;
+    }
+
     State state() {
         return state;
     }

@@ -11,6 +11,28 @@ import io.fastdp.mesh.peer.PeerName;
  * @param established whether the describing peer's overlay works in this direction
  */
 public record ConnectionSummary(PeerName remote, String address, boolean outbound, boolean established) {
+
+    private static final String DIALLED = "to ";
+    private static final String ACCEPTED = "from ";
+
+    /**
+     * The form in which descriptions have a connection. One by IPv6 is inbound there, with its direction before the address: Weave Net
+     * would dial every other text, and has no overlay for IPv6.
+     */
+    public ConnectionSummary described() {
+        return address.startsWith("[")
+                ? new ConnectionSummary(remote, (outbound ? DIALLED : ACCEPTED) + address, false, established)
+                : this;
+    }
+
+    /** Undoes {@link #described}. */
+    public ConnectionSummary plain() {
+        boolean dialled = address.startsWith(DIALLED);
+        return dialled || address.startsWith(ACCEPTED)
+                ? new ConnectionSummary(remote, address.substring(address.indexOf(' ') + 1), dialled, established)
+                : this;
+    }
+
     ConnectionSummary asEstablished() {
         return new ConnectionSummary(remote, address, outbound, true);
     }

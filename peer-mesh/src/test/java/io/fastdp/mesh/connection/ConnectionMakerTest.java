@@ -97,6 +97,43 @@ class ConnectionMakerTest {
     }
 
     @Test
+    void connectionsByIpv6AreDescribedAsInboundAndDialledWhereARouteLeads() {
+        ConnectionSummary dialled = new ConnectionSummary(THIRD, "[fd00::3]:7000", true, true);
+        PeerDescription other = new PeerDescription(
+                PeerSummary.placeholder(OTHER),
+                List.of(
+                        dialled.described(),
+                        new ConnectionSummary(PeerName.of(4), "[fd00::4]:45678", false, true).described()));
+        List<ConnectionMaker.Live> live = List.of(new ConnectionMaker.Live(OTHER, at("10.0.0.2", 6783), true));
+        ConnectionMaker without = maker(true, 0);
+        without.routesBy(address -> false);
+
+        assertThat(other.connections()).noneMatch(ConnectionSummary::outbound);
+        assertThat(dialled.described().plain()).isEqualTo(dialled);
+        assertThat(maker.evaluate(START, List.of(other), live, 1))
+                .map(ConnectionMaker.Dial::address)
+                .containsExactlyInAnyOrder(at("fd00::3", 7000), at("fd00::4", 6783));
+        assertThat(without.evaluate(START, List.of(other), live, 1)).isEmpty();
+    }
+
+    @Test
+    void addressesOfANameAreTriedAtOnceAndThenAfterAPause() {
+        List<InetAddress> all = List.of(ip("fd00::2"), ip("10.0.0.2"));
+        maker.connect(List.of(new DirectPeer("node", ip("10.0.0.2"), OptionalInt.empty())), false);
+
+        for (String address : List.of("10.0.0.2", "fd00::2")) {
+            assertThat(evaluate(START)).map(ConnectionMaker.Dial::address).containsExactly(at(address, 6783));
+            maker.failed(at(address, 6783), START, "no");
+            maker.tryNext(new DirectPeer("node", ip(address), OptionalInt.empty()), all, START);
+        }
+
+        assertThat(evaluate(START)).isEmpty();
+        assertThat(evaluate(START.plusSeconds(10)))
+                .map(ConnectionMaker.Dial::address)
+                .containsExactly(at("10.0.0.2", 6783));
+    }
+
+    @Test
     void connectionLimitIsCheckedBeforeDialling() {
         ConnectionMaker limited = maker(true, 2);
         limited.connect(

@@ -16,14 +16,19 @@ class SubnetTest {
         "10.0.0.0/8, 11.0.0.0, false",
         "192.168.7.9/24, 192.168.7.1, true",
         "255.255.255.255/32, 255.255.255.254, false",
-        "1.2.3.4/0, 200.1.1.1, true"
+        "1.2.3.4/0, 200.1.1.1, true",
+        "fd00:1::/33, fd00:1:7fff::1, true",
+        "fd00:1::/33, fd00:1:8000::1, false",
+        "::/0, 10.0.0.1, false",
+        "0.0.0.0/0, fd00::1, false"
     })
     void containsItsAddresses(String subnet, String address, boolean contained) throws UnknownHostException {
         assertThat(Subnet.parse(subnet).contains(Subnet.literal(address))).isEqualTo(contained);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "10.0.0.0", "10.0.0/8", "10.0.0.256/8", "10.0.0.0/33", "a.b.c.d/8", "::/0"})
+    @ValueSource(
+            strings = {"", "10.0.0.0", "10.0.0/8", "10.0.0.256/8", "10.0.0.0/33", "a.b.c.d/8", "::/129", "fd00:::/8"})
     void refusesAnInvalidSubnet(String text) {
         assertThatThrownBy(() -> Subnet.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -37,6 +42,8 @@ class SubnetTest {
         assertThat(Addresses.parse("host:6783")).isNull();
         assertThat(Addresses.parse("10.0.0.1:0")).isNull();
         assertThat(Addresses.parse("10.0.0.1:99999")).isNull();
-        assertThat(Addresses.parse("[::1]:6783")).isNull();
+        assertThat(Addresses.parse("[::1]:6783")).hasToString("/[0:0:0:0:0:0:0:1]:6783");
+        assertThat(Addresses.parse("::1:6783")).isNull();
+        assertThat(Addresses.parse("[10.0.0.1]:6783")).isNull();
     }
 }

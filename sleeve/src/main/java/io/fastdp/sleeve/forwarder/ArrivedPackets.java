@@ -38,12 +38,13 @@ final class ArrivedPackets {
                     batch.memory(),
                     batch.offset(packet),
                     batch.length(packet),
-                    batch.address(packet),
+                    batch.high(packet),
+                    batch.low(packet),
                     batch.port(packet));
         }
     }
 
-    void accept(NativeMemory memory, int start, int length, int ip, int port) {
+    void accept(NativeMemory memory, int start, int length, long high, long low, int port) {
         state.counts().packetIn(length);
         ByteBuffer bytes = memory.bytes();
         int end = start + length;
@@ -55,7 +56,7 @@ final class ArrivedPackets {
             reader.read(bytes, start + link.headerLength(), end);
             while (reader.next()) {
                 state.counts().frameIn();
-                frame(link, memory, ip, port);
+                frame(link, memory, high, low, port);
             }
             if (reader.isMalformed()) {
                 state.counts().complain(SleeveDrop.MALFORMED, link.peer());
@@ -78,7 +79,7 @@ final class ArrivedPackets {
         return false;
     }
 
-    private void frame(SleeveLink link, NativeMemory memory, int ip, int port) {
+    private void frame(SleeveLink link, NativeMemory memory, long high, long low, int port) {
         long source = reader.source();
         long destination = reader.destination();
         if (reader.isRunt()) {
@@ -86,11 +87,11 @@ final class ArrivedPackets {
         } else if (reader.isSpecial()) {
             if (source == link.peer() && destination == state.self()) {
                 SpecialFrame.read(memory.bytes(), reader.offset(), reader.length())
-                        .ifPresent(frame -> paths.receive(link, frame, new UdpAddress(ip, port)));
+                        .ifPresent(frame -> paths.receive(link, frame, new UdpAddress(high, low, port)));
             } else {
                 state.counts().drop(SleeveDrop.MISPLACED);
             }
-        } else if (!link.isFrom(ip, port)) {
+        } else if (!link.isFrom(high, low, port)) {
             state.counts().drop(SleeveDrop.ELSEWHERE);
         } else if (source == state.self()) {
             state.counts().drop(SleeveDrop.LOOP);

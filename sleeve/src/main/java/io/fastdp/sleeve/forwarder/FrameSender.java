@@ -23,7 +23,7 @@ final class FrameSender {
     private final SleeveListener listener;
     private final InnerFragments fragments = new InnerFragments();
     private final NativeMemory part = NativeMemory.ofNetworkOrder(1 << 16);
-    private final NativeMemory answer = NativeMemory.ofNetworkOrder(TooBigAnswer.LONGEST);
+    private final NativeMemory answer = NativeMemory.ofNetworkOrder(TooBigAnswer.LONGEST_OF_IPV6);
 
     FrameSender(SleeveState state, PacketOutbox outbox, LocalDelivery delivery, SleeveListener listener) {
         this.state = state;
@@ -56,7 +56,7 @@ final class FrameSender {
             state.counts().drop(SleeveDrop.NO_PATH);
             return true;
         }
-        switch (SendChoice.of(frame, offset, length, path, broadcast)) {
+        switch (SendChoice.forEither(frame, offset, length, path, broadcast)) {
             case DF_CHANNEL -> add(link.outlet(true), source, destination, frame, offset, length);
             case OTHER_CHANNEL -> add(link.outlet(false), source, destination, frame, offset, length);
             case FRAGMENT -> {
@@ -66,7 +66,10 @@ final class FrameSender {
             }
             case ANSWER -> {
                 state.counts().drop(SleeveDrop.TOO_BIG);
-                answer(source, destination, TooBigAnswer.write(frame, offset, length, path.mtu(), answer.bytes(), 0));
+                answer(
+                        source,
+                        destination,
+                        TooBigAnswer.writeForEither(frame, offset, length, path.mtu(), answer.bytes(), 0));
                 return false;
             }
             case DROP -> state.counts().drop(SleeveDrop.TOO_BIG);

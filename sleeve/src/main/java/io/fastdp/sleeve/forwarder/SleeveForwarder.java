@@ -34,7 +34,7 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
     /**
      * Opens the sockets in the calling thread's network namespace; {@link #start} comes next.
      *
-     * @param local the address to receive and send packets; 0 for all addresses of this host
+     * @param local the address to receive and send packets; 0 for all IPv4 addresses of this host, or {@link UdpAddress#any}
      * @param capture the device that receives containers' frames, see {@link FrameSocket}
      * @param captureName for errors
      * @param clock time since some moment; never goes back

@@ -81,9 +81,9 @@ final class SleeveLink {
      * Whether a frame from this address may be the peer's. Sealed ones may come from any address, as only the peer can
      * make them; others only from the path's remote address.
      */
-    boolean isFrom(int ip, int port) {
+    boolean isFrom(long high, long low, int port) {
         UdpAddress remote = view().remote();
-        return opener != null || (remote.ip() == ip && remote.port() == port);
+        return opener != null || (remote.low() == low && remote.high() == high && remote.port() == port);
     }
 
     /** Octets before the first frame of a packet. */

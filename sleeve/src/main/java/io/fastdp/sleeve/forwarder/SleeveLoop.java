@@ -124,7 +124,7 @@ final class SleeveLoop implements Runnable {
             outbox.flush();
             for (SleeveLink link : packetSender.takeRefused()) {
                 paths.tooBig(
-                        link, sockets.packets().pathMtu(link.view().remote().ip()));
+                        link, sockets.packets().pathMtu(link.view().remote().host()));
             }
         }
         if (state.now().compareTo(nextStatistics) >= 0) {

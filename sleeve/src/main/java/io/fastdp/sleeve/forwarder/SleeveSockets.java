@@ -21,7 +21,7 @@ record SleeveSockets(FrameSocket frames, UdpSocket packets, PacketPoll poll) imp
     static SleeveSockets open(UdpAddress local, LinkIndex capture, String captureName) throws NetlinkException {
         FrameSocket frames = FrameSocket.open(capture, captureName, RECEIVE_BYTES);
         try {
-            UdpSocket packets = UdpSocket.open(local.ip(), local.port(), RECEIVE_BYTES);
+            UdpSocket packets = UdpSocket.open(local.host(), local.port(), RECEIVE_BYTES);
             try {
                 return new SleeveSockets(frames, packets, PacketPoll.open(frames, packets));
             } catch (NetlinkException | RuntimeException | Error e) {

@@ -60,7 +60,7 @@ final class UdpSender implements PacketSender {
         UdpAddress to = outlet.link.view().remote();
         for (int packet = outlet.first; packet != Outlet.NONE; packet = outbox.following(packet)) {
             owners[queue.count()] = outlet.link;
-            queue.add(outbox.memory(), outbox.offset(packet), outbox.length(packet), to.ip(), to.port());
+            queue.add(outbox.memory(), outbox.offset(packet), outbox.length(packet), to.high(), to.low(), to.port());
             counts.packetOut(outbox.length(packet));
         }
     }

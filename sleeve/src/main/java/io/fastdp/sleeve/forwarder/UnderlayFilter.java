@@ -27,7 +27,7 @@ final class UnderlayFilter {
 
     private static final int NAME_END = NAME + Integer.BYTES;
 
-    /** Most peers that fit into the filter program; with more of them, all packets are accepted. */
+    /** Most peers that fit into the filter program; one with IPv6 counts twice. With more, all packets are accepted. */
     private static final int MOST_NAMES = SocketFilter.MOST / 24;
 
     private static final SocketFilter ACCEPT_ALL =
@@ -84,7 +84,10 @@ final class UnderlayFilter {
     }
 
     static SocketFilter program(List<Wanted> wanted) {
-        if (wanted.size() > MOST_NAMES) {
+        long ofIpv6 = wanted.stream()
+                .filter(peer -> peer.addresses().stream().anyMatch(UdpAddress::isIpv6))
+                .count();
+        if (wanted.size() + ofIpv6 > MOST_NAMES) {
             return ACCEPT_ALL;
         }
         SocketFilter.Writer program = new SocketFilter.Writer();
@@ -97,7 +100,7 @@ final class UnderlayFilter {
                 for (UdpAddress address : peer.addresses()) {
                     nextAddress = program.accept()
                             .requireHalf(UDP_SOURCE_PORT, address.port(), nextAddress)
-                            .requireSource(address.ip(), nextAddress)
+                            .requireSource(address.host(), nextAddress)
                             .here();
                 }
             }

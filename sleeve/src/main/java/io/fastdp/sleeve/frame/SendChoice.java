@@ -40,4 +40,16 @@ public enum SendChoice {
         }
         return broadcast ? DROP : ANSWER;
     }
+
+    /**
+     * Like {@link #of}, and a packet of IPv6 that is too large is answered, so that its sender does not depend on fragments. On a path
+     * below the least MTU of IPv6 the stack fragments it.
+     */
+    public static SendChoice forEither(ByteBuffer frame, int start, int length, PathView path, boolean broadcast) {
+        boolean answered = length > path.mtu() + PacketFormat.ETHERNET_HEADER
+                && !broadcast
+                && path.mtu() >= InnerIpv6.LEAST_MTU
+                && InnerIpv6.isIn(frame, start, length);
+        return answered ? ANSWER : of(frame, start, length, path, broadcast);
+    }
 }

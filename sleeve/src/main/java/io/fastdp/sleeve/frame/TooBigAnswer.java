@@ -25,6 +25,9 @@ public final class TooBigAnswer {
             + LONGEST_IP_HEADER
             + QUOTED_DATA;
 
+    /** The most octets of an answer to a packet of IPv6. */
+    public static final int LONGEST_OF_IPV6 = PacketFormat.ETHERNET_HEADER + InnerIpv6.LEAST_MTU;
+
     private TooBigAnswer() {}
 
     /**
@@ -65,5 +68,18 @@ public final class TooBigAnswer {
         out.put(icmp + ICMP_HEADER, frame, header, quoted);
         InnerIpv4.putChecksum(out, icmp, icmpLength, icmp + Short.BYTES);
         return total;
+    }
+
+    /**
+     * Like {@link #write}, and answers a packet of IPv6, too.
+     *
+     * @param out has {@link #LONGEST_OF_IPV6} octets from {@code to} on
+     */
+    public static int writeForEither(ByteBuffer frame, int start, int length, int mtu, ByteBuffer out, int to) {
+        if (!InnerIpv6.isIn(frame, start, length)) {
+            return write(frame, start, length, mtu, out, to);
+        }
+        out.put(to, frame, start + MAC, MAC).put(to + MAC, frame, start, MAC);
+        return InnerIpv6.writeTooBig(frame, start, length, mtu, out, to);
     }
 }

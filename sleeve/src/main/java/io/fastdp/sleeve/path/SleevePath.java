@@ -193,8 +193,9 @@ public final class SleevePath {
 
     /** A packet on the channel with DF was refused as too big; the stack knows this MTU of the path. */
     public List<PathEffect> onTooBig(int pathMtu, Duration now) {
-        if (isAlive() && pathMtu >= Math.max(LEAST_PATH_MTU, overhead + 1)) {
-            if (search.onLocalLimit(pathMtu - overhead, now)) {
+        int around = overhead + (remote.current().isIpv6() ? PacketFormat.MORE_BY_IPV6 : 0);
+        if (isAlive() && pathMtu >= Math.max(LEAST_PATH_MTU, around + 1)) {
+            if (search.onLocalLimit(pathMtu - around, now)) {
                 onVerified(now);
             }
             advanceSearch(now);

@@ -27,6 +27,9 @@ public final class PacketFormat {
     /** IPv4 header without options, and UDP header. */
     public static final int IP_AND_UDP = 20 + 8;
 
+    /** By how much the header of IPv6 is longer. */
+    public static final int MORE_BY_IPV6 = 20;
+
     private PacketFormat() {}
 
     /** The overhead around the inner IP packet on the underlay, including the IPv4 header: 62, sealed 86. */

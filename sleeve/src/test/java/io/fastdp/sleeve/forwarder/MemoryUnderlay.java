@@ -164,7 +164,7 @@ final class MemoryUnderlay {
         /** A packet arrives. */
         void receive(byte[] payload, UdpAddress from) {
             received.bytes().put(0, payload);
-            arrived.accept(received, 0, payload.length, from.ip(), from.port());
+            arrived.accept(received, 0, payload.length, from.high(), from.low(), from.port());
         }
 
         private void finish() {
@@ -194,7 +194,7 @@ final class MemoryUnderlay {
             Node receiver = requireNonNull(nodes.get(to.ip() & 0xff));
             int length = box.length(packet);
             receiver.received.bytes().put(0, box.memory().bytes(), box.offset(packet), length);
-            receiver.arrived.accept(receiver.received, 0, length, address.ip(), address.port());
+            receiver.arrived.accept(receiver.received, 0, length, address.high(), address.low(), address.port());
         }
 
         private void depart(Outlet outlet, byte[] payload) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.sleeve.path.PathView;
 import io.fastdp.sleeve.path.UdpAddress;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +42,44 @@ class SendChoiceTest {
         PathView path = new PathView(REMOTE, MTU, 1472, false);
 
         assertThat(choose(TestFrames.ofType(type, length), path, false)).isEqualTo(SendChoice.OTHER_CHANNEL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1438, 1438, false, OTHER_CHANNEL",
+        "1438, 1439, false, ANSWER",
+        "1438, 1439, true, OTHER_CHANNEL",
+        "1279, 1439, false, OTHER_CHANNEL"
+    })
+    void largePacketOfIpv6IsAnsweredIfItsSenderCanShrinkIt(int mtu, int length, boolean broadcast, SendChoice choice) {
+        ByteBuffer frame = TestFrames.ofType(0x86dd, 14 + length);
+
+        assertThat(SendChoice.forEither(frame, 0, frame.capacity(), new PathView(REMOTE, mtu, 1472, false), broadcast))
+                .isEqualTo(choice);
+    }
+
+    @Test
+    void answerOfIpv6ComesFromTheDestinationWithTheMtuAndARightChecksum() {
+        ByteBuffer frame = TestFrames.ofType(0x86dd, 1514)
+                .put(22, (byte) 0xfd)
+                .put(37, (byte) 1)
+                .put(38, (byte) 0xfd)
+                .put(53, (byte) 2);
+        ByteBuffer out = ByteBuffer.allocate(TooBigAnswer.LONGEST_OF_IPV6);
+
+        assertThat(TooBigAnswer.writeForEither(frame, 0, 1514, MTU, out, 0)).isEqualTo(14 + 1280);
+
+        assertThat(HexFormat.of().formatHex(out.array(), 0, 56))
+                .isEqualTo("020000000001" + "020000000002" + "86dd" + "60000000" + "04d83a40" + "fd" + "00".repeat(14)
+                        + "02" + "fd" + "00".repeat(14) + "01" + "0200");
+        assertThat(out.getInt(58)).isEqualTo(MTU);
+        int pseudoHeader = 1240 + 58;
+        assertThat((pseudoHeader
+                                + IntStream.range(11, out.capacity() / 2)
+                                        .map(word -> out.getChar(2 * word))
+                                        .sum())
+                        % 0xffff)
+                .isZero();
     }
 
     @Test

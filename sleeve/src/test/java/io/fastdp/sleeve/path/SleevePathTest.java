@@ -12,9 +12,7 @@ import io.fastdp.sleeve.path.PathEffect.RemoteMoved;
 import io.fastdp.sleeve.path.PathEffect.SendControl;
 import io.fastdp.sleeve.path.PathEffect.SendSpecial;
 import io.fastdp.sleeve.wire.SpecialFrame;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -318,13 +316,15 @@ class SleevePathTest {
     }
 
     @Test
-    void onlyIpv4AddressesAreAccepted() throws UnknownHostException {
-        InetSocketAddress ipv6 = new InetSocketAddress(InetAddress.getByAddress(new byte[16]), 6783);
+    void addressesOfBothFamiliesAreAcceptedAndNamesAreNot() {
+        InetSocketAddress ipv6 = new InetSocketAddress("fd00::a0a:1", 6783);
 
         assertThat(UdpAddress.of(new InetSocketAddress("10.10.0.1", 6783)))
                 .isEqualTo(REMOTE)
                 .hasToString("10.10.0.1:6783");
-        assertThatThrownBy(() -> UdpAddress.of(ipv6)).isInstanceOf(IllegalArgumentException.class);
+        assertThat(UdpAddress.of(ipv6)).isNotEqualTo(REMOTE).hasToString("[fd00::a0a:1]:6783");
+        assertThatThrownBy(() -> UdpAddress.of(InetSocketAddress.createUnresolved("node", 6783)))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     private static Duration at(long millis) {

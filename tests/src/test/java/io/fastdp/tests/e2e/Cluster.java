@@ -29,9 +29,14 @@ final class Cluster implements AutoCloseable {
 
     /** The same on an underlay that carries packets of at most {@code mtu} bytes. */
     static Cluster start(int mtu, int size, String... flags) {
+        return start(Lab.open(mtu), size, flags);
+    }
+
+    /** The same in a lab, which is closed with it. */
+    static Cluster start(Lab lab, int size, String... flags) {
         boolean encrypts = Stream.of(flags).anyMatch(flag -> flag.startsWith("--password="));
         return start(
-                new Cluster(Lab.open(mtu), size, flags),
+                new Cluster(lab, size, flags),
                 cluster -> cluster.launchAll(encrypts ? Environment.encryptedOverlay() : "fastdp"));
     }
 

@@ -34,11 +34,14 @@ final class DockerNode {
     private final Node node;
     private final Path folder;
     private final List<Node> peers;
+    private final List<String> flags;
     private Running first;
     private Running daemon;
     private Agent agent;
 
-    DockerNode(Node node, List<Node> peers) throws IOException {
+    /** @param flags of the agent, beside the usual ones */
+    DockerNode(Node node, List<Node> peers, String... flags) throws IOException {
+        this.flags = List.of(flags);
         this.node = node;
         this.peers = peers;
         this.folder = node.lab().directory(node.name());
@@ -135,6 +138,7 @@ final class DockerNode {
                 "--docker-api=unix:///var/run/docker.sock",
                 "--no-dns=false",
                 "--ipalloc-init=consensus=" + peers.size()));
+        command.addAll(flags);
         peers.forEach(peer -> command.add(peer.address()));
         agent = Agent.of(node, start("agent", command.toArray(String[]::new)));
     }

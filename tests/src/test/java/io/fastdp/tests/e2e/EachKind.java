@@ -7,21 +7,34 @@ import java.util.stream.IntStream;
 
 /**
  * One mesh with a node of each kind, and a pod on each: a datapath, VXLAN devices, sleeve, and Weave Net's router if
- * {@value OriginalRouter#VARIABLE} names it.
+ * {@value OriginalRouter#VARIABLE} names it and the nodes have IPv4.
  */
 final class EachKind implements AutoCloseable {
     private static final List<String> NAMES = List.of("datapath", "VXLAN devices", "sleeve", "Weave Net");
     private static final List<String> FLAGS = List.of("--no-fastdp=false", "--no-openvswitch", "--no-fastdp");
     private static final int SLEEVE = 2;
 
-    private final Lab lab = Lab.open();
+    private final Lab lab;
     private final List<Agent> agents = new ArrayList<>();
     private final List<TestPod> pods = new ArrayList<>();
+
+    EachKind() {
+        this(Lab.Underlay.IPV4);
+    }
+
+    EachKind(Lab.Underlay underlay) {
+        lab = Lab.open(underlay);
+    }
 
     /** Returns when each connection has the overlay that its two ends allow. */
     void start(List<String> flags) {
         Environment.requireKernel();
-        int size = System.getenv().getOrDefault(OriginalRouter.VARIABLE, "").isEmpty() ? FLAGS.size() : NAMES.size();
+        int size = lab.underlay() == Lab.Underlay.IPV6
+                        || System.getenv()
+                                .getOrDefault(OriginalRouter.VARIABLE, "")
+                                .isEmpty()
+                ? FLAGS.size()
+                : NAMES.size();
         List<Node> nodes = IntStream.rangeClosed(1, size).mapToObj(lab::node).toList();
         for (int kind = 0; kind < size; kind++) {
             Node node = nodes.get(kind);

@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes of every kind in one mesh, on a kernel that has openvswitch and ESP. Each test starts three agents in user-mode Linux. */
 class EachKindE2eIT {
-    private final EachKind mesh = new EachKind();
+    private final EachKind mesh = new EachKind(underlay());
+
+    Lab.Underlay underlay() {
+        return Lab.Underlay.IPV4;
+    }
 
     @AfterEach
     void close() {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * ICMP echo requests that a pod has sent and received, and answers that it got, by its kernel's counters: they hold on a busy machine,
+ * Echo requests of both versions of IP that a pod has sent and received, and answers that it got, by its kernel's counters: they hold on a busy machine,
  * where {@code ping} may look too late.
  */
 record Echoes(long sent, long received, long answers) {
@@ -20,12 +20,20 @@ record Echoes(long sent, long received, long answers) {
                     .toList();
             List<String> names = List.of(icmp.get(0).split(" ", -1));
             String[] values = icmp.get(1).split(" ", -1);
+            List<String> ofIpv6 = inside.call(() -> Files.readAllLines(Path.of("/proc/thread-self/net/snmp6")));
             return new Echoes(
-                    Long.parseLong(values[names.indexOf("OutEchos")]),
-                    Long.parseLong(values[names.indexOf("InEchos")]),
-                    Long.parseLong(values[names.indexOf("InEchoReps")]));
+                    Long.parseLong(values[names.indexOf("OutEchos")]) + counter(ofIpv6, "Icmp6OutEchos"),
+                    Long.parseLong(values[names.indexOf("InEchos")]) + counter(ofIpv6, "Icmp6InEchos"),
+                    Long.parseLong(values[names.indexOf("InEchoReps")]) + counter(ofIpv6, "Icmp6InEchoReplies"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static long counter(List<String> lines, String name) {
+        return lines.stream()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> Long.parseLong(line.substring(name.length()).strip()))
+                .sum();
     }
 }

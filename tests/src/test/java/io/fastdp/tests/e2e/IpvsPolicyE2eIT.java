@@ -11,4 +11,9 @@ class IpvsPolicyE2eIT {
     void policiesSeeThePodBehindAServiceByIpvs() throws IOException {
         ServicePolicyE2eIT.assertPoliciesSeeThePod(KubeProxy::ipvs);
     }
+
+    @Test
+    void policiesSeeThePodBehindAServiceOfIpv6ByIpvs() throws IOException {
+        ServicePolicyE2eIT.assertPoliciesSeeThePod(KubeProxy::ipvs, true);
+    }
 }

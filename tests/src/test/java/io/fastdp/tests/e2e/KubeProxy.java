@@ -1,5 +1,6 @@
 package io.fastdp.tests.e2e;
 
+import com.google.common.net.HostAndPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -167,16 +168,18 @@ final class KubeProxy {
     /** The mode {@code ipvs}: addresses of services are the node's, whose load balancer sends packets on. */
     static void ipvs(Node node, List<Service> services) {
         prepare(node);
+        boolean ipv6 = node.lab().underlay() == Lab.Underlay.IPV6;
         List<String> servers = new ArrayList<>();
         List<String> devices = new ArrayList<>(List.of("link add kube-ipvs0 type dummy"));
-        List<String> loops = new ArrayList<>(List.of("create KUBE-LOOP-BACK hash:ip,port,ip"));
+        List<String> loops =
+                new ArrayList<>(List.of("create KUBE-LOOP-BACK hash:ip,port,ip family " + (ipv6 ? "inet6" : "inet")));
         for (Service each : services) {
-            devices.add("address add %s/32 dev kube-ipvs0".formatted(each.address()));
+            devices.add("address add %s dev kube-ipvs0".formatted(each.address()));
             for (String protocol : PROTOCOLS) {
-                String server = " -%c %s:%d ".formatted(protocol.charAt(0), each.address(), PORT);
+                String server = " -%c %s ".formatted(protocol.charAt(0), HostAndPort.fromParts(each.address(), PORT));
                 servers.add("-A" + server + "-s rr");
                 for (TestPod pod : each.pods()) {
-                    servers.add("-a" + server + "-r %s:%d -m".formatted(pod.address(), TARGET));
+                    servers.add("-a" + server + "-r %s -m".formatted(HostAndPort.fromParts(pod.address(), TARGET)));
                     loops.add("add KUBE-LOOP-BACK %s,%s:%d,%1$s".formatted(pod.address(), protocol, TARGET));
                 }
             }
@@ -187,7 +190,7 @@ final class KubeProxy {
                 .orFail();
         feed(node, "ipset restore", String.join("\n", loops));
         String loop = "-A KUBE-POSTROUTING -m set --match-set KUBE-LOOP-BACK dst,dst,src -j MASQUERADE";
-        feed(node, "iptables-restore --noflush", NAT.formatted(loop));
+        feed(node, (ipv6 ? "ip6tables" : "iptables") + "-restore --noflush", NAT.formatted(loop));
     }
 
     /** The mode {@code nftables}: maps lead to the chain of a service, and from there to that of a pod. */
@@ -223,7 +226,8 @@ final class KubeProxy {
 
     /** As any node is; its own programs reach services by the default route. */
     private static void prepare(Node node) {
-        node.run("sysctl", "-qw", "net.ipv4.ip_forward=1").orFail();
+        node.run("sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
+                .orFail();
         Lab.ip("-n %s route replace default via %s", node, node.lab().ownAddress());
     }
 

@@ -30,7 +30,7 @@ final class KubernetesNode implements Closeable {
 
     private static final String CONFIG = "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"type\":\"weave-net\"}";
     private static final Pattern BUSY = Pattern.compile("\"code\":11,.* busy");
-    private static final Pattern ADDRESS = Pattern.compile("\"address\":\"([0-9./]+)\"");
+    private static final Pattern ADDRESS = Pattern.compile("\"address\":\"([0-9a-f:./]+)\"");
 
     private final Lab lab;
     private final FakeApiServer api;
@@ -39,7 +39,11 @@ final class KubernetesNode implements Closeable {
     private int containers;
 
     KubernetesNode() throws IOException {
-        lab = Lab.open();
+        this(Lab.Underlay.IPV4);
+    }
+
+    KubernetesNode(Lab.Underlay underlay) throws IOException {
+        lab = Lab.open(underlay);
         api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0);
         node = lab.node(1);
         api.putNode(node.name(), node.address());

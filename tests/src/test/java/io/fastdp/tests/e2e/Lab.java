@@ -7,7 +7,6 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,11 +37,20 @@ final class Lab implements Connector.Ends, AutoCloseable {
 
     private final Path directory;
     private final int mtu;
+    private final Underlay underlay;
     private final Map<Integer, Node> nodes = new LinkedHashMap<>();
     private final List<String> namespaces = new ArrayList<>();
     private final List<Running> started = new ArrayList<>();
 
-    private Lab(Path directory, int mtu) {
+    /** The versions of IP by which a node reaches others; one that has both is known by IPv4. */
+    enum Underlay {
+        IPV4,
+        IPV6,
+        BOTH
+    }
+
+    private Lab(Path directory, int mtu, Underlay underlay) {
+        this.underlay = underlay;
         this.directory = directory;
         this.mtu = mtu;
     }
@@ -53,10 +61,18 @@ final class Lab implements Connector.Ends, AutoCloseable {
 
     /** A lab whose underlay carries packets of at most {@code mtu} bytes. */
     static Lab open(int mtu) {
+        return open(mtu, Underlay.IPV4);
+    }
+
+    static Lab open(Underlay underlay) {
+        return open(1500, underlay);
+    }
+
+    static Lab open(int mtu, Underlay underlay) {
         Environment.requireRoot();
         SharedPair.Network.close();
         try {
-            Lab lab = new Lab(Files.createTempDirectory("fastdp-e2e"), mtu);
+            Lab lab = new Lab(Files.createTempDirectory("fastdp-e2e"), mtu, underlay);
             ip(List.of("link add " + UNDERLAY + QUIET_BRIDGE, "link set %s mtu %d up".formatted(UNDERLAY, mtu)));
             return lab;
         } catch (IOException e) {
@@ -64,13 +80,22 @@ final class Lab implements Connector.Ends, AutoCloseable {
         }
     }
 
-    /** Node {@code number} (1..): {@code node01} at 172.17.0.11, and so on; made when first asked for. */
+    /** Node {@code number} (1..): {@code node01} at 172.17.0.11 or fd00:17::11, and so on; made when first asked for. */
     Node node(int number) {
-        return nodes.computeIfAbsent(number, this::addNode);
+        return node(number, underlay);
     }
 
-    private Node addNode(int number) {
-        Node node = new Node(this, number);
+    /** The same with other versions of IP than the lab's. */
+    Node node(int number, Underlay own) {
+        return nodes.computeIfAbsent(number, any -> addNode(number, own));
+    }
+
+    Underlay underlay() {
+        return underlay;
+    }
+
+    private Node addNode(int number, Underlay own) {
+        Node node = new Node(this, number, own);
         String port = node.underlayPort();
         addNamespace(
                 node.name(),
@@ -80,8 +105,11 @@ final class Lab implements Connector.Ends, AutoCloseable {
             LinkIndex link = route.links().get("eth0").orElseThrow().index();
             route.links().setMtu(link, mtu);
             route.links().setUp(link);
-            return route.addresses()
-                    .add(new InterfaceAddress(link, new IpPrefix(InetAddress.getByName(node.address()), 16)));
+            if (own != Underlay.IPV6) {
+                route.addresses().add(new InterfaceAddress(link, IpPrefix.parse(node.address() + "/16")));
+            }
+            return own != Underlay.IPV4
+                    && route.addresses().addUnique(new InterfaceAddress(link, IpPrefix.parse(node.ipv6() + "/64")));
         });
         return node;
     }
@@ -108,8 +136,17 @@ final class Lab implements Connector.Ends, AutoCloseable {
 
     /** An address of this process on the underlay, at which the nodes reach it. */
     String ownAddress() {
+        if (underlay == Underlay.IPV6) {
+            return ownIpv6();
+        }
         ip("addr replace 172.17.0.1/24 dev %s", UNDERLAY);
         return "172.17.0.1";
+    }
+
+    /** The same of IPv6. */
+    String ownIpv6() {
+        ip("addr replace fd00:17::1/64 dev %s nodad", UNDERLAY);
+        return "fd00:17::1";
     }
 
     /** From now on these two do not reach each other on the underlay; with all others they still do. */

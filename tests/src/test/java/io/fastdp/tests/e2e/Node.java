@@ -31,9 +31,11 @@ final class Node {
 
     private final Lab lab;
     private final int number;
+    private final Lab.Underlay underlay;
     private final List<TestPod> pods = new ArrayList<>();
 
-    Node(Lab lab, int number) {
+    Node(Lab lab, int number, Lab.Underlay underlay) {
+        this.underlay = underlay;
         this.lab = lab;
         this.number = number;
     }
@@ -51,7 +53,11 @@ final class Node {
     }
 
     String address() {
-        return "172.17.0." + (10 + number);
+        return underlay == Lab.Underlay.IPV6 ? ipv6() : "172.17.0." + (10 + number);
+    }
+
+    String ipv6() {
+        return "fd00:17::" + (10 + number);
     }
 
     /** Our end of this node's cable, on the underlay bridge. */

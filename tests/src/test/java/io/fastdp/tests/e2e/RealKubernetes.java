@@ -1,5 +1,6 @@
 package io.fastdp.tests.e2e;
 
+import com.google.common.net.HostAndPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ final class RealKubernetes {
     private static final String ACCESS = """
             apiVersion: v1
             kind: Config
-            clusters: [{name: lab, cluster: {server: "https://%s:6443", insecure-skip-tls-verify: true}}]
+            clusters: [{name: lab, cluster: {server: "https://%s", insecure-skip-tls-verify: true}}]
             users: [{name: admin, user: {token: admin}}]
             contexts: [{name: lab, context: {cluster: lab, user: admin}}]
             current-context: lab
@@ -30,20 +31,28 @@ final class RealKubernetes {
 
     private final Path programs = Environment.kubernetes();
     private final Lab lab;
+    private final String proxyMode;
     private final Path home;
     private final Path access;
     private final List<Running> servers = new ArrayList<>();
     private final List<WorkerNode> nodes = new ArrayList<>();
 
-    private RealKubernetes(Lab lab) throws IOException {
+    private RealKubernetes(Lab lab, String proxyMode) throws IOException {
+        this.proxyMode = proxyMode;
         this.lab = lab;
         home = lab.directory("kubernetes");
-        access = Files.writeString(home.resolve("access"), ACCESS.formatted(lab.ownAddress()));
+        access = Files.writeString(
+                home.resolve("access"), ACCESS.formatted(HostAndPort.fromParts(lab.ownAddress(), 6443)));
     }
 
     /** Starts a cluster whose nodes have the images of fastdp and {@link PauseImage}, but no network for pods. */
     static RealKubernetes start(Lab lab, int size) throws IOException {
-        RealKubernetes kubernetes = new RealKubernetes(lab);
+        return start(lab, size, "iptables");
+    }
+
+    /** The same with a mode of kube-proxy. Services have the versions of IP that the lab has. */
+    static RealKubernetes start(Lab lab, int size, String proxyMode) throws IOException {
+        RealKubernetes kubernetes = new RealKubernetes(lab, proxyMode);
         kubernetes.startApiServer();
         List<Path> images = List.of(OciImage.archive(), PauseImage.create(kubernetes.home));
         for (int number = 1; number <= size; number++) {
@@ -56,7 +65,7 @@ final class RealKubernetes {
                 () -> kubernetes.attempt("get", "--raw=/readyz").succeeded());
         kubernetes.startControllers();
         for (WorkerNode node : kubernetes.nodes) {
-            node.join(kubernetes.programs, kubernetes.access);
+            node.join(kubernetes.programs, kubernetes.access, proxyMode);
         }
         for (WorkerNode node : kubernetes.nodes) {
             kubernetes.await("create", "node", node.toString());
@@ -76,7 +85,12 @@ final class RealKubernetes {
                 "--token-auth-file=" + tokens,
                 "--authorization-mode=RBAC",
                 "--allow-privileged",
-                "--service-cluster-ip-range=10.96.0.0/16",
+                "--service-cluster-ip-range="
+                        + switch (lab.underlay()) {
+                            case IPV4 -> "10.96.0.0/16";
+                            case IPV6 -> "fd00:96::/112";
+                            case BOTH -> "10.96.0.0/16,fd00:96::/112";
+                        },
                 "--service-account-issuer=https://kubernetes.default.svc",
                 "--service-account-signing-key-file=" + key,
                 "--service-account-key-file=" + key);
@@ -168,7 +182,7 @@ final class RealKubernetes {
     void restart(int number) {
         WorkerNode node = nodes.get(number - 1);
         node.kill();
-        node.join(programs, access);
+        node.join(programs, access, proxyMode);
     }
 
     /** A pod that runs, seen from the lab. */

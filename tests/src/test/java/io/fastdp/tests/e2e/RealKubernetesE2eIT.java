@@ -37,7 +37,7 @@ class RealKubernetesE2eIT {
                 - {name: udp, protocol: UDP, port: %2$d, targetPort: %3$d}
             """.formatted(SERVICE, KubeProxy.PORT, KubeProxy.TARGET);
 
-    private static final String WEB_FOR_CLIENT = """
+    static final String WEB_FOR_CLIENT = """
             apiVersion: networking.k8s.io/v1
             kind: NetworkPolicy
             metadata: {name: web}
@@ -152,7 +152,7 @@ class RealKubernetesE2eIT {
         kubernetes.await("delete", "pod", "-n", "kube-system", "-l", "name=weave-net");
     }
 
-    private static String pod(String name, int node) {
+    static String pod(String name, int node) {
         return POD.formatted(name, "node%02d".formatted(node), PauseImage.NAME);
     }
 }

@@ -20,24 +20,33 @@ class ServicePolicyE2eIT {
     }
 
     static void assertPoliciesSeeThePod(KubeProxy.Mode mode) throws IOException {
-        try (KubernetesNode kubernetes = new KubernetesNode()) {
+        assertPoliciesSeeThePod(mode, false);
+    }
+
+    /** @param ipv6 whether node, pods and services have IPv6 alone */
+    static void assertPoliciesSeeThePod(KubeProxy.Mode mode, boolean ipv6) throws IOException {
+        String services = ipv6 ? "fd00:96::" : "10.96.0.";
+        try (KubernetesNode kubernetes = new KubernetesNode(ipv6 ? Lab.Underlay.IPV6 : Lab.Underlay.IPV4)) {
             kubernetes.isolate(
                     "db",
                     "'ingress':[{'from':[" + KubernetesNode.pods("web") + "],'ports':["
                             + "{'protocol':'TCP','port':8080},{'protocol':'UDP','port':8080}]}]");
             kubernetes.isolate(
-                    "range", "'policyTypes':['Egress'],'egress':[{'to':[{'ipBlock':{'cidr':'10.96.0.0/12'}}]}]");
+                    "range",
+                    "'policyTypes':['Egress'],'egress':[{'to':[{'ipBlock':{'cidr':'" + services
+                            + (ipv6 ? "/112" : "0/12") + "'}}]}]");
             kubernetes.isolate("silent", "'policyTypes':['Egress'],'egress':[]");
             kubernetes.allow("own", "own");
-            kubernetes.launch();
+            kubernetes.launch(
+                    ipv6 ? new String[] {"IPALLOC_RANGE6=" + Ipv6PodsE2eIT.PREFIX, "IPV6_ONLY=1"} : new String[0]);
             kubernetes.awaitEnforced();
             TestPod web = kubernetes.run("web-0");
             TestPod other = kubernetes.run("other-0");
             TestPod range = kubernetes.run("range-0");
-            Service db = new Service("10.96.0.1", kubernetes.run("db-0"));
-            Service free = new Service("10.96.0.2", kubernetes.run("free-0"));
-            Service own = new Service("10.96.0.3", kubernetes.run("own-0"));
-            Service silent = new Service("10.96.0.4", kubernetes.run("silent-0"));
+            Service db = new Service(services + 1, kubernetes.run("db-0"));
+            Service free = new Service(services + 2, kubernetes.run("free-0"));
+            Service own = new Service(services + 3, kubernetes.run("own-0"));
+            Service silent = new Service(services + 4, kubernetes.run("silent-0"));
             mode.serve(kubernetes.node(), List.of(db, free, own, silent));
 
             List<Probe> wrong = new Attempts(kubernetes.lab())

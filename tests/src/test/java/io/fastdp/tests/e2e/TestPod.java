@@ -1,5 +1,7 @@
 package io.fastdp.tests.e2e;
 
+import io.fastdp.netlink.route.InterfaceAddress;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +51,23 @@ final class TestPod {
                 .orFail();
         run("ip", "address", "replace", ipv6() + "/64", "dev", device(), "nodad")
                 .orFail();
+    }
+
+    /** The same pod, known by the IPv6 address that it has under a prefix, such as {@code fd00:32::/64}. */
+    TestPod twin(String prefix) {
+        String address = prefix.substring(0, prefix.indexOf('/')) + address();
+        int length = Integer.parseInt(cidr.substring(cidr.indexOf('/') + 1));
+        return new TestPod(
+                lab, name, IpPrefix.parse(address + "/" + (96 + length)).toString());
+    }
+
+    /** Those of its interface with their lengths, without link-local ones. */
+    List<String> addresses() {
+        return Lab.routing(name, route -> route.addresses().of(link().index())).stream()
+                .map(InterfaceAddress::prefix)
+                .filter(each -> !each.address().isLinkLocalAddress())
+                .map(IpPrefix::toString)
+                .toList();
     }
 
     Path namespace() {

@@ -48,6 +48,12 @@ final class WorkerNode {
     static WorkerNode start(Node node, List<Path> images) {
         // Else a node's own packets to the address of a service have no way to where it is replaced.
         Lab.ip("-n %s route add default via %s", node, node.lab().ownAddress());
+        if (node.lab().underlay() == Lab.Underlay.BOTH) {
+            Lab.ip("-n %s route add default via %s", node, node.lab().ownIpv6());
+        }
+        if (node.lab().underlay() != Lab.Underlay.IPV4) {
+            node.run("sysctl", "-qw", "net.ipv6.conf.all.forwarding=1").orFail();
+        }
         Running parent = node.start(
                 "first-process",
                 "unshare",
@@ -102,7 +108,7 @@ final class WorkerNode {
      * @param programs the folder of the kubelet and kube-proxy
      * @param access how they reach the API server
      */
-    void join(Path programs, Path access) {
+    void join(Path programs, Path access, String proxyMode) {
         imports.forEach(each -> each.await(LIMIT).orFail());
         start(
                 "kubelet",
@@ -110,10 +116,11 @@ final class WorkerNode {
                 "--config=" + write("kubelet.yaml", KUBELET.formatted(SOCKET, controlGroup(node))),
                 "--kubeconfig=" + access,
                 // Else it asks name servers, of which the lab reaches none.
-                "--node-ip=" + node.address());
+                "--node-ip=" + node.address() + (node.lab().underlay() == Lab.Underlay.BOTH ? "," + node.ipv6() : ""));
         start(
                 "kube-proxy",
                 programs.resolve("kube-proxy").toString(),
+                "--proxy-mode=" + proxyMode,
                 "--kubeconfig=" + access,
                 // These are settings of the whole machine.
                 "--conntrack-max-per-core=0",

@@ -1,17 +1,18 @@
-package io.fastdp.odp;
+package io.fastdp.netlink;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 
 /** IP addresses as {@code inet_ntop} prints them. */
-final class InetAddressText {
+public final class InetAddressText {
     private static final int GROUPS = 8;
     private static final int MAPPED_GROUPS = 6;
 
     private InetAddressText() {}
 
-    static String format(byte[] address) {
+    /** Of 4 or 16 octets. */
+    public static String format(byte[] address) {
         return address.length == 4 ? ipv4(address, 0) : ipv6(address);
     }
 
@@ -69,7 +70,7 @@ final class InetAddressText {
      * @param length 4 or 16
      * @throws IllegalArgumentException if the text is anything else
      */
-    static byte[] parse(String text, int length) {
+    public static byte[] parse(String text, int length) {
         return length == 4 ? parseIpv4(text) : parseIpv6(text);
     }
 
@@ -93,7 +94,7 @@ final class InetAddressText {
             throw new IllegalArgumentException("'" + text + "' is not an IPv6 address");
         }
         try {
-            byte[] bytes = InetAddress.getByName(text).getAddress();
+            byte[] bytes = InetAddress.getByName("[" + text + "]").getAddress();
             if (bytes.length == 16) {
                 return bytes;
             }

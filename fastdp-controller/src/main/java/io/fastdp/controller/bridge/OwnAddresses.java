@@ -1,0 +1,84 @@
+package io.fastdp.controller.bridge;
+
+import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.InterfaceAddress;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.Route;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+
+/** The addresses of the bridge itself, of either family. Confined to one thread; blocks on the kernel. */
+record OwnAddresses(RouteNetlink route, Link bridge) {
+
+    /** {@code RTPROT_KERNEL}: the kernel adds such routes with an address, and removes them with it. */
+    private static final int KERNEL = 2;
+
+    /** Adds one, and announces it; returns whether it is new. */
+    boolean add(IpPrefix address) throws IOException {
+        InterfaceAddress own = new InterfaceAddress(bridge.index(), address);
+        if (address.isIpv6()) {
+            InnerEnd.prepareIpv6(bridge.name(), bridge.mtu());
+        } else {
+            LinkSettings.announceAddresses(bridge.name());
+        }
+        boolean added = address.isIpv6()
+                ? route.addresses().addUnique(own)
+                : route.addresses().add(own);
+        if (added) {
+            route.links().setMac(bridge.index(), bridge.mac()); // makes the kernel announce it
+        }
+        return added;
+    }
+
+    /** Restores one, and the route to its network; returns whether either was missing. */
+    boolean restore(IpPrefix address) throws IOException {
+        if (add(address)) {
+            return true;
+        }
+        IpPrefix network = new IpPrefix(address.network(), address.length());
+        boolean isThere = routes(route, address.address()).stream()
+                .anyMatch(each ->
+                        each.destination().equals(network) && each.link().equals(Optional.of(bridge.index())));
+        if (isThere || address.equals(IpPrefix.host(address.address())) || !bridge.isUp()) {
+            return false;
+        }
+        route.routes().add(Route.onLink(network, bridge.index()).withProtocol(KERNEL));
+        return true;
+    }
+
+    void remove(IpPrefix address) throws NetlinkException {
+        route.addresses().delete(new InterfaceAddress(bridge.index(), address));
+    }
+
+    /** The twins that the bridge has of an address, under any prefix. */
+    List<IpPrefix> twins(Cidr address) throws NetlinkException {
+        return InnerEnd.addresses(route, bridge).stream()
+                .filter(each -> Ipv6Range.ipv4Of(each).equals(Optional.of(address)))
+                .toList();
+    }
+
+    /** Moves containers' routes from one gateway to another. */
+    void reroute(InetAddress from, InetAddress to) throws IOException {
+        AttachmentSearch containers = new AttachmentSearch(route);
+        containers.visit(containers.ports(bridge), (port, inside, inner) -> {
+            for (Route each : routes(inside, from)) {
+                if (each.gateway().equals(Optional.of(from))) {
+                    inside.routes().replace(Route.via(each.destination(), to).withProtocol(each.protocol()));
+                }
+            }
+        });
+    }
+
+    private static List<Route> routes(RouteNetlink of, InetAddress like) throws NetlinkException {
+        return like instanceof Inet6Address
+                ? of.routes().listIpv6()
+                : of.routes().list();
+    }
+}

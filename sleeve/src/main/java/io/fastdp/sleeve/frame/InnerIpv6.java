@@ -1,0 +1,54 @@
+package io.fastdp.sleeve.frame;
+
+import io.fastdp.sleeve.wire.PacketFormat;
+import java.nio.ByteBuffer;
+
+/** The IPv6 packet in an Ethernet frame (RFC 8200), read where it lies. */
+final class InnerIpv6 {
+
+    /** No sender makes its packets smaller than this. */
+    static final int LEAST_MTU = 1280;
+
+    private static final short ETHERTYPE = (short) 0x86dd;
+    private static final int HEADER = 40;
+    private static final int PAYLOAD_LENGTH = 4;
+    private static final int NEXT_HEADER = 6;
+    private static final int HOP_LIMIT = 7;
+    private static final int SOURCE = 8;
+    private static final int DESTINATION = 24;
+    private static final int ADDRESS = 16;
+    private static final int ICMP = 58;
+    private static final int ICMP_HEADER = 8;
+    private static final int PACKET_TOO_BIG = 2;
+    private static final int HOPS = 64;
+
+    private InnerIpv6() {}
+
+    static boolean isIn(ByteBuffer frame, int start, int length) {
+        return length >= PacketFormat.ETHERNET_HEADER + HEADER && frame.getShort(start + InnerIpv4.TYPE) == ETHERTYPE;
+    }
+
+    /**
+     * Writes the message "packet too big" (RFC 4443) in the name of the frame's destination, behind the Ethernet header.
+     *
+     * @return octets of the frame with it
+     */
+    static int writeTooBig(ByteBuffer frame, int start, int length, int mtu, ByteBuffer out, int to) {
+        int header = start + PacketFormat.ETHERNET_HEADER;
+        int answer = to + PacketFormat.ETHERNET_HEADER;
+        int icmp = answer + HEADER;
+        int quoted = Math.min(length - PacketFormat.ETHERNET_HEADER, LEAST_MTU - HEADER - ICMP_HEADER) & ~1;
+        int payload = ICMP_HEADER + quoted;
+        out.putShort(to + InnerIpv4.TYPE, ETHERTYPE);
+        out.put(answer + SOURCE, frame, header + DESTINATION, ADDRESS);
+        out.put(answer + DESTINATION, frame, header + SOURCE, ADDRESS);
+        out.putInt(icmp, PACKET_TOO_BIG << 24).putInt(icmp + Integer.BYTES, mtu);
+        out.put(icmp + ICMP_HEADER, frame, header, quoted);
+        // The rest of the pseudo-header stands before the addresses while the sum is taken.
+        out.putInt(answer, payload).putInt(answer + Integer.BYTES, ICMP);
+        InnerIpv4.putChecksum(out, answer, HEADER + payload, icmp + Short.BYTES);
+        out.putInt(answer, 6 << 28).putShort(answer + PAYLOAD_LENGTH, (short) payload);
+        out.put(answer + NEXT_HEADER, (byte) ICMP).put(answer + HOP_LIMIT, (byte) HOPS);
+        return icmp + payload - to;
+    }
+}
