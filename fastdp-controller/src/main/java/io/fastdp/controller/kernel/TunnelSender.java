@@ -29,7 +29,6 @@ public final class TunnelSender implements AutoCloseable {
     void send(ByteBuffer frame, TunnelKey key, int udpPort) throws NetlinkException {
         InetAddress local = key.src();
         if (frame.remaining() > LONGEST) {
-
             return;
         }
         UdpSocket socket = sockets.get(local);

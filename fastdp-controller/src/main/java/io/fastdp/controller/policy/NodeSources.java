@@ -28,7 +28,6 @@ final class NodeSources {
     /** Sets the internal addresses of a node; none if it is gone. */
     void put(String node, Collection<InetAddress> internal) {
         if (internal.isEmpty()) {
-
             listed.remove(node);
         } else {
             listed.put(node, List.copyOf(internal));

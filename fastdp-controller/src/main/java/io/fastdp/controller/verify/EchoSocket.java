@@ -82,7 +82,6 @@ final class EchoSocket implements Closeable {
     }
 
     private PathTest test(List<InetAddress> targets) {
-
         return new PathTest(targets.size(), new PathTest.Sender() {
             @Override
             public void send(int target, int size) throws NetlinkException {
