@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationDocumentTest {
     private static final Path DOCUMENT = Path.of("..", "docs", "configuration.md");
     private static final Pattern FLAG_ROW = Pattern.compile("(?m)^\\| `(--?[A-Za-z0-9-]+)` \\| (off|on|–|`.*?`) \\|");
-    private static final Pattern VARIABLE = Pattern.compile("(?m)^\\* `([A-Z_]+)`: `--([a-z-]+)`");
+    private static final Pattern VARIABLE = Pattern.compile("(?m)^\\* `([A-Z0-9_]+)`: `--([a-z0-9-]+)`");
     private static final Pattern WITHOUT_EFFECT = Pattern.compile("(?ms)^## Flags without effect$(.*?)^## ");
     private static final Pattern LISTED_FLAG = Pattern.compile("`(--?[A-Za-z0-9-]+)`");
 

@@ -122,4 +122,17 @@ class Ipv6UnderlayE2eIT {
             left.awaitTcp(right, cluster::logs);
         }
     }
+
+    @Thorough
+    @Test
+    void doctorNamesTheRuleThatDropsVxlanOfIpv6() {
+        try (Cluster cluster = Cluster.start(Lab.open(Underlay.IPV6), 2)) {
+            String rule = "-A INPUT -p udp -m udp --dport 6784 -j DROP";
+            cluster.node(1).run(("ip6tables-legacy " + rule).split(" ")).orFail();
+
+            assertThat(cluster.node(1).program("doctor").output())
+                    .contains("this host's firewall drops UDP 6784 that comes in", "    " + rule)
+                    .doesNotContain("not seen: what arrives");
+        }
+    }
 }
