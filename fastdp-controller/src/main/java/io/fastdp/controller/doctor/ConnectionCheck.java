@@ -69,7 +69,7 @@ final class ConnectionCheck implements Check {
                 Severity.CRITICAL,
                 "this host's firewall drops " + what + " that " + (rule.incoming() ? "comes in" : "goes out"),
                 "remove the rule, or accept " + what + " before it",
-                rule.place() + ": " + rule.rule());
+                rule.place().isEmpty() ? rule.rule() : rule.place() + ": " + rule.rule());
     }
 
     /** Established, but by sleeve. */
