@@ -58,11 +58,14 @@ class ForgedFramesE2eIT {
     @Thorough
     @Test
     void framesOfAStrangerAreRefusedWhilePeersUseSleeve(Pair pair) throws IOException {
+        byte[] forged = ForgedVxlan.packet(pair, 2, FRAME); // while a flow tells the tunnel id
         pair.moveToSleeve();
 
-        assertThat(received(pair, stranger(pair))).isZero();
+        assertThat(received(pair, stranger(pair), forged)).isZero();
 
         pair.unblockVxlan(Pair.BOTH_WAYS);
+        pair.cluster().agents().forEach(agent -> agent.awaitEstablished("fastdp", 1));
+        pair.cluster().awaitWayTo(pair.right(), pair.cluster().node(1));
     }
 
     @Thorough
@@ -96,23 +99,26 @@ class ForgedFramesE2eIT {
     private static void assertRefused(Pair pair) throws IOException {
         Node node = pair.cluster().node(2);
         long before = node.xfrmErrors(PLAIN_REFUSED);
-        send(pair, stranger(pair));
+        send(pair, stranger(pair), ForgedVxlan.packet(pair, 2, FRAME));
         assertThat(node.xfrmErrors(PLAIN_REFUSED) - before).isEqualTo(FRAMES);
     }
 
     /** How many of some frames from a host arrive in the pod behind the second node. */
     private static int received(Pair pair, Node from) throws IOException {
+        return received(pair, from, ForgedVxlan.packet(pair, 2, FRAME));
+    }
+
+    private static int received(Pair pair, Node from, byte[] forged) throws IOException {
         TestPod pod = pair.right();
         Running capture = pod.start(
                 "capture", "tcpdump", "-n", "-l", "-q", "-i", pod.device(), "ether proto " + ForgedVxlan.ETHER_TYPE);
         Await.until("capture", LIMIT, capture::errors, () -> capture.errors().contains("listening on"));
-        send(pair, from);
+        send(pair, from, forged);
         Await.pause(Duration.ofSeconds(1));
         return Node.packets(capture).size();
     }
 
-    private static void send(Pair pair, Node from) throws IOException {
-        byte[] forged = ForgedVxlan.packet(pair, 2, FRAME);
+    private static void send(Pair pair, Node from, byte[] forged) throws IOException {
         InetAddress to = InetAddress.getByName(pair.cluster().node(2).address());
         try (NetworkNamespace inside = NetworkNamespace.ofPath(from.namespace());
                 DatagramSocket socket = inside.call(() -> new DatagramSocket())) {
