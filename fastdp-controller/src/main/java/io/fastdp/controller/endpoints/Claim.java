@@ -68,7 +68,7 @@ public record Claim(PeerName peer, MacAddress mac, long version, boolean present
     }
 
     private static String inOrder(ImmutableSet<InetAddress> addresses) {
-        return addresses.stream().map(InetAddresses::toAddrString).sorted().collect(Collectors.joining(" "));
+        return addresses.stream().map(InetAddress::getHostAddress).sorted().collect(Collectors.joining(" "));
     }
 
     /** Whether this claim locates the address, rather than one of another peer. */
