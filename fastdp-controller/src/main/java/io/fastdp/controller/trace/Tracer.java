@@ -1,5 +1,6 @@
 package io.fastdp.controller.trace;
 
+import com.google.common.base.Stopwatch;
 import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.trace.FactReader.End;
 import io.fastdp.controller.trace.Facts.Owner;
@@ -21,7 +22,7 @@ public final class Tracer {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final Duration SHORT = Duration.ofSeconds(1);
-    /** That the other node takes to look at itself. */
+    /** That the other node gets to look at itself, beyond what this one took: many rules or a high load slow both down. */
     private static final Duration FOR_READING = Duration.ofSeconds(3);
 
     /** Ports that the kernel gives to no program by itself. */
@@ -102,6 +103,7 @@ public final class Tracer {
      * @throws CannotTraceException an end is unclear, or not here
      */
     public Trace trace(String source, String destination, int protocol, int port) throws IOException {
+        Stopwatch reading = Stopwatch.createStarted();
         try (FactReader reader = new FactReader(agent, usual)) {
             End from = reader.source(source, destination);
             End to = reader.destination(destination, from);
@@ -111,7 +113,9 @@ public final class Tracer {
             // Where it is to be lost nothing need be waited for.
             StepCounters before = reader.counters(facts, false);
             Duration patience = Forecast.of(facts).arrives() == Verdict.STOPS ? SHORT : PATIENCE;
-            CompletableFuture<Optional<FarHalf>> far = CompletableFuture.supplyAsync(() -> ask(facts, probe, patience));
+            Duration forReading = FOR_READING.plus(reading.elapsed());
+            CompletableFuture<Optional<FarHalf>> far =
+                    CompletableFuture.supplyAsync(() -> ask(facts, probe, patience, forReading));
             Proof proof = Proof.send(facts, probe, patience, far::isDone);
             Optional<InetSocketAddress> chosen = proof.translated(question)
                     .filter(server -> !server.equals(facts.target().address()));
@@ -119,7 +123,7 @@ public final class Tracer {
             Facts read = chosen.isPresent() ? reader.read(question, from, to, chosen) : facts;
             Optional<String> lost = from.pod().isPresent() ? proof.lostAnswer() : Optional.empty();
             Facts known = lost.isPresent() ? reader.answeredBy(read, lost.get()) : read;
-            Optional<FarHalf> half = chosen.isPresent() ? askAnew(known) : far.join();
+            Optional<FarHalf> half = chosen.isPresent() ? askAnew(known, forReading) : far.join();
             boolean isTold = half.filter(FarHalf::isTold).isPresent();
             Forecast forecast = Forecast.of(isTold ? known.withoutFarPolicies() : known);
             // What another node would do does not matter where the packet is not to come there.
@@ -145,14 +149,15 @@ public final class Tracer {
      * Asks the node of a pod that was chosen only when the packet was sent. Another one goes to that pod itself, as the service would not
      * choose the same again.
      */
-    private Optional<FarHalf> askAnew(Facts facts) throws IOException {
+    private Optional<FarHalf> askAnew(Facts facts, Duration forReading) throws IOException {
         if (!leaves(facts)) {
             return Optional.empty();
         }
         InetSocketAddress server = facts.target().address();
         ProbePacket probe = probe(new Question(
                 facts.question().source(), server.getAddress(), facts.question().protocol(), server.getPort()));
-        CompletableFuture<Optional<FarHalf>> far = CompletableFuture.supplyAsync(() -> ask(facts, probe, PATIENCE));
+        CompletableFuture<Optional<FarHalf>> far =
+                CompletableFuture.supplyAsync(() -> ask(facts, probe, PATIENCE, forReading));
         Proof.send(facts, probe, PATIENCE, far::isDone);
         return far.join();
     }
@@ -163,7 +168,7 @@ public final class Tracer {
     }
 
     /** Asks the node of the destination, if that is another one and the packet is to come there. */
-    private Optional<FarHalf> ask(Facts facts, ProbePacket probe, Duration patience) {
+    private Optional<FarHalf> ask(Facts facts, ProbePacket probe, Duration patience, Duration forReading) {
         if (!leaves(facts)) {
             return Optional.empty();
         }
@@ -173,7 +178,7 @@ public final class Tracer {
                     facts.agent().owner().map(Owner::name).orElse(""),
                     TraceWitness.KIND,
                     TraceWitness.arguments(facts, probe, patience),
-                    patience.plus(FOR_READING));
+                    patience.plus(forReading));
             return Optional.of(
                     answer.refusal().isPresent()
                             ? FarHalf.silent(node, answer.refusal().get())
