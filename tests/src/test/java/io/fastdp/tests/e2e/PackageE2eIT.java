@@ -29,6 +29,9 @@ class PackageE2eIT {
             List<Path> traces = traces();
 
             assertThat(Systemd.run(node, tools, "dpkg", "--install", file())).contains("makes this host a node");
+            assertThat(completions(node))
+                    .contains("launch", "forget", "verify", "capture", "bundle", "version")
+                    .doesNotContain("list");
             String flags = "--name=" + node.peerName() + " --ipalloc-init=consensus=2";
             assertThat(Systemd.run(node, tools, PROGRAM + "/bootstrap-node", "--flags", flags, other.address()))
                     .contains("started the service fastdp", "the agent runs")
@@ -61,6 +64,13 @@ class PackageE2eIT {
                     peer::log,
                     () -> !peer.http("/status/ipam").output().contains(node.peerName()));
         }
+    }
+
+    /** What bash offers after the name of the program. */
+    private static List<String> completions(Node node) {
+        String script =
+                ". /usr/share/bash-completion/completions/fastdp; COMP_WORDS=(fastdp ''); COMP_CWORD=1; _fastdp; printf '%s\\n' \"${COMPREPLY[@]}\"";
+        return node.run("bash", "-c", script).orFail().output().lines().toList();
     }
 
     private static String file() throws IOException {
