@@ -73,6 +73,45 @@ class BootstrapE2eIT {
         }
     }
 
+    @Thorough
+    @Test
+    void aHostWithIpv6AloneJoins() throws Exception {
+        try (Lab lab = Lab.open(Lab.Underlay.IPV6)) {
+            Node node = lab.node(1);
+            Node other = lab.node(2);
+            String range = "--ipalloc-range6=" + Ipv6PodsE2eIT.PREFIX;
+            Agent peer = other.launch(List.of(), range, "--ipalloc-init=consensus=1");
+            peer.awaitReady();
+            String script = archive(lab).resolve("bootstrap-node").toString();
+            Path tools = Systemd.tools(lab);
+
+            Systemd.run(
+                    node,
+                    tools,
+                    script,
+                    "--flags",
+                    range + " --name=" + node.peerName(),
+                    "[" + other.ipv6() + "]:6783");
+            try {
+                peer.awaitEstablished("fastdp", 1);
+                lab.addNamespace("left");
+                String twin = node.run("fastdp", "attach", "left")
+                        .orFail()
+                        .output()
+                        .lines()
+                        .toList()
+                        .get(1);
+
+                other.pod("right", "10.40.0.5/12")
+                        .twin(Ipv6PodsE2eIT.PREFIX)
+                        .awaitPing(TestPod.existing(lab, "left", twin + "/108"), Systemd::log);
+                assertThat(Systemd.run(node, tools, script)).endsWith("nothing to do\n");
+            } finally {
+                Systemd.run(node, tools, script, "--uninstall");
+            }
+        }
+    }
+
     /** The flags are right, as far as can be known without a start. */
     private static void whatDoesNotComeUpIsTakenBack(Node node, Path tools, Path script, String flags)
             throws IOException {

@@ -82,7 +82,7 @@ final class FirstFrames {
         }
     }
 
-    private static void send(FrameSocket socket, byte[] frame) throws IOException {
+    static void send(FrameSocket socket, byte[] frame) throws IOException {
         NativeMemory memory = NativeMemory.ofNetworkOrder(SLOT);
         memory.bytes().put(0, frame);
         FrameQueue queue = new FrameQueue(1);
@@ -164,7 +164,7 @@ final class FirstFrames {
     }
 
     /** RFC 1071. */
-    private static short checksum(byte[] octets) {
+    static short checksum(byte[] octets) {
         int sum = 0;
         for (int i = 0; i < octets.length; i += 2) {
             sum += (octets[i] & 0xff) << Byte.SIZE | (octets[i + 1] & 0xff);

@@ -122,7 +122,7 @@ class Ipv6PodsE2eIT {
     }
 
     /** A pod with a default route by its host, known by its IPv6 address. */
-    private static TestPod routedPod(Node node, Agent agent) {
+    static TestPod routedPod(Node node, Agent agent) {
         agent.awaitReady();
         node.fastdp("expose", "10.32.0.1/12").orFail();
         TestPod pod = node.pod("pod", "10.32.1.1/12").twin(PREFIX);

@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.threads.Threads;
@@ -59,6 +60,7 @@ final class PlayedCluster implements AutoCloseable {
     private static final int SHORT_ID_BITS = 12;
 
     private final int size;
+    private final Optional<Ipv6Range> ipv6;
     private final InetSocketAddress agent;
     private final NettyTransport transport = NettyTransport.open();
     private final MeshScheduler loop = transport.scheduler();
@@ -67,7 +69,8 @@ final class PlayedCluster implements AutoCloseable {
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
 
     /** To be called in the namespace that the peers are in. */
-    PlayedCluster(Node node, int size, int pods) throws IOException {
+    PlayedCluster(Node node, int size, int pods, Optional<Ipv6Range> ipv6) throws IOException {
+        this.ipv6 = ipv6;
         this.size = size;
         this.agent = new InetSocketAddress(node.address(), MeshConfig.DEFAULT_PORT);
         for (int number = 2; number <= size; number++) {
@@ -242,7 +245,10 @@ final class PlayedCluster implements AutoCloseable {
 
         void announce(int count) {
             pods = count;
-            endpoints.announce(this, LargeMesh.endpoints(number, count));
+            endpoints.announce(
+                    this,
+                    ipv6.map(range -> LargeMesh.endpoints(number, count, range))
+                            .orElseGet(() -> LargeMesh.endpoints(number, count)));
         }
 
         @Override

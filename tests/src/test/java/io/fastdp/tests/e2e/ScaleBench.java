@@ -2,11 +2,14 @@ package io.fastdp.tests.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.route.IpPrefix;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,29 +55,46 @@ class ScaleBench {
     @ParameterizedTest
     @ValueSource(ints = {10, 100, 500})
     void oneAgentAmongPlayedOnes(int size) {
+        amongPlayedOnes(size, Optional.empty());
+    }
+
+    @Test
+    void oneAgentAmongPlayedOnesWithBothFamilies() {
+        amongPlayedOnes(500, Optional.of(new Ipv6Range(IpPrefix.parse(Ipv6PodsE2eIT.PREFIX), false, true)));
+    }
+
+    private static void amongPlayedOnes(int size, Optional<Ipv6Range> ipv6) {
+        String nodes = size + " nodes" + (ipv6.isPresent() ? " of both families" : "");
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            Agent agent = launchFirst(node, size, "--no-fastdp");
+            Agent agent = launchFirst(
+                    node,
+                    size,
+                    "--no-fastdp",
+                    "--ipalloc-range6=" + ipv6.map(range -> range.prefix() + "").orElse(""));
 
-            try (PlayedCluster others = lab.node(2).inside(() -> new PlayedCluster(node, size, PODS))) {
+            try (PlayedCluster others = lab.node(2).inside(() -> new PlayedCluster(node, size, PODS, ipv6))) {
                 Await.until(
                         "all pods",
                         Duration.ofMinutes(3),
                         agent::connections,
                         () -> agent.metric("fastdp_endpoints{where=\"remote\"}") == (size - 1) * PODS);
-                measure(agent, others, size);
-                measurePages(node, size + " nodes: ");
+                measure(agent, others, size, nodes);
+                measurePages(node, nodes + ": ");
                 assertThat(agent.connections().lines().filter(line -> line.contains("established")))
                         .hasSize(size - 1);
             }
         }
     }
 
-    private static Agent launchFirst(Node node, int size, String type) {
+    private static Agent launchFirst(Node node, int size, String... more) {
         String seeds = IntStream.rangeClosed(1, size)
                 .mapToObj(number -> PeerName.of(number).toString())
                 .collect(Collectors.joining(","));
-        Agent agent = node.launch(List.of(), type, "--no-discovery", "--ipalloc-init=seed=" + seeds);
+        Agent agent = node.launch(
+                List.of(),
+                Stream.concat(Stream.of(more), Stream.of("--no-discovery", "--ipalloc-init=seed=" + seeds))
+                        .toArray(String[]::new));
         agent.awaitAnswer();
         return agent;
     }
@@ -86,7 +106,7 @@ class ScaleBench {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = launchFirst(node, size, "--no-openvswitch");
-            try (PlayedCluster others = lab.node(2).inside(() -> new PlayedCluster(node, size, 1))) {
+            try (PlayedCluster others = lab.node(2).inside(() -> new PlayedCluster(node, size, 1, Optional.empty()))) {
                 Await.until("a device for each", Duration.ofMinutes(3), agent::log, () -> {
                     Await.pause(Duration.ofSeconds(2));
                     return entries(node) == size - 1;
@@ -123,8 +143,8 @@ class ScaleBench {
                 .count();
     }
 
-    private static void measure(Agent agent, PlayedCluster others, int size) {
-        String what = size + " nodes with " + PODS + " pods, by sleeve: ";
+    private static void measure(Agent agent, PlayedCluster others, int size, String nodes) {
+        String what = nodes + " with " + PODS + " pods, by sleeve: ";
         Figures.record(Subject.NODES, what + "processor time until all are known", seconds(agent), "s");
         Await.pause(Duration.ofSeconds(15));
         double before = seconds(agent);

@@ -1,7 +1,10 @@
 package io.fastdp.tests.scale;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
@@ -57,5 +60,13 @@ public final class LargeMesh {
                 .collect(Collectors.toMap(
                         address -> MacAddress.of(0x0a58_0000_0000L + address),
                         address -> ImmutableSet.of(InetAddresses.fromInteger(address))));
+    }
+
+    /** The same, each with its twin. */
+    public static Map<MacAddress, ImmutableSet<InetAddress>> endpoints(int peer, int count, Ipv6Range range) {
+        return Map.copyOf(Maps.transformValues(endpoints(peer, count), only -> {
+            Inet4Address address = (Inet4Address) Iterables.getOnlyElement(only);
+            return ImmutableSet.of(address, range.twin(address));
+        }));
     }
 }
