@@ -27,6 +27,11 @@ public final class Sysctl {
         return NET;
     }
 
+    /** Whether the kernel has IPv6 at all. */
+    public static boolean hasIpv6() {
+        return Files.isDirectory(NET.resolve("ipv6"));
+    }
+
     /**
      * Writes a setting if the kernel has it; a kernel without IPv6, for example, lacks all of that.
      *

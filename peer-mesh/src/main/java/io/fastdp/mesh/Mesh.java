@@ -129,6 +129,11 @@ public final class Mesh implements AutoCloseable {
         return DirectPeers.faultOf(peer);
     }
 
+    /** The name or address in {@code host[:port]}, without brackets. */
+    public static String hostOf(String peer) {
+        return DirectPeers.Typed.of(peer).host();
+    }
+
     /** Stops dialling these direct peers, given as to {@link #connect}. Live connections stay. */
     public void forget(Collection<String> peers) {
         List<String> given = List.copyOf(peers);

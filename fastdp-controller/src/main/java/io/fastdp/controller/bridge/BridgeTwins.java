@@ -11,7 +11,6 @@ import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +28,7 @@ final class BridgeTwins {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeTwins.class);
 
     private final Optional<Ipv6Range> range;
-    private final Map<IpPrefix, Exposure> former = new ConcurrentHashMap<>();
+    private final Set<IpPrefix> former = ConcurrentHashMap.newKeySet();
 
     /** Those that the last look found unused; claims may be incomplete for a moment. */
     private Set<IpPrefix> unused = Set.of();
@@ -39,10 +38,10 @@ final class BridgeTwins {
     }
 
     /** Adopts the twins under other prefixes that the bridge has. */
-    void adopt(OwnAddresses bridge, Exposure exposure) throws IOException {
-        bridge.twins(exposure.address()).stream()
-                .filter(each -> !current(exposure.address()).equals(Optional.of(each)))
-                .forEach(each -> former.put(each, exposure));
+    void adopt(OwnAddresses bridge, Cidr address) throws IOException {
+        bridge.twins(address).stream()
+                .filter(each -> !current(address).equals(Optional.of(each)))
+                .forEach(former::add);
     }
 
     /** The twin under the present prefix. */
@@ -53,15 +52,13 @@ final class BridgeTwins {
     /** All that the bridge is to have beside an address. */
     List<IpPrefix> of(Cidr address) {
         return Stream.concat(
-                        current(address).stream(),
-                        former.keySet().stream()
-                                .filter(each -> Ipv6Range.ipv4Of(each).equals(Optional.of(address))))
+                        current(address).stream(), former.stream().filter(each -> Ipv6Range.isTwinOf(each, address)))
                 .toList();
     }
 
     /** The bridge has lost an address, and with it all its twins. */
     void hidden(Cidr address) {
-        former.values().removeIf(each -> each.address().equals(address));
+        former.removeIf(each -> Ipv6Range.isTwinOf(each, address));
     }
 
     /** Empty if containers have no IPv6 addresses, so that there are to be no rules. */
@@ -79,15 +76,13 @@ final class BridgeTwins {
     }
 
     List<IpPrefix> former() {
-        return List.copyOf(former.keySet());
+        return List.copyOf(former);
     }
 
     /** Removes those of former prefixes that were unused at this look and the last; returns whether there were any. */
     boolean expire(OwnAddresses bridge, EndpointTable endpoints) throws IOException {
         Set<IpPrefix> before = unused;
-        unused = former.keySet().stream()
-                .filter(each -> !isUsed(each, endpoints))
-                .collect(Collectors.toSet());
+        unused = former.stream().filter(each -> !isUsed(each, endpoints)).collect(Collectors.toSet());
         Set<IpPrefix> gone = Sets.intersection(before, unused);
         for (IpPrefix each : gone) {
             bridge.remove(each);

@@ -137,7 +137,7 @@ public final class Exposing implements AutoCloseable {
             }
             Cidr.ipv4(attacher.bridgeAddresses()).forEach(exposures::found);
             for (Exposure each : exposures.all()) {
-                twins.adopt(attacher.own(), each);
+                twins.adopt(attacher.own(), each.address());
             }
             for (Exposure each : exposures.all()) {
                 exposeTwin(attacher, each.address());
@@ -176,10 +176,7 @@ public final class Exposing implements AutoCloseable {
 
     /** The networks of former IPv6 prefixes in which the bridge has an address. Does not wait for a change. */
     public List<IpPrefix> formerIpv6() {
-        return twins.former().stream()
-                .map(each -> new IpPrefix(each.network(), each.length()))
-                .distinct()
-                .toList();
+        return twins.former().stream().map(IpPrefix::subnet).distinct().toList();
     }
 
     private void exposeTwin(Attacher attacher, Cidr address) throws BridgeException {

@@ -3,6 +3,7 @@ package io.fastdp.controller.bridge;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -85,7 +86,7 @@ final class InnerEnd {
             throw new BridgeException(
                     "IPv6 needs an MTU of " + Ipv6Range.LEAST_MTU + " or more, and " + link + " has " + mtu);
         }
-        if (!LinkSettings.hasIpv6()) {
+        if (!Sysctl.hasIpv6()) {
             throw new BridgeException(
                     "this kernel has no IPv6: start it without ipv6.disable=1, or leave --ipalloc-range6 blank");
         }
@@ -94,8 +95,7 @@ final class InnerEnd {
 
     private static boolean isOnLink(InetAddress other, InterfaceRequest request) {
         return Stream.concat(request.addresses().stream().map(Cidr::prefix), request.options().ipv6().stream())
-                .filter(own -> own.address().getClass() == other.getClass())
-                .anyMatch(own -> new IpPrefix(other, own.length()).network().equals(own.network()));
+                .anyMatch(own -> own.contains(other));
     }
 
     private void add(PodRoute wanted) throws BridgeException {
@@ -130,12 +130,17 @@ final class InnerEnd {
     /** Removes an address, and its twins under any prefix; returns whether the link had one of them. */
     static boolean removeAddress(RouteNetlink inside, Link link, Cidr address) throws NetlinkException {
         boolean removed = inside.addresses().delete(interfaceAddress(link, address));
-        for (IpPrefix each : addresses(inside, link)) {
-            if (Ipv6Range.ipv4Of(each).equals(Optional.of(address))) {
-                removed |= inside.addresses().delete(new InterfaceAddress(link.index(), each));
-            }
+        for (IpPrefix each : twins(inside, link, address)) {
+            removed |= inside.addresses().delete(new InterfaceAddress(link.index(), each));
         }
         return removed;
+    }
+
+    /** The twins that a link has of an address, under any prefix. */
+    static List<IpPrefix> twins(RouteNetlink inside, Link link, Cidr address) throws NetlinkException {
+        return addresses(inside, link).stream()
+                .filter(each -> Ipv6Range.isTwinOf(each, address))
+                .toList();
     }
 
     /** The link's addresses without link-local ones, which other hosts never use. */

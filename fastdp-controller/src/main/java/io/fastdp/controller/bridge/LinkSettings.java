@@ -4,7 +4,6 @@ import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -96,11 +95,6 @@ public final class LinkSettings {
     /** Its link-local address, from which it asks for neighbours, would be of no use for a second after the link comes up. */
     static void skipDuplicateSearch(String link) {
         ensure("ipv6/conf/" + link + "/accept_dad", 0);
-    }
-
-    /** Whether the kernel has IPv6 at all. */
-    public static boolean hasIpv6() {
-        return Files.isDirectory(Sysctl.directory().resolve("ipv6"));
     }
 
     /**

@@ -1,6 +1,5 @@
 package io.fastdp.controller.bridge;
 
-import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.InterfaceAddress;
@@ -42,7 +41,7 @@ record OwnAddresses(RouteNetlink route, Link bridge) {
         if (add(address)) {
             return true;
         }
-        IpPrefix network = new IpPrefix(address.network(), address.length());
+        IpPrefix network = address.subnet();
         boolean isThere = routes(route, address.address()).stream()
                 .anyMatch(each ->
                         each.destination().equals(network) && each.link().equals(Optional.of(bridge.index())));
@@ -59,9 +58,7 @@ record OwnAddresses(RouteNetlink route, Link bridge) {
 
     /** The twins that the bridge has of an address, under any prefix. */
     List<IpPrefix> twins(Cidr address) throws NetlinkException {
-        return InnerEnd.addresses(route, bridge).stream()
-                .filter(each -> Ipv6Range.ipv4Of(each).equals(Optional.of(address)))
-                .toList();
+        return InnerEnd.twins(route, bridge, address);
     }
 
     /** Moves containers' routes from one gateway to another. */

@@ -1,10 +1,10 @@
 package io.fastdp.controller.cli;
 
 import com.google.common.base.Splitter;
-import io.fastdp.controller.bridge.LinkSettings;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.kubernetes.api.ApiException;
+import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -108,8 +108,7 @@ record KubeadmNetwork(List<String> pods, List<String> services) {
 
     /** Kubernetes ignores bits after the prefix. */
     private static IpPrefix network(String text) {
-        IpPrefix written = IpPrefix.parse(text);
-        return new IpPrefix(written.network(), written.length());
+        return IpPrefix.parse(text).subnet();
     }
 
     /** What would keep the agent from starting, or pods from being attached. */
@@ -117,7 +116,7 @@ record KubeadmNetwork(List<String> pods, List<String> services) {
         if (mtu != 0 && mtu < Ipv6Range.LEAST_MTU) {
             return Optional.of("their MTU is set to less than " + Ipv6Range.LEAST_MTU);
         }
-        if (!LinkSettings.hasIpv6()) {
+        if (!Sysctl.hasIpv6()) {
             return Optional.of("this kernel has no IPv6");
         }
         try {

@@ -173,7 +173,7 @@ final class LaunchConfigReader {
                 IpPrefix subnet = text.contains(":")
                         ? ipv6(fault, text.strip())
                         : cidr(fault, text.strip()).prefix();
-                subnets.add(new IpPrefix(subnet.network(), subnet.length()));
+                subnets.add(subnet.subnet());
             }
         }
         return subnets;

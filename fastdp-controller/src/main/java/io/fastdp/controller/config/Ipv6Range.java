@@ -32,8 +32,7 @@ public record Ipv6Range(IpPrefix prefix, boolean only, boolean masquerade) {
             return Optional.of(prefix + " has no room for an IPv4 address: it must be /96 or shorter");
         }
         if (!first.equals(prefix.address())) {
-            return Optional.of(
-                    prefix + " has bits after its prefix: the network is " + new IpPrefix(first, prefix.length()));
+            return Optional.of(prefix + " has bits after its prefix: the network is " + prefix.subnet());
         }
         boolean special = InetSocketName.high(first) == 0 || first.isMulticastAddress() || first.isLinkLocalAddress();
         return special
@@ -55,6 +54,11 @@ public record Ipv6Range(IpPrefix prefix, boolean only, boolean masquerade) {
     /** Whether an address is a twin under this prefix. */
     public boolean isTwin(InetAddress address) {
         return twin(ipv4Of(address)).equals(address);
+    }
+
+    /** Whether an address is the twin of another, under whichever prefix. */
+    public static boolean isTwinOf(IpPrefix twin, Cidr address) {
+        return ipv4Of(twin).equals(Optional.of(address));
     }
 
     /** The IPv4 address at the end of an IPv6 address. */

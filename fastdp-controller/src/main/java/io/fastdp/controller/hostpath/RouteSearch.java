@@ -1,6 +1,5 @@
 package io.fastdp.controller.hostpath;
 
-import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.Route;
@@ -120,11 +119,11 @@ record RouteSearch(List<RoutingRule> rules, List<RouteEntry> routes, List<Link> 
     private static boolean fits(RoutingRule rule, RouteQuestion question, Optional<Link> incoming) {
         boolean fits = rule.from()
                         .filter(prefix -> question.source()
-                                .filter(source -> contains(prefix, source))
+                                .filter(source -> prefix.contains(source))
                                 .isEmpty())
                         .isEmpty()
                 && rule.to()
-                        .filter(prefix -> !contains(prefix, question.destination()))
+                        .filter(prefix -> !prefix.contains(question.destination()))
                         .isEmpty()
                 && (rule.incoming().isEmpty()
                         || rule.incoming().equals(incoming.map(Link::name).orElse("lo")))
@@ -134,14 +133,9 @@ record RouteSearch(List<RoutingRule> rules, List<RouteEntry> routes, List<Link> 
         return fits != rule.isInverted();
     }
 
-    static boolean contains(IpPrefix prefix, InetAddress address) {
-        return prefix.address().getClass() == address.getClass()
-                && new IpPrefix(address, prefix.length()).network().equals(prefix.network());
-    }
-
     private Optional<RouteEntry> longest(int table, InetAddress destination) {
         return routes.stream()
-                .filter(route -> route.table() == table && contains(route.destination(), destination))
+                .filter(route -> route.table() == table && route.destination().contains(destination))
                 .min(Comparator.comparing(
                                 (RouteEntry route) -> -route.destination().length())
                         .thenComparing(RouteEntry::priority));

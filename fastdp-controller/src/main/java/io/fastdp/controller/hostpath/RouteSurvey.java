@@ -200,11 +200,11 @@ public final class RouteSurvey {
         Stream<InetAddress> any = networks.stream().flatMap(network -> Stream.of(host(network, 2), host(network, 3)));
         return Stream.of(known, within, any)
                 .flatMap(all -> all)
-                .filter(address -> networks.stream().anyMatch(network -> RouteSearch.contains(network, address)))
+                .filter(address -> networks.stream().anyMatch(network -> network.contains(address)))
                 .filter(address -> !own.contains(address))
                 .filter(address -> others.stream()
                         .filter(entry -> entry.table() == Route.MAIN_TABLE && entry.kind() == Kind.UNICAST)
-                        .noneMatch(entry -> RouteSearch.contains(entry.destination(), address)))
+                        .noneMatch(entry -> entry.destination().contains(address)))
                 .distinct()
                 .limit(MOST_PODS)
                 .toList();

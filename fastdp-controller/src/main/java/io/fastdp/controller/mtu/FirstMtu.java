@@ -3,16 +3,13 @@ package io.fastdp.controller.mtu;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.MeshOptions;
+import io.fastdp.mesh.Mesh;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 
 /** The MTU of containers that are attached before any peer has answered. Used on one thread. */
 public final class FirstMtu {
-    /** An address of either family, perhaps with brackets and port. */
-    private static final Pattern ADDRESS = Pattern.compile("([0-9.]+)(?::\\d+)?|\\[(.+)](?::\\d+)?|(.+)");
-
     /** What loopback's MTU leaves, and no route to others: the way to ourselves says nothing. */
     private static final int LOOPBACK = 65_400;
 
@@ -46,7 +43,7 @@ public final class FirstMtu {
 
     private PodMtu expected() {
         OptionalInt targets = mesh.targets().peers().stream()
-                .map(target -> ADDRESS.matcher(target).replaceFirst("$1$2$3"))
+                .map(Mesh::hostOf)
                 .filter(InetAddresses::isInetAddress)
                 .mapToInt(this::fits)
                 .filter(mtu -> mtu < LOOPBACK)

@@ -298,7 +298,7 @@ public final class HostRulesKeeper implements AutoCloseable {
     public record Network(IpPrefix address, boolean masquerade) {
 
         IpPrefix range() {
-            return new IpPrefix(address.network(), address.length());
+            return address.subnet();
         }
     }
 }

@@ -397,8 +397,7 @@ public final class RuleWalk {
                 int length = parts.length > 1
                         ? Integer.parseInt(parts[1])
                         : IpPrefix.host(first).length();
-                return address.getClass() == first.getClass()
-                        && new IpPrefix(address, length).network().equals(new IpPrefix(first, length).network());
+                return new IpPrefix(first, length).contains(address);
             } catch (IllegalArgumentException e) {
                 return false;
             }

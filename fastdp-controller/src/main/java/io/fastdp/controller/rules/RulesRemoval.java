@@ -4,7 +4,6 @@ import io.fastdp.controller.rules.Iptables.Flavour;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +25,7 @@ public final class RulesRemoval {
      */
     public static List<String> removeAll(NetlinkKernel kernel, String bridge) throws IOException {
         List<String> removed = new ArrayList<>(removeAll(RuleTools.host(kernel), bridge));
-        if (Files.isDirectory(Sysctl.directory().resolve("ipv6"))) {
+        if (Sysctl.hasIpv6()) {
             removeAll(RuleTools.host(kernel, RuleFamily.IPV6), RuleFamily.IPV6, bridge)
                     .forEach(what -> removed.add(RuleFamily.IPV6.named(what) + " for IPv6"));
         }

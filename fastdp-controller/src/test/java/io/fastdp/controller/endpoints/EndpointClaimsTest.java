@@ -131,6 +131,16 @@ class EndpointClaimsTest {
                 .isEqualTo("7 at 1 10.0.0.2");
     }
 
+    /** Peers of all releases must keep the same claim: they compare {@code fd00:0:0:0:0:0:0:1}, not {@code fd00::1}. */
+    @Test
+    void tiesBetweenIpv6AddressesAreBrokenByTheirUnshortenedText() {
+        Claim shortened = present(1, 7, 10, "fd00::1");
+        Claim other = present(1, 7, 10, "fd00:1::1");
+
+        assertThat(merged(shortened, other).all()).containsExactly(other);
+        assertThat(merged(other, shortened).all()).containsExactly(other);
+    }
+
     @Test
     void aWithdrawalWinsOverAClaimOfTheSameVersion() {
         assertThat(endpoints(merged(gone(1, 7, 10), present(1, 7, 10)))).isEmpty();

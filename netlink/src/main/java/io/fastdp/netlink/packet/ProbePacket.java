@@ -5,11 +5,9 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NetlinkException;
-import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.List;
 
 /**
@@ -36,8 +34,6 @@ public record ProbePacket(
 
     public static final int ICMPV6 = 58;
 
-    private static final int AF_INET6 = 10;
-    private static final int IPV6_NAME = 28;
     private static final int IPPROTO_RAW = 255;
     private static final int ECHO_REQUEST = 8;
     private static final int ECHO_REQUEST_V6 = 128;
@@ -73,26 +69,17 @@ public record ProbePacket(
      */
     public void send() throws NetlinkException {
         String operation = "send a packet to " + destination.getHostAddress();
-        int fd = LibC.socket(isIpv6() ? AF_INET6 : LibC.AF_INET, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, IPPROTO_RAW);
+        int fd = LibC.socket(isIpv6() ? LibC.AF_INET6 : LibC.AF_INET, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, IPPROTO_RAW);
         LibC.checked("open raw socket", fd);
         try {
             byte[] octets = octets();
             ByteBuffer data = LibC.allocate(octets.length).put(0, octets);
-            LibC.checked(operation, LibC.sendto(fd, data, 0, name()));
+            LibC.checked(operation, LibC.sendto(fd, data, 0, InetSocketName.of(destination, 0)));
         } catch (LinkageError e) {
             throw new NetlinkException(operation + ": " + LibC.CANNOT_LOAD, Errno.ENOSYS, e);
         } finally {
             LibC.close(fd);
         }
-    }
-
-    /** {@code struct sockaddr_in6} of linux/in6.h, or that of IPv4. */
-    private ByteBuffer name() {
-        if (destination instanceof Inet4Address ipv4) {
-            return InetSocketName.of(ipv4, 0);
-        }
-        ByteBuffer name = ByteBuffer.allocateDirect(IPV6_NAME).order(ByteOrder.nativeOrder());
-        return name.putShort(0, (short) AF_INET6).put(Long.BYTES, destination.getAddress());
     }
 
     /** From the IP header on; the kernel adds that one's checksum and identification, which IPv6 has not. */

@@ -59,6 +59,11 @@ public record IpPrefix(InetAddress address, int length) {
         return filled(false);
     }
 
+    /** The network in which the address lies, as a route names it. */
+    public IpPrefix subnet() {
+        return new IpPrefix(network(), length);
+    }
+
     /** The address with all bits after the prefix set: IPv4's broadcast address. */
     public InetAddress last() {
         return filled(true);
