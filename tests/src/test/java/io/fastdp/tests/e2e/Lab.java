@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,9 @@ final class Lab implements Connector.Ends, AutoCloseable {
     static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
 
     private static final String UNDERLAY = "underlay";
+    /** Otherwise it has the lowest of its ports, and a new node may cut the others off from {@link #ownAddress} for half a minute. */
+    private static final String UNDERLAY_MAC = "02:00:00:00:17:01";
+
     private static final String APART = "apart";
     /** Otherwise it reports to all nodes, some time after it came up, that it listens to other bridges. */
     private static final String QUIET_BRIDGE = " type bridge mcast_snooping 0";
@@ -47,6 +52,12 @@ final class Lab implements Connector.Ends, AutoCloseable {
         IPV4,
         IPV6,
         BOTH
+    }
+
+    static {
+        // The JDK starts its one thread for timeouts at the first use. Begun by a command in a node, it would keep that
+        // namespace for ever.
+        var unused = new CompletableFuture<>().completeOnTimeout("", 0, TimeUnit.SECONDS);
     }
 
     private Lab(Path directory, int mtu, Underlay underlay) {
@@ -73,7 +84,9 @@ final class Lab implements Connector.Ends, AutoCloseable {
         SharedPair.Network.close();
         try {
             Lab lab = new Lab(Files.createTempDirectory("fastdp-e2e"), mtu, underlay);
-            ip(List.of("link add " + UNDERLAY + QUIET_BRIDGE, "link set %s mtu %d up".formatted(UNDERLAY, mtu)));
+            ip(List.of(
+                    "link add " + UNDERLAY + QUIET_BRIDGE,
+                    "link set %s address %s mtu %d up".formatted(UNDERLAY, UNDERLAY_MAC, mtu)));
             return lab;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
