@@ -142,13 +142,15 @@ public final class TracePage {
 
     private Optional<String> toDo() {
         Outcome outcome = trace.outcome();
-        if (outcome == Outcome.ANSWERED || outcome == Outcome.LEFT) {
-            return trace.agrees()
-                    ? Optional.empty()
-                    : Optional.of("this was foretold to fail ("
-                            + trace.end().map(TraceStep::what).orElse("") + "): please report it with 'fastdp bundle'");
-        }
         Optional<TraceStep> end = trace.end();
+        if (!trace.agrees() && (trace.isReached() || outcome == Outcome.LEFT)) {
+            return Optional.of("this was foretold "
+                    + end.map(step -> "to fail (" + step.what() + ")").orElse("otherwise")
+                    + ": please report it with 'fastdp bundle'");
+        }
+        if (outcome == Outcome.ANSWERED || outcome == Outcome.LEFT) {
+            return Optional.empty();
+        }
         if (trace.agrees() && (end.isPresent() || outcome == Outcome.ARRIVED || outcome == Outcome.REFUSED_BY_END)) {
             return end.flatMap(TraceStep::toDo);
         }

@@ -103,6 +103,11 @@ public final class Tracer {
      * @throws CannotTraceException an end is unclear, or not here
      */
     public Trace trace(String source, String destination, int protocol, int port) throws IOException {
+        return trace(source, destination, protocol, port, true);
+    }
+
+    private Trace trace(String source, String destination, int protocol, int port, boolean mayRepeat)
+            throws IOException {
         Stopwatch reading = Stopwatch.createStarted();
         try (FactReader reader = new FactReader(agent, usual)) {
             End from = reader.source(source, destination);
@@ -130,9 +135,18 @@ public final class Tracer {
             boolean ends = forecast.arrives() == Verdict.STOPS
                     && half.filter(FarHalf::arrived).isEmpty();
             StepCounters after = reader.counters(known, forecast.isCountedByRules());
-            return new Trace(
+            Trace trace = new Trace(
                     to.name(), known, forecast, proof, new Span(before, after), ends ? Optional.empty() : half);
+            boolean isOutdated =
+                    mayRepeat && !trace.agrees() && !isSameWay(read, reader.read(question, from, to, chosen));
+            return isOutdated ? trace(source, destination, protocol, port, false) : trace;
         }
+    }
+
+    /** A connection may change between the kernel's path and sleeve while it is traced; no rule is to blame then. */
+    private static boolean isSameWay(Facts before, Facts after) {
+        return before.agent().connection().equals(after.agent().connection())
+                && Forecast.of(before).places().equals(Forecast.of(after).places());
     }
 
     private ProbePacket probe(Question question) {

@@ -26,12 +26,15 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ForecastTest {
     private static final int BRIDGE = 3;
@@ -94,8 +97,12 @@ class ForecastTest {
     }
 
     private Forecast forecast() {
+        return Forecast.of(facts());
+    }
+
+    private Facts facts() {
         Optional<ContainerDevice> target = destination.equals(NEAR) ? Optional.of(db) : Optional.empty();
-        return Forecast.of(new Facts(
+        return new Facts(
                 new Question(WEB, destination, ProbePacket.TCP, 80),
                 new Source("shop/web", Optional.of(web), first),
                 new Target(new InetSocketAddress(destination, 80), "shop/db", "", "", List.of(), target, back),
@@ -126,7 +133,7 @@ class ForecastTest {
                                 "fastdp",
                                 false,
                                 "eth0"))),
-                policies));
+                policies);
     }
 
     private static List<String> devices(Forecast forecast) {
@@ -260,5 +267,27 @@ class ForecastTest {
         assertThat(end()).isEqualTo("eth0 does not forward what comes in");
         assertThat(forecast().arrives()).isEqualTo(Verdict.UNKNOWN);
         assertThat(forecast().answered()).isEqualTo(Verdict.STOPS);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ANSWER", "REFUSAL"})
+    void packetThatArrivesByAnotherWayIsBlamedOnNoRule(Marks.Kind answer) {
+        Proof proof = new Proof(
+                List.of(
+                        new Proof.Sighting(
+                                new Place(Place.Site.DESTINATION, "eth0", false),
+                                new Marks.Found(Marks.Kind.THERE, WEB, new InetSocketAddress(NEAR, 80)),
+                                Instant.EPOCH),
+                        new Proof.Sighting(
+                                new Place(Place.Site.SOURCE, "eth0", false),
+                                new Marks.Found(answer, NEAR, new InetSocketAddress(WEB, 61_000)),
+                                Instant.EPOCH)),
+                Optional.empty());
+        StepCounters none = new StepCounters(Map.of(), Map.of(), facts().rules(), facts().traffic());
+
+        Trace trace =
+                new Trace("shop/db", facts(), forecast(), proof, new StepCounters.Span(none, none), Optional.empty());
+
+        assertThat(new TracePage(trace).text()).contains("To do: this was foretold otherwise: please report it");
     }
 }

@@ -2,8 +2,14 @@ package io.fastdp.tests.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.trace.Trace;
+import io.fastdp.controller.trace.TracePage;
+import io.fastdp.controller.trace.Tracer;
+import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.tests.e2e.KubeProxy.Service;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -96,6 +102,40 @@ class TraceE2eIT {
                         .contains(": is rejected: " + mode
                                 + " has no pod for that service\nTo do: 'kubectl get endpointslices'");
             }
+        }
+    }
+
+    /** The path fails after the kernel was read, and before the packet is sent. */
+    @Test
+    void pathThatChangesMeanwhileIsTracedAgain() {
+        try (Cluster cluster = Cluster.start(2)) {
+            Node node = cluster.node(1);
+            TestPod right = cluster.node(2).pod("right", "10.32.2.1/12");
+            node.pod("left", "10.32.1.1/12").awaitPing(right, cluster::logs);
+            Tracer.Agent agent = new Tracer.Agent() {
+                @Override
+                public Tracer.Reply get(String page) {
+                    if (page.contains("&mac=")) {
+                        node.run("iptables", "-A", "OUTPUT", "-p", "udp", "--dport", "6784", "-j", "DROP")
+                                .orFail();
+                        cluster.agent(1).awaitEstablished("sleeve", 1);
+                    }
+                    return page.startsWith("/report")
+                            ? new Tracer.Reply(
+                                    200, cluster.agent(1).http(page).orFail().output())
+                            : new Tracer.Reply(404, "");
+                }
+
+                @Override
+                public Tracer.Answer ask(String peer, String kind, Map<String, Object> arguments, Duration within) {
+                    return new Tracer.Answer(Optional.of("it is not asked"), Map.of());
+                }
+            };
+            Tracer tracer = new Tracer(agent, new HostParts("weave", "datapath", ""), new Random());
+
+            Trace trace = node.inside(() -> tracer.trace("left", right.address(), ProbePacket.ICMP, 0));
+
+            assertThat(trace.agrees()).as(new TracePage(trace).text()).isTrue();
         }
     }
 
