@@ -29,6 +29,8 @@ public final class Tracer {
     static final int FIRST_PORT = 61_000;
 
     private static final int PORTS = 4000;
+    /** A path that fails for a moment changes twice: to sleeve, and back. */
+    private static final int REPEATS = 2;
 
     private final Agent agent;
     private final HostParts usual;
@@ -103,11 +105,10 @@ public final class Tracer {
      * @throws CannotTraceException an end is unclear, or not here
      */
     public Trace trace(String source, String destination, int protocol, int port) throws IOException {
-        return trace(source, destination, protocol, port, true);
+        return trace(source, destination, protocol, port, REPEATS);
     }
 
-    private Trace trace(String source, String destination, int protocol, int port, boolean mayRepeat)
-            throws IOException {
+    private Trace trace(String source, String destination, int protocol, int port, int repeats) throws IOException {
         Stopwatch reading = Stopwatch.createStarted();
         try (FactReader reader = new FactReader(agent, usual)) {
             End from = reader.source(source, destination);
@@ -138,8 +139,8 @@ public final class Tracer {
             Trace trace = new Trace(
                     to.name(), known, forecast, proof, new Span(before, after), ends ? Optional.empty() : half);
             boolean isOutdated =
-                    mayRepeat && !trace.agrees() && !isSameWay(read, reader.read(question, from, to, chosen));
-            return isOutdated ? trace(source, destination, protocol, port, false) : trace;
+                    repeats > 0 && !trace.agrees() && !isSameWay(read, reader.read(question, from, to, chosen));
+            return isOutdated ? trace(source, destination, protocol, port, repeats - 1) : trace;
         }
     }
 
