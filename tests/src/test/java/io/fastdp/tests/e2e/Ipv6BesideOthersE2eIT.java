@@ -35,10 +35,18 @@ class Ipv6BesideOthersE2eIT {
             List<Agent> agents = List.of(first, second, earlier, original);
             agents.forEach(agent -> agent.awaitEstablished("fastdp", 3));
             Supplier<String> logs = () -> agents.stream().map(Agent::log).collect(Collectors.joining("\n\n"));
+            TestPod three = TestPod.create(lab, "three", "10.32.3.1/12");
+            lab.node(3)
+                    .run(
+                            System.getenv(EARLIER),
+                            "attach",
+                            three.cidr(),
+                            three.namespace().toString())
+                    .orFail();
             List<TestPod> pods = List.of(
                     lab.node(1).pod("one", "10.32.1.1/12"),
                     lab.node(2).pod("two", "10.32.2.1/12"),
-                    lab.node(3).pod("three", "10.32.3.1/12"),
+                    three,
                     OriginalRouter.pod(lab.node(4), "four", "10.32.4.1/12"));
 
             pods.forEach(from -> pods.forEach(to -> from.awaitPing(to, logs)));
