@@ -105,7 +105,14 @@ class Ipv6PodsE2eIT {
                     .output();
 
             pod.awaitPing(outside, () -> rules.get() + agent.log());
-            assertThat(rules.get()).contains("fd00:32::a20:0/108", "Prevent SNAT");
+            // The node owns a range only after the first address was claimed; its rule follows at the agent's next
+            // check.
+            Await.until(
+                    "the rule for the own range",
+                    Lab.COMMAND_LIMIT,
+                    rules,
+                    () -> rules.get().contains("Prevent SNAT"));
+            assertThat(rules.get()).contains("fd00:32::a20:0/108");
             assertThat(agent.log()).doesNotContain("Re-configuring");
 
             node.run(
@@ -114,6 +121,11 @@ class Ipv6PodsE2eIT {
                                     : new String[] {"nft", "delete", "table", "ip6", "fastdp"})
                     .orFail();
             pod.awaitPing(outside, () -> rules.get() + agent.log());
+            Await.until(
+                    "the line in the log",
+                    Lab.COMMAND_LIMIT,
+                    agent::log,
+                    () -> agent.log().contains("Re-configuring"));
             assertThat(agent.log()).containsOnlyOnce("Re-configuring");
 
             node.program("reset", "--force").orFail();
