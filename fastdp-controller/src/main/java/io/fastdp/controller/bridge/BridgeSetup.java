@@ -84,6 +84,7 @@ public final class BridgeSetup {
     public BridgeState ensure(BridgePlan plan) throws BridgeException {
         Privilege.require("set up the network's devices");
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            Reset.removeProbe(kernel, route);
             BridgeType existing = detect(route, plan.bridge(), plan.datapath());
             Optional<Link> before = route.links().get(plan.bridge());
             Set<IpPrefix> addresses = before.isPresent() ? InnerEnd.addresses(route, before.get()) : Set.of();

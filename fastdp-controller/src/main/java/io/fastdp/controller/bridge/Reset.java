@@ -45,6 +45,9 @@ public final class Reset {
         Privilege.require("remove the network's devices");
         List<String> removed = new ArrayList<>();
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            if (removeProbe(kernel, route)) {
+                removed.add(DeviceNames.PROBE);
+            }
             removeOwnLinks(route, removed);
             if (removeBridge(route, bridge)) {
                 removed.add(bridge);
@@ -70,8 +73,11 @@ public final class Reset {
         Privilege.require("change the network's devices");
         List<String> removed = new ArrayList<>();
         List<String> encryption = new ArrayList<>();
-        try {
-            if (replaceTunnels(kernel, bridge)) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            if (removeProbe(kernel, route)) {
+                removed.add(DeviceNames.PROBE);
+            }
+            if (replaceTunnels(route, bridge)) {
                 removed.add("VXLAN devices");
             }
             CaptureOffloads.completeInKernel();
@@ -120,6 +126,20 @@ public final class Reset {
         }
     }
 
+    /**
+     * Removes the probe of an agent that was killed while it tried the kernel: a VXLAN device or a datapath, which may have the
+     * UDP port of VXLAN. Returns whether there was one.
+     */
+    static boolean removeProbe(NetlinkKernel kernel, RouteNetlink route) throws NetlinkException {
+        Optional<Link> probe = route.links().get(DeviceNames.PROBE);
+        if (probe.isEmpty()) {
+            return false;
+        }
+        return probe.get().isOfKind("openvswitch")
+                ? !removeDatapaths(kernel, List.of(DeviceNames.PROBE)).isEmpty()
+                : route.links().delete(probe.get().index());
+    }
+
     /** Removes the devices that only type {@link BridgeType#VXLAN} has; returns whether there were any. */
     static boolean removeTunnels(RouteNetlink route) throws NetlinkException {
         route.links().delete(DeviceNames.RELAYS);
@@ -127,19 +147,16 @@ public final class Reset {
     }
 
     /** Weave Net's router knows a bridge without a datapath by its pair to the router. */
-    private static boolean replaceTunnels(NetlinkKernel kernel, String bridge) throws IOException {
-        try (RouteNetlink route = RouteNetlink.open(kernel)) {
-            if (!removeTunnels(route)) {
-                return false;
-            }
-            VethPair.BRIDGE_TO_AGENT.ensure(route, new UndoLog());
-            LinkIndex port =
-                    LinkSettings.present(route, DeviceNames.ROUTER_PORT).index();
-            route.links().setMaster(port, LinkSettings.present(route, bridge).index());
-            route.links().setUp(LinkSettings.present(route, DeviceNames.CAPTURE).index());
-            route.links().setUp(port);
-            return true;
+    private static boolean replaceTunnels(RouteNetlink route, String bridge) throws IOException {
+        if (!removeTunnels(route)) {
+            return false;
         }
+        VethPair.BRIDGE_TO_AGENT.ensure(route, new UndoLog());
+        LinkIndex port = LinkSettings.present(route, DeviceNames.ROUTER_PORT).index();
+        route.links().setMaster(port, LinkSettings.present(route, bridge).index());
+        route.links().setUp(LinkSettings.present(route, DeviceNames.CAPTURE).index());
+        route.links().setUp(port);
+        return true;
     }
 
     /** Removes a Linux bridge of that name; returns whether it existed. */

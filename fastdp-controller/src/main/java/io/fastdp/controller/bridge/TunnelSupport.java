@@ -22,7 +22,6 @@ final class TunnelSupport {
      */
     static Optional<String> whyNot(NetlinkKernel kernel, RouteNetlink route, int udpPort, boolean complete)
             throws IOException {
-        route.links().delete(DeviceNames.PROBE);
         try {
             Optional<String> why = whyNoDevice(route, udpPort);
             if (why.isPresent() || !complete) {

@@ -4,7 +4,6 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
-import io.fastdp.odp.Datapath;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.Vport;
@@ -49,9 +48,8 @@ final class VxlanPorts {
      * @throws BridgeException.Unsupported this kernel's openvswitch has no VXLAN
      */
     static void requireSupport(OdpClient odp, int udpPort) throws IOException {
-        Optional<Datapath> left = odp.datapaths().get(DeviceNames.PROBE);
         DatapathIndex probe =
-                (left.isPresent() ? left.get() : odp.datapaths().create(DeviceNames.PROBE, Set.of())).index();
+                odp.datapaths().create(DeviceNames.PROBE, Set.of()).index();
         VportSpec.Vxlan spec = new VportSpec.Vxlan(DeviceNames.vxlan(udpPort), udpPort);
         try {
             odp.vports().create(probe, spec, List.of(0));
