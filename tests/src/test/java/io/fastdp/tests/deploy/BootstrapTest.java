@@ -303,6 +303,53 @@ class BootstrapTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"vxlan-6784, 0", "vethwe-x001002, 0", "vethwe-probe, 0", "vxlan-7001, 1", "flannel.1, 1"})
+    void vxlanPortIsInTheWayUnlessAnAgentLeftItsDevice(String device, int status) throws Exception {
+        file("proc/net/udp", NO_SOCKETS + "0: 00000000:1A80 00000000:0000 07\n");
+        file("proc/net/dev", "    lo: 0 0\n" + device + ": 0 0\n");
+
+        assertThat(bootstrap().status()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--port=7000, tcp, 6783, 7000",
+        "--port 7000, udp, 6784, 7001",
+        "-port=\"7000\", udp, 6783, 7000",
+        "--http-addr=[::1]:7002, tcp, 6784, 7002",
+        "--status-addr=:7003, tcp, 6782, 7003",
+        "--status-addr= --port=7000, tcp, 6782, 7000"
+    })
+    void portsAreThoseOfTheFlags(String flags, String protocol, int usual, int needed) throws Exception {
+        String socket = "0: 00000000:%04X 00000000:0000 " + (protocol.equals("tcp") ? "0A" : "07") + "\n";
+        file("proc/net/" + protocol, NO_SOCKETS + socket.formatted(usual));
+        assertThat(bootstrap("--flags", flags).status()).isZero();
+
+        file("proc/net/" + protocol, NO_SOCKETS + socket.formatted(needed));
+
+        assertThat(bootstrap().lines()).contains("problem: port " + protocol + "/" + needed + " is in use");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--ipalloc-range=10.64.0.0/16 --mtu=1400", "--mtu=1400 --ipalloc-range 10.64.0.0/16"})
+    void rangeAmongTheFlagsIsTheRange(String flags) throws Exception {
+        file("proc/net/route", ROUTES + "eth1 0000220A 00000000 0001 0 0 0 00FFFFFF 0 0 0\n");
+
+        assertThat(bootstrap("--flags", flags).status()).isZero();
+
+        assertThat(config()).contains("FASTDP_FLAGS=\"--ipalloc-range=10.64.0.0/16 --mtu=1400\"");
+        assertThat(bootstrap().lines()).containsExactly("nothing to do");
+    }
+
+    @Test
+    void routeOfABridgeWithAnotherNameIsNoOverlap() throws Exception {
+        file("proc/net/route", ROUTES.replace("weave", "wide"));
+
+        assertThat(bootstrap().status()).isEqualTo(1);
+        assertThat(bootstrap("--flags", "--weave-bridge=wide").status()).isZero();
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {

@@ -53,6 +53,14 @@ class BootstrapE2eIT {
             whatDoesNotComeUpIsTakenBack(node, tools, script, flags);
             left.awaitPing(right, Systemd::log);
 
+            Systemd.run(node, tools, "fastdp", "expose");
+            Systemd.run(node, tools, "systemctl", "stop", "fastdp");
+            assertThat(Systemd.run(node, tools, "ss", "-lnu"))
+                    .as("the kernel's VXLAN")
+                    .contains(":6784");
+            assertThat(Systemd.run(node, tools, script.toString())).contains("started the service fastdp");
+            peer.awaitEstablished("fastdp", 1);
+
             assertThat(Systemd.run(node, tools, script.toString(), "--uninstall"))
                     .contains("left the network", "removed /opt/fastdp");
             assertThat(installed).noneMatch(Files::exists);

@@ -13,6 +13,7 @@ class DockerBootstrapE2eIT {
     void containersFindEachOtherByNameAfterThreeCommands() throws IOException {
         try (Lab lab = Lab.open()) {
             DockerNode host = new DockerNode(lab.node(1), List.of(lab.node(1)));
+            host.agent().awaitReady();
             host.killAgent();
             host.shell("pkill -x fastdp-docker; rm /etc/docker/daemon.json").orFail();
             host.stopDocker();
@@ -22,12 +23,13 @@ class DockerBootstrapE2eIT {
             String bootstrap = "PATH=" + Systemd.tools(lab) + ":$PATH "
                     + Environment.installation().resolve("bootstrap-node");
 
-            Outcome installed = host.shell(
-                    bootstrap + " --docker --flags --name=" + host.node().peerName());
+            Outcome installed = host.shell(bootstrap + " --docker --flags --name="
+                            + host.node().peerName())
+                    .orFail();
             host.docker(DockerE2eIT.CREATE + "--subnet 10.32.0.0/12 lab");
             host.run("web", "--network lab $(fastdp dns-args)");
 
-            assertThat(installed.orFail().output())
+            assertThat(installed.output())
                     .contains("started the service fastdp-docker", "{\"dns\": [\"" + DockerNode.BRIDGE + "\"");
             host.await("docker exec web wget -qO- http://web.weave.local", "hello");
             assertThat(host.shell(bootstrap).output()).endsWith("nothing to do\n");
