@@ -109,7 +109,12 @@ enum LaunchFlag {
     PRINT_PEER_NAME("print-peer-name", Kind.SWITCH, "false", Topic.ACTIVE, "print the peer name and exit"),
     PROC_PATH("proc-path", Kind.TEXT, "/proc", Topic.PROCESSES, "proc file system of the host"),
     PROFILE("profile", Kind.TEXT, "", Topic.DIAGNOSTICS, "directory for a CPU profile"),
-    PROXY("proxy", Kind.SWITCH, "false", Topic.PROXY, "run the Docker proxy"),
+    PROXY(
+            "proxy",
+            Kind.SWITCH,
+            "false",
+            Topic.ACTIVE,
+            "follow Docker and attach containers with WEAVE_CIDR, without a proxy"),
     REKEY_AFTER("rekey-after", Kind.DURATION, "8h", Topic.ACTIVE, "age at which keys for encrypted frames are renewed"),
     RESOLV_CONF("resolv-conf", Kind.TEXT, "", Topic.ACTIVE, "where upstream name servers are read from"),
     RESUME("resume", Kind.SWITCH, "false", Topic.ACTIVE, "use the saved peer list"),

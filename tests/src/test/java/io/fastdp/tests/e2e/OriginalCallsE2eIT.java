@@ -47,7 +47,6 @@ class OriginalCallsE2eIT {
             Node node = lab.node(1);
             Files.deleteIfExists(LOG);
 
-            // --proxy has Docker followed, if there is one.
             typed(
                             node,
                             0,
