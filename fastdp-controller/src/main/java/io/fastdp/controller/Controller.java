@@ -29,6 +29,7 @@ import io.fastdp.controller.trace.CaptureWitness;
 import io.fastdp.controller.trace.TraceWitness;
 import io.fastdp.controller.verify.TestRun;
 import io.fastdp.ipam.journal.HandBack;
+import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
@@ -255,7 +256,7 @@ public final class Controller {
         companion.service().ifPresent(address -> ways.add(new TestRun.Way("service " + text(address), address)));
         status.router().connections().stream()
                 .filter(connection -> connection.state() == ConnectionLine.State.ESTABLISHED)
-                .map(connection -> connection.address().replaceAll(":\\d+$", ""))
+                .map(connection -> Mesh.hostOf(connection.address()))
                 .map(host -> new InetSocketAddress(host, config.mesh().port()))
                 .findFirst()
                 .ifPresent(address -> ways.add(new TestRun.Way("node " + text(address), address)));

@@ -139,7 +139,7 @@ final class DeviceReader {
         Set<PeerName> reachable = saved.picture().peers().keySet();
         return saved.endpointClaims().all().stream()
                 .filter(claim -> claim.present() && reachable.contains(claim.peer()))
-                .filter(claim -> !claim.mac().isZero()) // that one lists an MTU
+                .filter(claim -> !claim.isAboutPeer())
                 .flatMap(claim -> claim.addresses().stream())
                 .map(InetAddresses::toAddrString)
                 .toList();

@@ -38,7 +38,8 @@ public record Claim(PeerName peer, MacAddress mac, long version, boolean present
         return new Key(peer, mac);
     }
 
-    boolean isAboutPeer() {
+    /** Whether it is about the whole peer and lists its MTU, instead of addresses of a container. */
+    public boolean isAboutPeer() {
         return mac.isZero();
     }
 
