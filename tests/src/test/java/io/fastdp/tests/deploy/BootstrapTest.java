@@ -342,6 +342,14 @@ class BootstrapTest {
     }
 
     @Test
+    void blankRangeStaysBlank() throws Exception {
+        assertThat(bootstrap("--flags", "--ipalloc-range=").status()).isZero();
+
+        assertThat(config()).contains("FASTDP_FLAGS=\"--ipalloc-range=\"");
+        assertThat(bootstrap().lines()).containsExactly("nothing to do");
+    }
+
+    @Test
     void routeOfABridgeWithAnotherNameIsNoOverlap() throws Exception {
         file("proc/net/route", ROUTES.replace("weave", "wide"));
 
