@@ -1,6 +1,5 @@
 package io.fastdp.controller.bridge;
 
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkSpec;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -78,14 +77,12 @@ public final class KernelModules {
         } catch (NetlinkException e) {
             // The vport's request reports missing modules.
             LOG.debug("vxlan probe: {}", e.getMessage());
-            if (!e.is(Errno.EEXIST)) {
-                return;
-            }
+            return;
         }
         try {
             route.links().delete(DeviceNames.PROBE);
         } catch (NetlinkException e) {
-            // Repeated, because a probe link that stays would never be removed.
+            // Repeated, because a start that fails is to leave no device.
             route.links().delete(DeviceNames.PROBE);
             throw e;
         }
