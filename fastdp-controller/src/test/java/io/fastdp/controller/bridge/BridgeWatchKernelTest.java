@@ -91,7 +91,10 @@ class BridgeWatchKernelTest {
 
         assertThat(added).as("forwarding entry and neighbour").isEqualTo(2);
         assertThat(removed).isPositive();
-        assertThat(node.route.neighbours().of(node.link("weave").index())).isEmpty();
+        // The kernel adds an entry for a group when the bridge sends its report of IGMP.
+        assertThat(node.route.neighbours().of(node.link("weave").index()))
+                .filteredOn(n -> !n.address().isMulticastAddress())
+                .isEmpty();
     }
 
     @Test
