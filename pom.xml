@@ -407,6 +407,19 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>released-88542840</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/../tests/released/88542840/${project.artifactId}.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
       </plugins>

@@ -1,27 +1,55 @@
 package io.fastdp.controller.cli;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.collect.ImmutableList;
 import io.fastdp.controller.bridge.Privilege;
+import io.fastdp.controller.config.LogLevel;
+import io.fastdp.controller.log.LogOutput;
+import io.fastdp.controller.recorder.EventFile;
+import io.fastdp.controller.recorder.FlightRecorder;
+import io.fastdp.controller.state.SavedState;
+import io.fastdp.controller.state.StateFile;
+import io.fastdp.controller.state.StateJournal;
+import io.fastdp.kubernetes.api.ApiException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What users of the last release (commit 71d7803) call, look for and have stored still works. {@code released/answers.txt} has each call
- * with what that release answered, and the files beside it are those that it left.
+ * What users of the released versions call, look for and have stored still works. The file {@code answers.txt} of a release has each call
+ * with that release's answer, and the files beside it are those that it wrote.
  *
- * <p>At the next release {@code -Dfastdp.released=FOLDER} writes all of them anew, into that empty folder.
+ * <p>To record a new release, add it to {@link Release}, copy the newest {@code answers.txt} into its folder, add the new calls, and run
+ * {@link #callsAreAnsweredAsBefore} in a build of that release with {@code -Dfastdp.released=ITS_NAME}.
  */
 class LastReleaseTest {
-    private static final Path RELEASED = Path.of("src/test/resources/released");
-    private static final List<String> FILES = List.of("state.json", "ipam.journal", "exposed");
+
+    private enum Release {
+        COMMIT_71D7803("", false, "state.json", "ipam.journal", "exposed"),
+        COMMIT_88542840("88542840", true, "state.json", "ipam.journal", "exposed", "names");
+
+        private final Path folder;
+        private final boolean servesNames;
+        private final ImmutableList<String> files;
+
+        Release(String folder, boolean servesNames, String... files) {
+            this.folder = Path.of("src/test/resources/released", folder);
+            this.servesNames = servesNames;
+            this.files = ImmutableList.copyOf(files);
+        }
+    }
 
     @TempDir
     private Path folder;
@@ -33,15 +61,17 @@ class LastReleaseTest {
         assumeTrue(required || Privilege.isGiven(), "needs root: agents start");
     }
 
-    @Test
-    void callsAreAnsweredAsBefore() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void callsAreAnsweredAsBefore(Release release) throws IOException {
         SoftAssertions all = new SoftAssertions();
         StringBuilder answers = new StringBuilder();
-        try (MadeUpPair agents = new MadeUpPair(folder)) {
+        Path recording = release.folder.resolve("answers.txt");
+        try (MadeUpPair agents = new MadeUpPair(folder, release.servesNames)) {
             agents.start(2);
             agents.start(1);
             agents.awaitConnection();
-            for (RecordedAnswer before : RecordedAnswer.read(Files.readString(RELEASED.resolve("answers.txt")))) {
+            for (RecordedAnswer before : RecordedAnswer.read(Files.readString(recording))) {
                 RecordedAnswer now = RecordedAnswer.of(before.call(), agents.answer(before.call()));
                 answers.append(now);
                 all.assertThat(now.outcome()).as(before.call()).isEqualTo(before.outcome());
@@ -50,25 +80,20 @@ class LastReleaseTest {
                         .isEmpty();
             }
         }
-        String renewed = System.getProperty("fastdp.released", "");
-        if (renewed.isEmpty()) {
+        if (!release.name().equals(System.getProperty("fastdp.released"))) {
             all.assertAll();
             return;
         }
-        Files.writeString(Path.of(renewed, "answers.txt"), answers);
-        for (String file : FILES) {
-            Files.copy(folder.resolve("node1-" + file), Path.of(renewed, file));
+        Files.writeString(recording, answers);
+        for (String file : release.files) {
+            Files.copy(folder.resolve("node1-" + file), release.folder.resolve(file), REPLACE_EXISTING);
         }
     }
 
-    @Test
-    void storedFilesOpenWhole() throws IOException {
-        for (String file : FILES) {
-            Files.copy(RELEASED.resolve(file), folder.resolve("node1-" + file));
-        }
-        try (MadeUpPair agents = new MadeUpPair(folder)) {
-            agents.start(1);
-
+    @ParameterizedTest
+    @EnumSource
+    void storedFilesOpenWhole(Release release) throws IOException {
+        try (MadeUpPair agents = startedOn(release)) {
             assertThat(agents.answer("fastdp ip list").text().lines().map(line -> line.replaceAll(" +", " ")))
                     .contains("db 10.34.0.7/24", "first 10.32.0.1/12", "web 10.32.0.2/12 10.33.0.1/24");
             assertThat(agents.answer("fastdp status ipam").text()).contains("\n00:00:00:00:00:02(");
@@ -78,5 +103,75 @@ class LastReleaseTest {
             // The bridge's other address is not masqueraded, then as now.
             assertThat(folder.resolve("node1-exposed")).content().endsWith("\n10.36.0.1/24 skipNAT\n");
         }
+    }
+
+    @Test
+    void storedNamesResolve() throws IOException {
+        try (MadeUpPair agents = startedOn(Release.COMMIT_88542840)) {
+            assertThat(agents.answer("fastdp dns-lookup web").text().lines()).containsExactly("10.32.0.2", "10.33.0.1");
+            assertThat(agents.answer("fastdp dns-lookup db.prod.weave.local")
+                            .text()
+                            .lines())
+                    .containsExactly("10.34.0.7");
+            assertThat(agents.answer("GET /name?container=web").text().lines())
+                    .containsExactly("10.32.0.2", "10.33.0.1");
+            assertThat(agents.answer("GET /name?fqdn=removed").text()).isEmpty();
+        }
+    }
+
+    /** The file is that of an agent process which connected to a peer, attached a pod and ended. */
+    @Test
+    void storedEventsStayBeforeNewOnes() throws IOException {
+        EventFile file =
+                new EventFile(Files.copy(Release.COMMIT_88542840.folder.resolve("events"), folder.resolve("events")));
+
+        try (FlightRecorder recorder = FlightRecorder.start(file, LogOutput.standardError())) {
+            recorder.hear(Instant.now(), LogLevel.INFO, "after the upgrade");
+        }
+
+        List<String> events = new ArrayList<>();
+        file.read(-1, event -> events.add(event.text()));
+        assertThat(events.get(5)).isEqualTo("Our name is 00:00:00:00:00:01(node01)");
+        assertThat(events.get(48)).isEqualTo("The agent ends");
+        assertThat(events.subList(51, events.size())).contains("after the upgrade");
+    }
+
+    /** The release wrote this journal by {@link StateJournal#append}, as it does for a state with many claims. */
+    @Test
+    void storedStateChangesApply() throws IOException {
+        Path state = Release.COMMIT_88542840.folder.resolve("journalled/state.json");
+
+        SavedState read = StateJournal.read(state, new StateFile(state).read().orElseThrow());
+
+        assertThat(read.shortId()).isEqualTo(77);
+        assertThat(read.claims())
+                .contains(
+                        new SavedState.Word("00:00:00:00:00:02", "02:00:00:00:00:0a", 5, true, List.of("10.40.0.9")),
+                        new SavedState.Word("00:00:00:00:00:02", "02:00:00:00:00:0b", 6, false, List.of()));
+    }
+
+    @Test
+    void storedKubeadmNetworkServesWithoutApiServer() throws IOException {
+        Files.copy(Release.COMMIT_88542840.folder.resolve(KubeadmNetwork.FILE), folder.resolve(KubeadmNetwork.FILE));
+
+        KubeadmNetwork read = KubeadmNetwork.read(
+                () -> {
+                    throw ApiException.noAnswer("GET", new IOException("refused"));
+                },
+                folder + "/",
+                line -> {});
+
+        assertThat(read.pods()).containsExactly("10.32.0.0/12", "fd00:32::/64");
+        assertThat(read.services()).containsExactly("10.96.0.0/16", "fd00:96::/112");
+    }
+
+    /** The first agent alone, on the files of a release. */
+    private MadeUpPair startedOn(Release release) throws IOException {
+        for (String file : release.files) {
+            Files.copy(release.folder.resolve(file), folder.resolve("node1-" + file));
+        }
+        MadeUpPair agents = new MadeUpPair(folder, release.servesNames);
+        agents.start(1);
+        return agents;
     }
 }

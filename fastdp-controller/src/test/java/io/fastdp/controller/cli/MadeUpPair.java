@@ -27,12 +27,14 @@ import java.util.concurrent.locks.LockSupport;
 final class MadeUpPair implements AutoCloseable {
     private static final int MESH_PORT = 16783;
     private static final int API_PORT = 16784;
+    private static final int DNS_PORT = 16753;
     private static final long PATIENCE_NANOS = 60_000_000_000L;
     private static final long PAUSE_NANOS = 20_000_000;
 
     private final String network = "127." + ThreadLocalRandom.current().nextInt(1, 255) + "."
             + ThreadLocalRandom.current().nextInt(255) + ".";
     private final Path directory;
+    private final boolean serveNames;
     private final List<MadeUpNode> nodes;
     private final List<Closeable> agents = new ArrayList<>();
     private final ScheduledExecutorService wire = Executors.newSingleThreadScheduledExecutor();
@@ -40,8 +42,9 @@ final class MadeUpPair implements AutoCloseable {
     /** What was answered or printed, and how it ended; the type is empty for a command. */
     record Answer(int status, String type, String text) {}
 
-    MadeUpPair(Path directory) throws IOException {
+    MadeUpPair(Path directory, boolean serveNames) throws IOException {
         this.directory = directory;
+        this.serveNames = serveNames;
         this.nodes = List.of(
                 new MadeUpNode(MacAddress.of(1), MESH_PORT + 1), new MadeUpNode(MacAddress.of(2), MESH_PORT + 1));
         var unused = wire.scheduleWithFixedDelay(this::deliver, 0, PAUSE_NANOS, TimeUnit.NANOSECONDS);
@@ -64,7 +67,7 @@ final class MadeUpPair implements AutoCloseable {
                 "--http-addr=" + network + node + ":" + API_PORT,
                 "--db-prefix=" + directory.resolve("node" + node + "-"),
                 "--docker-api=",
-                "--no-dns",
+                serveNames ? "--dns-listen-address=" + network + node + ":" + DNS_PORT : "--no-dns",
                 "--host-rules=off",
                 "--ipalloc-range=10.32.0.0/12",
                 "--log-level=fatal"));
