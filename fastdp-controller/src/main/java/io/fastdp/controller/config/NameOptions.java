@@ -19,4 +19,6 @@ public record NameOptions(
         String dockerBridge,
         int ttl,
         Duration fallbackTimeout,
-        Path resolvConf) {}
+        Path resolvConf) {
+    public static final int DNS_PORT = 53;
+}

@@ -341,7 +341,8 @@ final class IptablesPlan {
                 "INPUT",
                 rule -> {
                     List<String> normal = IptablesText.normal(rule);
-                    return !missing.remove(normal) && (rule.contains(HostRules.GUARD) || ours.contains(normal));
+                    boolean isMarked = rule.contains(HostRules.GUARD) || rule.contains(DnsAccess.COMMENT);
+                    return !missing.remove(normal) && (isMarked || ours.contains(normal));
                 },
                 lines);
         for (FilterRule rule : wanted) {
