@@ -19,6 +19,7 @@ import io.fastdp.controller.doctor.FindingsAnswerer;
 import io.fastdp.controller.http.DoctorPages;
 import io.fastdp.controller.http.HttpApi;
 import io.fastdp.controller.log.LogOutput;
+import io.fastdp.controller.names.StandbyForwarder;
 import io.fastdp.controller.questions.Answerer;
 import io.fastdp.controller.questions.Questions;
 import io.fastdp.controller.recorder.EventFile;
@@ -29,6 +30,7 @@ import io.fastdp.controller.trace.CaptureWitness;
 import io.fastdp.controller.trace.TraceWitness;
 import io.fastdp.controller.verify.TestRun;
 import io.fastdp.ipam.journal.HandBack;
+import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.peer.PeerName;
@@ -42,6 +44,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +59,7 @@ public final class Controller {
     private final LaunchConfig config;
     private final NetlinkKernel kernel;
     private final Companion companion;
+    private final Runnable onReady;
     private final Closer parts = new Closer();
     private final CompletableFuture<Ending> ending = new CompletableFuture<>();
     private final CompletableFuture<String> handedBack = new CompletableFuture<>();
@@ -96,7 +100,8 @@ public final class Controller {
         }
     }
 
-    private Controller(LaunchConfig config, NetlinkKernel kernel, Companion companion) {
+    private Controller(LaunchConfig config, NetlinkKernel kernel, Companion companion, Runnable onReady) {
+        this.onReady = onReady;
         this.config = config;
         this.kernel = kernel;
         this.companion = companion;
@@ -113,7 +118,22 @@ public final class Controller {
 
     /** The same, with something beside it. */
     public static int run(LaunchConfig config, Companion companion) {
-        return new Controller(config, NetlinkKernel.host(), companion).run();
+        return new Controller(config, NetlinkKernel.host(), companion, () -> {}).run();
+    }
+
+    /**
+     * The same for a host without Kubernetes.
+     *
+     * @param onReady runs when the plugins' sockets listen and the saved state is loaded, which needs no peer, no quorum and no Docker
+     */
+    public static int runOnHost(LaunchConfig config, Runnable onReady) {
+        Runnable ready = () -> {
+            if (config.names().isEmpty()) {
+                StandbyForwarder.dismiss();
+            }
+            onReady.run();
+        };
+        return new Controller(config, NetlinkKernel.host(), Companion.NONE, ready).run();
     }
 
     /**
@@ -123,7 +143,7 @@ public final class Controller {
      * @throws IOException it cannot start; nothing of it is left
      */
     public static Closeable start(LaunchConfig config, NetlinkKernel kernel) throws IOException {
-        Controller controller = new Controller(config, kernel, Companion.NONE);
+        Controller controller = new Controller(config, kernel, Companion.NONE, () -> {});
         try {
             controller.start();
             return controller.parts::close;
@@ -155,7 +175,7 @@ public final class Controller {
             return 0;
         }
         return end.next()
-                .map(peers -> new Controller(config.withMorePeers(peers), kernel, companion).run())
+                .map(peers -> new Controller(config.withMorePeers(peers), kernel, companion, onReady).run())
                 .orElse(end.failure().isEmpty() ? 0 : 1);
     }
 
@@ -163,6 +183,11 @@ public final class Controller {
         try {
             start();
             CaptureOffloads.leaveToAgent();
+            // The allocator handles requests in order, so its first answer follows the loading of its state.
+            var unused = running.flatMap(agent -> agent.attachments().addresses())
+                    .map(AddressControl::allAddresses)
+                    .orElseGet(() -> CompletableFuture.completedFuture(Map.of()))
+                    .whenComplete((addresses, failure) -> onReady.run());
             return ending.get();
         } catch (IOException | RuntimeException e) {
             LOG.debug("Start failed", e);

@@ -7,6 +7,7 @@ import io.fastdp.controller.cli.AgentClient.Reply;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
+import io.fastdp.controller.names.StandbyForwarder;
 import io.fastdp.controller.policy.PolicyRemoval;
 import io.fastdp.controller.rules.RulesRemoval;
 import io.fastdp.mesh.peer.PeerName;
@@ -51,6 +52,9 @@ final class HandBackCommand {
     interface Devices extends HandedBack.Host {
         /** Asked before anything is written. */
         default void requireRights() throws IOException {}
+
+        /** Weave Net's router does not start while another program has its name server's port. */
+        default void freeNameServerPort() {}
     }
 
     private static final class OfHost implements Devices {
@@ -66,6 +70,11 @@ final class HandBackCommand {
         @Override
         public void requireRights() throws IOException {
             Reset.requireRights();
+        }
+
+        @Override
+        public void freeNameServerPort() {
+            StandbyForwarder.dismiss();
         }
     }
 
@@ -112,6 +121,7 @@ final class HandBackCommand {
     }
 
     private int done(HandedBack back, Arguments read) throws IOException {
+        devices.freeNameServerPort();
         back.done().forEach(console.out()::println);
         back.warnings().forEach(console.err()::println);
         CniInstallation plugin = new CniInstallation();

@@ -6,6 +6,7 @@ import io.fastdp.controller.log.LineText;
 import io.fastdp.controller.log.LogOutput;
 import io.fastdp.mesh.Mesh;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,9 @@ public final class LaunchCommand {
 
     /** Runs until the agent ends; answers the exit status. */
     public int run(List<String> arguments) {
+        if (ServiceManager.isJournal(environment, Path.of("/proc/self/fd/2"))) {
+            LogOutput.standardError().formatForJournal();
+        }
         try {
             FlagValues values = FlagParser.parse(arguments);
             LaunchVariable.apply(environment, values);

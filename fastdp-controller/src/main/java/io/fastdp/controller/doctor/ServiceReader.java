@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,7 +14,9 @@ import java.util.regex.Pattern;
 
 /** Asks systemd for the agent's service, as {@code bootstrap-node} and the package make it. */
 final class ServiceReader {
-    private static final Pattern LAST_WORDS = Pattern.compile("FATA: \\S+ \\S+ (.*)");
+    /** Earlier versions print the time into the journal too. */
+    private static final Pattern LAST_WORDS = Pattern.compile("FATA: (?:[0-9/]{10} [0-9:.]+ )?(.*)");
+
     /** Is there where systemd runs. */
     private static final Path SYSTEMD = Path.of("/run/systemd/system");
 
@@ -84,12 +85,14 @@ final class ServiceReader {
         if (journal.isEmpty()) {
             return Optional.empty();
         }
-        List<String> lines = journal.get()
+        return lastWordsIn(journal.get()
                 .run("", "-u", "fastdp", "--since", "-10min", "-n", "200", "-o", "cat", "--no-pager")
-                .output()
-                .lines()
-                .toList();
-        return lines.stream()
+                .output());
+    }
+
+    /** The message of the last fatal line. */
+    static Optional<String> lastWordsIn(String journal) {
+        return journal.lines()
                 .map(LAST_WORDS::matcher)
                 .filter(Matcher::matches)
                 .map(line -> line.group(1))

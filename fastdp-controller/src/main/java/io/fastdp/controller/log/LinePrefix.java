@@ -34,7 +34,18 @@ final class LinePrefix {
         line.append(' ');
     }
 
-    private static String tag(LogLevel level) {
+    /** The syslog priority, in the form that journald removes from the start of a line: sd-daemon(3). */
+    static String priority(LogLevel level) {
+        return switch (level) {
+            case DEBUG -> "<7>";
+            case INFO -> "<6>";
+            case WARNING -> "<4>";
+            case ERROR -> "<3>";
+            case FATAL, PANIC -> "<2>";
+        };
+    }
+
+    static String tag(LogLevel level) {
         return switch (level) {
             case DEBUG -> "DEBU";
             case INFO -> "INFO";

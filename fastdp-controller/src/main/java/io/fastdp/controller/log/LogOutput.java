@@ -23,6 +23,7 @@ public final class LogOutput {
     private final Clock clock;
     private final LinePrefix prefix;
     private volatile LogLevel level = LogLevel.INFO;
+    private volatile boolean isJournal;
     private volatile @Nullable Listener listener;
 
     /** Receives all lines of the agent, even those below the printed level. Called by any thread; must not block. */
@@ -48,6 +49,11 @@ public final class LogOutput {
     /** Sets the lowest level printed; called once at start. */
     public void level(LogLevel lowest) {
         level = lowest;
+    }
+
+    /** Gives each line a priority and no time, which the journal records itself; called once at start. */
+    public void formatForJournal() {
+        isJournal = true;
     }
 
     /** Prints the last line before the process ends because of an error, at level {@code FATA}. */
@@ -96,8 +102,16 @@ public final class LogOutput {
             return;
         }
         StringBuilder line = new StringBuilder(LinePrefix.LENGTH + text.length() + 1);
-        prefix.append(line, lineLevel, now);
-        line.append(text).append('\n');
+        if (isJournal) {
+            // Each line of a stack trace is an entry of its own.
+            String priority = LinePrefix.priority(lineLevel);
+            line.append(priority).append(LinePrefix.tag(lineLevel)).append(": ");
+            line.append(text.toString().replace("\n", "\n" + priority));
+        } else {
+            prefix.append(line, lineLevel, now);
+            line.append(text);
+        }
+        line.append('\n');
         try {
             out.write(line.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8));
         } catch (IOException e) {

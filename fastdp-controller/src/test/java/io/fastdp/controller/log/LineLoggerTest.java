@@ -38,6 +38,30 @@ class LineLoggerTest {
     }
 
     @Test
+    void linesForTheJournalHaveAPriorityAndNoTime() {
+        output.level(LogLevel.DEBUG);
+        output.formatForJournal();
+
+        log.debug("a");
+        log.info("b");
+        log.warn("c\n<0>forged");
+        log.error("d");
+        output.fatal("e");
+
+        assertThat(text().lines())
+                .containsExactly("<7>DEBU: a", "<6>INFO: b", "<4>WARN: c\\n<0>forged", "<3>ERRO: d", "<2>FATA: e");
+    }
+
+    @Test
+    void eachLineOfAStackTraceHasThePriorityOfItsMessage() {
+        output.formatForJournal();
+
+        log.error("failed", new IllegalStateException("why"));
+
+        assertThat(text().lines()).hasSizeGreaterThan(1).allMatch(line -> line.startsWith("<3>"));
+    }
+
+    @Test
     void theZoneIsTheLocalOne() {
         LogOutput east = new LogOutput(bytes, Clock.fixed(NOON, ZoneOffset.UTC), TimeZone.getTimeZone("Asia/Kolkata"));
 
