@@ -7,6 +7,7 @@ import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.PolicyHooks;
 import io.fastdp.controller.config.RuleTables;
 import io.fastdp.controller.forwarding.EndpointTable;
+import io.fastdp.controller.rules.DnsAccess;
 import io.fastdp.controller.rules.Exposure;
 import io.fastdp.controller.rules.HostRulesKeeper;
 import io.fastdp.controller.rules.RuleOptions;
@@ -75,19 +76,20 @@ public final class Exposing implements AutoCloseable {
         exposing.restore(attacher);
         HostRulesKeeper.note(config.identity().dbPrefix(), options.rules());
         if (options.rules() != RuleTables.OFF) {
+            DockerBridges docker = new DockerBridges(config);
             exposing.rules = Optional.of(HostRulesKeeper.start(
                     kernel,
                     options.rules(),
                     ruleOptions(config),
                     options.hooks(),
                     () -> exposing.facts(
-                            addresses.map(host -> owned(host.status(), self)).orElse(List.of()))));
+                            addresses.map(host -> owned(host.status(), self)).orElse(List.of()), docker.dnsAccess())));
         }
         return exposing;
     }
 
-    private synchronized HostRulesKeeper.Facts facts(List<Cidr> owned) {
-        return new HostRulesKeeper.Facts(exposures.all(), owned, joined, twins.facts(exposures.all(), owned));
+    private synchronized HostRulesKeeper.Facts facts(List<Cidr> owned, List<DnsAccess> dns) {
+        return new HostRulesKeeper.Facts(exposures.all(), owned, joined, twins.facts(exposures.all(), owned), dns);
     }
 
     private static RuleOptions ruleOptions(LaunchConfig config) {

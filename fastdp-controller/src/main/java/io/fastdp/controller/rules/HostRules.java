@@ -72,7 +72,7 @@ record HostRules(
                 .map(each -> new Network(each.address().prefix(), each.masquerade()))
                 .toList();
         return new HostRules(
-                input(options),
+                input(options, facts.dns()),
                 forward(options),
                 options.expectPolicy() ? Optional.empty() : Optional.of(expose(networks)),
                 facts.joined() ? List.of(bridged(options)) : List.of(),
@@ -118,7 +118,7 @@ record HostRules(
         return known;
     }
 
-    private static List<FilterRule> input(RuleOptions options) {
+    private static List<FilterRule> input(RuleOptions options, List<DnsAccess> dns) {
         List<FilterRule> rules = new ArrayList<>();
         // If loopback routing is on (route_localnet), hosts on the link could reach services that listen on loopback
         // only.
@@ -134,6 +134,7 @@ record HostRules(
             rules.add(FilterRule.of(Verdict.jump(POLICY_EGRESS), FilterMatch.in(options.bridge())));
         }
         options.docker().ifPresent(docker -> shield(docker, options.meshPort(), rules));
+        dns.forEach(each -> rules.addAll(each.rules()));
         return rules;
     }
 

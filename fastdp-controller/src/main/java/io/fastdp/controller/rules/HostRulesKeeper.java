@@ -268,8 +268,14 @@ public final class HostRulesKeeper implements AutoCloseable {
      * @param owned the networks that this node owns
      * @param joined whether other bridges are joined to the containers'
      * @param ipv6 absent = there are to be no rules for IPv6
+     * @param dns where queries to the name server are accepted
      */
-    public record Facts(List<Exposure> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6> ipv6) {
+    public record Facts(
+            List<Exposure> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6> ipv6, List<DnsAccess> dns) {
+
+        Facts(List<Exposure> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6> ipv6) {
+            this(exposures, owned, joined, ipv6, List.of());
+        }
 
         Facts(List<Exposure> exposures, List<Cidr> owned, boolean joined) {
             this(exposures, owned, joined, Optional.empty());
@@ -278,6 +284,7 @@ public final class HostRulesKeeper implements AutoCloseable {
         public Facts {
             exposures = List.copyOf(exposures);
             owned = List.copyOf(owned);
+            dns = List.copyOf(dns);
         }
     }
 
