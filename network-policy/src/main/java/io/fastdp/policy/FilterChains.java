@@ -91,16 +91,17 @@ final class FilterChains {
         List<Chain> chains = new ArrayList<>();
         for (PolicyType type : PolicyType.values()) {
             int priority = type == PolicyType.EGRESS ? EGRESS_PRIORITY : INGRESS_PRIORITY;
-            Rule goOn = Rule.of(NftVerdict.goTo(opened(type)));
-            chains.add(Chain.at(NftHook.FORWARD, priority, type.toString(), List.of(established(), goOn)));
+            Rule judge = Rule.of(NftVerdict.jump(opened(type)));
+            // A packet returns from the jump only if it fell off the end of a pod's chain.
+            Rule undecided = Rule.of(NftVerdict.goTo(unknown(type)));
+            chains.add(Chain.at(NftHook.FORWARD, priority, type.toString(), List.of(established(), judge, undecided)));
             Match isOwn = Match.is(Field.SOURCE_TYPE, OWN_ADDRESS);
             List<Rule> output = new ArrayList<>(List.of(established()));
             if (type == PolicyType.EGRESS) {
                 network.forEach((family, set) -> output.add(Rule.of(
                         new RuleAction.Label(family.service(), true), isOwn, Match.in(set, family.destination))));
             }
-            output.add(Rule.of(NftVerdict.ACCEPT, isOwn));
-            output.add(goOn);
+            output.addAll(List.of(Rule.of(NftVerdict.ACCEPT, isOwn), judge, undecided));
             chains.add(Chain.at(NftHook.OUTPUT, priority, type + "-ipvs", output));
             List<Rule> opened = dispatch(type, families, own);
             if (type == PolicyType.INGRESS) {
@@ -108,6 +109,7 @@ final class FilterChains {
                     opened.add(Rule.of(new RuleAction.Label(family.service(), false), family.labelled(true)));
                 }
             }
+            opened.add(Rule.of(NftVerdict.ACCEPT));
             chains.add(Chain.of(opened(type), opened));
             chains.add(refusing(refusal(type), type.toString(), exceptions(type, families)));
             chains.add(refusing(unknown(type), type + " of an unknown pod", List.of()));
@@ -158,7 +160,10 @@ final class FilterChains {
                             new Match.Between(family.destinationBegin, family.beginOfGroups, 255),
                             Match.in(GROUPS + family.suffix, family.destination)));
                 }
-                rules.add(Rule.of(new RuleAction.Dispatch(List.of(field(type, family)), map(type, family))));
+                Field pod = field(type, family);
+                rules.add(Rule.of(new RuleAction.Dispatch(List.of(pod), map(type, family))));
+                // On older kernels a lookup can miss an element while a transaction replaces it.
+                rules.add(Rule.of(NftVerdict.goTo(unknown(type)), Match.in(SELVES + family.suffix, pod, pod)));
             }
         }
         own.forEach((family, set) ->

@@ -60,7 +60,7 @@ record Isolation(Set<NamespacedName> policies, Side egress, Side ingress) {
 
         private Map<NamespacedName, Known> pods = new HashMap<>();
         private Map<NamespacedName, Known> usedPods = new HashMap<>();
-        /** By the names of their chains. */
+        /** By the names of their chains, without the version. */
         private final Map<String, Compiled> policies = new HashMap<>();
 
         /**
@@ -90,7 +90,8 @@ record Isolation(Set<NamespacedName> policies, Side egress, Side ingress) {
         void sweep(Set<String> chains) {
             pods = usedPods;
             usedPods = new HashMap<>();
-            policies.keySet().retainAll(chains);
+            policies.values()
+                    .removeIf(each -> !chains.contains(each.chain().chain().name()));
         }
 
         private Isolation isolation(Reasons reasons) {
@@ -148,7 +149,17 @@ record Isolation(Set<NamespacedName> policies, Side egress, Side ingress) {
             List<String> names =
                     policies.stream().map(each -> each.chain().name()).toList();
             List<Rule> rules = new ArrayList<>(FilterChains.beginnings(type));
-            names.forEach(name -> rules.add(Rule.of(NftVerdict.jump(name))));
+            List<Rule> jumps =
+                    names.stream().map(name -> Rule.of(NftVerdict.jump(name))).toList();
+            rules.addAll(jumps);
+            if (policies.stream()
+                            .flatMap(each -> each.podSets().keySet().stream())
+                            .distinct()
+                            .count()
+                    > 1) {
+                // A peer that moves from one set to another between two lookups is in neither. A second pass finds it.
+                rules.addAll(jumps);
+            }
             rules.add(Rule.of(NftVerdict.goTo(FilterChains.refusal(type))));
             return Chain.of(type + "-of-" + Digest.of(names), rules);
         }

@@ -13,6 +13,7 @@ import io.fastdp.policy.table.Table;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -103,7 +104,8 @@ final class NodeCompiler {
                                     .map(IpFamily::of),
                             now.own().stream().map(range -> IpFamily.of(range.first())))
                     .flatMap(Function.identity())
-                    .collect(Collectors.toUnmodifiableSet());
+                    // In a fixed order, since the names of chains follow from the order of their rules.
+                    .collect(Collectors.toCollection(() -> EnumSet.noneOf(IpFamily.class)));
         }
 
         private Plan plan() {

@@ -41,12 +41,18 @@ import java.util.function.Predicate;
  * The rules of a policy for one direction as a chain, which accepts what they allow. Each becomes a few rules of nftables, however many
  * peers and ports it has: one for each pair of a set of peers and a protocol, or the set of named ports. Immutable.
  *
+ * <p>The chain's name ends with a hash of its rules, so an edited policy gets a new chain. If the chain were changed in place, a pod
+ * that the edit newly selects could be judged by the old rules (ADR 40).
+ *
  * @param ranges sets that the chain names and that belong to it; equal ones of several chains have one name
  * @param podSets sets that the chain names and that change with the pods, by their names
  */
 record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetId> podSets) {
-    /** The kernel's limit less our prefix. */
+    /** The kernel's limit less our prefix and the version. */
     private static final int LONGEST_NAME = 200;
+
+    /** Hexadecimal digits of the hash that ends a chain's name. */
+    private static final int VERSION_LENGTH = 16;
 
     /** How names of {@link #answers} begin. */
     static final String ANSWERS = "answers-";
@@ -63,12 +69,15 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetId> podS
         // The address of a node's bridge is its own only as a source.
         Compiler compiler = new Compiler(type, families, type == PolicyType.INGRESS ? nodes : List.of());
         policy.rules(type).orElse(List.of()).forEach(compiler::add);
+        List<Rule> rules = List.copyOf(compiler.rules);
+        String version = Digest.of(rules.stream().map(Rule::toString).toList()).substring(0, VERSION_LENGTH);
         return new PolicyChain(
-                Chain.of(name(policy, type), List.copyOf(compiler.rules)),
+                Chain.of(name(policy, type) + "/" + version, rules),
                 List.copyOf(compiler.ranges.values()),
                 Map.copyOf(compiler.podSets));
     }
 
+    /** The name of a policy's chain without its version. */
     static String name(NetworkPolicy policy, PolicyType type) {
         String name = type + "/" + policy.name();
         return name.length() <= LONGEST_NAME

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftVerdict;
@@ -16,12 +17,16 @@ import io.fastdp.policy.VectorCasesTest.Scene;
 import io.fastdp.policy.kernel.KernelTables;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.table.Chain;
+import io.fastdp.policy.table.Difference;
 import io.fastdp.policy.table.Rule;
+import io.fastdp.policy.table.RuleEncoder;
 import io.fastdp.policy.table.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +34,8 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs in a network namespace of its own, without packets. */
 public class KernelTablesKernelTest {
@@ -173,6 +180,48 @@ public class KernelTablesKernelTest {
 
         kernel.write(good);
         assertThat(kernel.repair()).isFalse();
+    }
+
+    @Test
+    void refusedSwitchLeavesNoStagedParts() throws IOException {
+        List<Table> good = tables(scene("grid"));
+        kernel.write(good);
+        Table filter = good.get(0);
+        Map<String, Chain> chains = new HashMap<>(filter.chains());
+        chains.put("staged", Chain.of("staged", List.of()));
+        chains.put("open", Chain.of("open", List.of(Rule.of(NftVerdict.jump("missing")))));
+        Table bad = new Table(filter.name(), filter.counters(), filter.sets(), chains);
+
+        assertThatThrownBy(() -> kernel.write(List.of(bad, good.get(1)))).isInstanceOf(RefusedChangeException.class);
+
+        assertThat(kernel.repair()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nextAgentCompletesOrUndoesAChangeThatWasOnlyStaged(boolean completes) throws IOException {
+        Scene scene = scene("grid");
+        List<Table> before = tables(scene);
+        scene.world.putPolicy(Map.of(
+                "metadata", Map.of("namespace", "x", "name", "new"),
+                "spec",
+                        Map.of(
+                                "podSelector",
+                                Map.of(),
+                                "ingress",
+                                List.of(Map.of("from", List.of(Map.of("podSelector", Map.of())))))));
+        List<Table> after = tables(scene);
+        kernel.write(before);
+        List<NftChange> staging = Difference.between(before, Difference.staged(before, after), new RuleEncoder(true));
+        assertThat(staging).isNotEmpty();
+        try (NftNetlink nft = NftNetlink.open(namespace.kernel());
+                KernelTables next = KernelTables.open(namespace.kernel())) {
+            nft.commit(staging);
+
+            next.write(completes ? after : before);
+
+            assertThat(next.repair()).isFalse();
+        }
     }
 
     @Test

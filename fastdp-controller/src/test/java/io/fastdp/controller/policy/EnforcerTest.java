@@ -417,7 +417,7 @@ class EnforcerTest {
 
     @Test
     void policyThatTheKernelRefusedIsTriedAgain() throws IOException {
-        tables.refused = "ingress/shop/db"::equals;
+        tables.refused = chain -> chain.startsWith("ingress/shop/db/");
         cluster();
         put(Kind.POLICY, allow("web", "web", "db"));
         listed(Kind.POD, Kind.NAMESPACE);

@@ -34,8 +34,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The tables of policies in nftables of one network namespace. Each change is one batch, so packets see either the old
- * or the new tables. Confined to one thread; every method blocks until the kernel has answered.
+ * The tables of policies in nftables of one network namespace. A change first adds the new chains and sets, and then
+ * switches to them, so each packet is judged by either the old or the new policies (ADR 40). Confined to one thread; every method blocks until the kernel has answered.
  */
 public final class KernelTables implements Closeable {
     /** Stands for rules that are not ours. */
@@ -107,8 +107,15 @@ public final class KernelTables implements Closeable {
     }
 
     private void change(List<Table> from, List<Table> to) throws NetlinkException {
+        List<Table> staged = Difference.staged(from, to);
         try {
-            nft.commit(Difference.between(from, to, new RuleEncoder(canReset)));
+            commit(from, staged);
+            try {
+                commit(staged, to);
+            } catch (RefusedChangeException e) {
+                rollBack(staged, from);
+                throw e;
+            }
             isKnown = true;
         } catch (RefusedChangeException e) {
             throw e;
@@ -118,6 +125,19 @@ public final class KernelTables implements Closeable {
             throw e;
         }
         written = Optional.of(List.copyOf(to));
+    }
+
+    /** Deletes the staged parts. If that fails they stay unused, until the next write reads the tables and deletes them. */
+    private void rollBack(List<Table> staged, List<Table> before) {
+        try {
+            commit(staged, before);
+        } catch (NetlinkException e) {
+            isKnown = false;
+        }
+    }
+
+    private void commit(List<Table> from, List<Table> to) throws NetlinkException {
+        nft.commit(Difference.between(from, to, new RuleEncoder(canReset)));
     }
 
     /**

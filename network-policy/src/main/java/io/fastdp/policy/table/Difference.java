@@ -20,9 +20,12 @@ import java.util.stream.Stream;
 
 /**
  * Computes the changes that turn the kernel's tables into the wanted ones. Each step comes after those that it refers
- * to: sets with their elements, chains, rules, the elements of maps, and then deletions. A table is created again if
- * that is less work, or if a part changes its type. Parts that are the same object on both sides are skipped. Confined
- * to one thread.
+ * to: sets with their elements, chains, rules, the elements of maps, and then deletions. Parts that are the same object
+ * on both sides are skipped. Confined to one thread.
+ *
+ * <p>A transaction is not atomic for a packet in flight (ADR 40), so tables that carry traffic change in two: first to
+ * the {@link #staged} tables, and then to the wanted ones. A table is replaced only if one of its parts has another type
+ * than the wanted part of that name, which the kernel cannot change in place.
  */
 public final class Difference {
     private final TableChanges make;
@@ -39,16 +42,50 @@ public final class Difference {
     private final List<NftChange> unusedChains = new ArrayList<>();
     private final List<NftChange> unusedCounters = new ArrayList<>();
 
-    /** Elements beyond the first of each change: with the changes, a measure of the kernel's work. */
-    private int moreElements;
-
     private Difference(TableName table, RuleEncoder rules) {
         this.make = new TableChanges(table);
         this.encoder = rule -> rules.encode(table.family(), rule);
     }
 
     /**
-     * For one batch.
+     * The present tables with the new chains, sets and counters of the wanted ones. No packet reaches the new parts yet,
+     * so the staged tables decide exactly as the present ones.
+     */
+    public static List<Table> staged(Collection<Table> have, Collection<Table> want) {
+        return have.stream()
+                .map(old -> want.stream()
+                        .filter(table -> table.name().equals(old.name()) && isLike(old, table))
+                        .findFirst()
+                        .map(table -> staged(old, table))
+                        .orElse(old))
+                .toList();
+    }
+
+    private static Table staged(Table have, Table want) {
+        List<SetSpec> newSets = want.sets().values().stream()
+                .filter(set -> !have.sets().containsKey(set.name()))
+                .toList();
+        // A base chain would get packets at once.
+        List<Chain> newChains = want.chains().values().stream()
+                .filter(chain -> !have.chains().containsKey(chain.name())
+                        && chain.chain().base().isEmpty())
+                .toList();
+        if (newSets.isEmpty() && newChains.isEmpty()) {
+            return have;
+        }
+        return Table.of(
+                have.name(),
+                joined(have.counters(), want.counters()),
+                joined(have.sets().values(), newSets),
+                joined(have.chains().values(), newChains));
+    }
+
+    private static <T> List<T> joined(Collection<T> some, Collection<T> more) {
+        return Stream.concat(some.stream(), more.stream()).toList();
+    }
+
+    /**
+     * The steps of one transaction.
      *
      * @param have as the kernel has them
      * @return the steps in order; empty if the tables are equal
@@ -75,8 +112,7 @@ public final class Difference {
         difference.counters(have.counters(), want.counters());
         difference.sets(have.sets(), want.sets());
         difference.chains(have.chains(), want.chains());
-        List<NftChange> changes = difference.inOrder();
-        return changes.size() + difference.moreElements > want.size() ? replacement(want, rules) : changes;
+        return difference.inOrder();
     }
 
     /** Whether parts with the same name have the same type. */
@@ -168,7 +204,6 @@ public final class Difference {
         List<NftElement> elements = set.elements(places);
         if (!elements.isEmpty()) {
             (set.set().verdicts() ? maps : first).add(how.apply(set.set(), elements));
-            moreElements += elements.size() - 1;
         }
     }
 

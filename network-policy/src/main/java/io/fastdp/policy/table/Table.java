@@ -30,16 +30,4 @@ public record Table(TableName name, Set<String> counters, Map<String, SetSpec> s
     private static <T> Map<String, T> byName(Collection<T> all, Function<T, String> name) {
         return all.stream().collect(Collectors.toUnmodifiableMap(name, Function.identity()));
     }
-
-    /** How many sets, elements, chains and rules it has. */
-    int size() {
-        int size = sets.size() + chains.size();
-        for (SetSpec set : sets.values()) {
-            size += set.keys().size();
-        }
-        for (Chain chain : chains.values()) {
-            size += chain.rules().size();
-        }
-        return size;
-    }
 }

@@ -75,12 +75,29 @@ class DifferenceTest {
     }
 
     @Test
-    void manyChangesReplaceTheTable() {
+    void tableIsChangedInPlaceHoweverMuchDiffers() {
         Table before = table(List.of(ports("a", 1, 2, 3, 4)), List.of());
         Table after = table(List.of(ports("a", 5, 6, 7, 8)), List.of());
 
         assertThat(between(List.of(before), List.of(after)))
-                .startsWith("add table inet t", "delete table inet t", "add table inet t");
+                .containsExactly(
+                        "delete 4 elements of set a of table inet t", "add 4 elements of set a of table inet t");
+    }
+
+    @Test
+    void stagingAddsOnlyPartsThatNoPacketReaches() {
+        Table before = table(List.of(ports("a", 1)), List.of(accepting("old", "a"), accepting("both", "a")));
+        Table after = table(
+                List.of(ports("a", 2), ports("b", 3)),
+                List.of(
+                        accepting("new", "b"),
+                        accepting("both", "b"),
+                        Chain.at(NftHook.FORWARD, 0, "base", List.of())));
+
+        assertThat(Difference.staged(List.of(before), List.of(after)))
+                .containsExactly(table(
+                        List.of(ports("a", 1), ports("b", 3)),
+                        List.of(accepting("old", "a"), accepting("both", "a"), accepting("new", "b"))));
     }
 
     @Test
@@ -99,7 +116,7 @@ class DifferenceTest {
 
     /** The real kernel refuses steps that refer to missing parts, or delete parts in use. */
     @Test
-    void anyTableBecomesAnyOtherInOneBatch() throws IOException {
+    void anyTableBecomesAnyOther() throws IOException {
         KernelTablesKernelTest.requireRoot();
         Random random = new Random(3);
         try (NetworkNamespace namespace = NetworkNamespace.create();
@@ -108,7 +125,9 @@ class DifferenceTest {
             for (int i = 0; i < 500; i++) {
                 Table want = random(random);
 
-                nft.commit(Difference.between(have, List.of(want), RULES));
+                List<Table> staged = Difference.staged(have, List.of(want));
+                nft.commit(Difference.between(have, staged, RULES));
+                nft.commit(Difference.between(staged, List.of(want), RULES));
 
                 assertHolds(nft, want, "seed 3, round " + i);
                 have = List.of(want);

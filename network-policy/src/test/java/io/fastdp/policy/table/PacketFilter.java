@@ -43,9 +43,41 @@ public final class PacketFilter {
     public static final String RESET = "reset";
 
     private final Collection<Table> tables;
+    private final Collection<Table> next;
+    private int lookupsUntilCommit;
 
     public PacketFilter(Collection<Table> tables) {
+        this(tables, tables, Integer.MAX_VALUE);
+    }
+
+    /**
+     * A filter for one packet that is in flight while a transaction is committed. The packet keeps the rules that it
+     * entered with, so chains that the transaction adds are empty for it. Sets and maps answer from the newest generation.
+     *
+     * @param lookupsUntilCommit how many lookups the old generation answers
+     */
+    public PacketFilter(Collection<Table> tables, Collection<Table> next, int lookupsUntilCommit) {
         this.tables = tables;
+        this.next = next;
+        this.lookupsUntilCommit = lookupsUntilCommit;
+    }
+
+    /** Whether the packet has made a lookup in the new generation. */
+    public boolean hasMetCommit() {
+        return lookupsUntilCommit < 0;
+    }
+
+    /** A deleted set keeps its elements until no packet uses it. */
+    private SetSpec lookUp(Table table, String name) {
+        SetSpec old = table.sets().get(name);
+        if (--lookupsUntilCommit >= 0) {
+            return old;
+        }
+        return next.stream()
+                .filter(each -> each.name().equals(table.name()))
+                .findFirst()
+                .map(each -> each.sets().get(name))
+                .orElse(old);
     }
 
     /** Whether the packet passes all chains at a hook; the reason that was logged if it does not. */
@@ -74,7 +106,7 @@ public final class PacketFilter {
     }
 
     /** Returns {@code CONTINUE} if the chain has no verdict. */
-    private static NftVerdict pass(Table table, Chain chain, Packet packet, List<String> log) {
+    private NftVerdict pass(Table table, Chain chain, Packet packet, List<String> log) {
         for (Rule rule : chain.rules()) {
             if (!rule.matches().stream().allMatch(match -> matches(table, match, packet))) {
                 continue;
@@ -83,7 +115,7 @@ public final class PacketFilter {
             if (rule.action() instanceof RuleAction.Log logged) {
                 log.add(logged.reason());
             } else if (rule.action() instanceof RuleAction.Dispatch dispatch) {
-                SetSpec map = table.sets().get(dispatch.map());
+                SetSpec map = lookUp(table, dispatch.map());
                 int place = key(dispatch.key(), packet).map(map.keys()::find).orElse(-1);
                 verdict = place < 0 ? verdict : map.verdicts().get(place);
             } else if (rule.action() instanceof RuleAction.Decide decide) {
@@ -95,10 +127,10 @@ public final class PacketFilter {
                 log.add(RESET);
                 verdict = NftVerdict.DROP;
             }
-            Chain next = table.chains().get(verdict.chain());
-            if (next != null) {
-                NftVerdict there = pass(table, next, packet, log);
-                if (verdict.equals(NftVerdict.goTo(next.name())) || !there.equals(NftVerdict.CONTINUE)) {
+            if (!verdict.chain().isEmpty()) {
+                Chain target = table.chains().getOrDefault(verdict.chain(), Chain.of(verdict.chain(), List.of()));
+                NftVerdict there = pass(table, target, packet, log);
+                if (verdict.equals(NftVerdict.goTo(target.name())) || !there.equals(NftVerdict.CONTINUE)) {
                     return there;
                 }
             } else if (!verdict.equals(NftVerdict.CONTINUE)) {
@@ -108,9 +140,9 @@ public final class PacketFilter {
         return NftVerdict.CONTINUE;
     }
 
-    private static boolean matches(Table table, Match match, Packet packet) {
+    private boolean matches(Table table, Match match, Packet packet) {
         if (match instanceof Match.In in) {
-            SetSpec set = table.sets().get(in.set());
+            SetSpec set = lookUp(table, in.set());
             return key(in.key(), packet).filter(key -> contains(set, key)).isPresent();
         }
         if (match instanceof Match.Between between) {
