@@ -248,7 +248,8 @@ final class MeshLinks implements PeerConnection.Owner {
         boolean reachable = outside.peers().routes().reaches(name);
         boolean restarted = isRestarted(remote);
         MeshLink existing = added.get(name);
-        if (existing != null && !keepsNew(link, existing)) {
+        // The listener of the events so far may have closed the mesh, and this link with it.
+        if ((existing != null && !keepsNew(link, existing)) || stopped) {
             return;
         }
         int limit = config.connectionLimit();
@@ -426,6 +427,10 @@ final class MeshLinks implements PeerConnection.Owner {
         if (reason != CloseReason.LOCAL) {
             log.info("{}: connection shutting down due to error: {}", link, text);
         }
+        // First, so that the target is dialled again even if the overlay throws.
+        if (connection.outbound()) {
+            tellDialler(link, wasAdded, reason, text);
+        }
         if (wasAdded) {
             log.info("{}: connection deleted", link);
             added.remove(remote.name());
@@ -434,9 +439,6 @@ final class MeshLinks implements PeerConnection.Owner {
             outside.peers().collect();
         }
         link.stopOverlay(reason);
-        if (connection.outbound()) {
-            tellDialler(link, wasAdded, reason, text);
-        }
         if (wasAdded) {
             outside.events().accept(new MeshEvent.ConnectionClosed(remote, link.connectionUid(), reason, text));
         }

@@ -168,6 +168,24 @@ class MeshOverTcpTest {
         }
     }
 
+    /** The kernel connects to the loopback address instead, and reports that as the other end. */
+    @Test
+    void wildcardAddressIsDialledAgainAfterItsConnectionEnds() throws Exception {
+        try (Mesh a = peer(1, Optional.empty(), eventsOfA)) {
+            a.start();
+            try (Mesh b = peer(2, Optional.empty(), eventsOfB)) {
+                b.start();
+                a.connect(List.of("0.0.0.0:" + b.port()), false);
+                await(eventsOfA, MeshEvent.ConnectionEstablished.class::isInstance);
+            }
+
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(PATIENCE_SECONDS))
+                    .until(() -> a.status().connections().stream()
+                            .anyMatch(line -> line.info().contains("connection refused")));
+        }
+    }
+
     @Test
     void usedPortIsNamedInTheError() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, loopback());

@@ -14,7 +14,10 @@ public interface ByteStream {
     /** Begins to read. Called once, before anything else. */
     void start(Listener listener);
 
-    /** Queues bytes; never blocks. The stream owns the array from now on. Ignored after the end. */
+    /**
+     * Queues bytes; never blocks. The stream owns the array from now on. Ignored after the end. The listener may be
+     * called before this returns.
+     */
     void write(byte[] bytes);
 
     /** Bytes queued and not yet taken by the kernel. */

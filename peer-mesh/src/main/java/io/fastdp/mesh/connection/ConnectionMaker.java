@@ -336,7 +336,7 @@ public final class ConnectionMaker {
                 target.holdBack("Connection limit reached (" + limit + ")");
                 continue;
             }
-            target.attempt();
+            target.attempt(now);
             attempting++;
             boolean acceptUnknown = directAddresses.contains(entry.getKey());
             dials.add(new Dial(entry.getKey(), acceptUnknown, !target.error().isEmpty()));

@@ -17,10 +17,11 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements ByteStre
     private Listener listener = new Deaf();
     private boolean ended;
 
-    NettyStream(SocketChannel channel) {
+    /** @param remote the source of an accepted connection, or the address as it was dialled */
+    NettyStream(SocketChannel channel, InetSocketAddress remote) {
         this.channel = channel;
         this.local = channel.localAddress();
-        this.remote = channel.remoteAddress();
+        this.remote = remote;
     }
 
     @Override

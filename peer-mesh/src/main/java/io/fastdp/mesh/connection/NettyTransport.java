@@ -131,9 +131,10 @@ public final class NettyTransport implements MeshTransport {
                 .connect(remote, local)
                 .addListener((ChannelFuture connected) -> {
                     if (connected.isSuccess()) {
-                        listener.onConnected(adopt((SocketChannel) connected.channel()));
+                        listener.onConnected(adopt((SocketChannel) connected.channel(), remote));
                     } else {
-                        listener.onDialFailed(what + ConnectErrors.text(connected.cause()));
+                        // If no socket could be opened, netty calls this on a thread of its own.
+                        scheduler.execute(() -> listener.onDialFailed(what + ConnectErrors.text(connected.cause())));
                     }
                 });
     }
@@ -148,10 +149,10 @@ public final class NettyTransport implements MeshTransport {
         }
     }
 
-    private ByteStream adopt(SocketChannel channel) {
+    private ByteStream adopt(SocketChannel channel, InetSocketAddress remote) {
         track(channel);
         Keepalive.enable(channel);
-        return new NettyStream(channel);
+        return new NettyStream(channel, remote);
     }
 
     private void track(Channel channel) {
@@ -179,7 +180,8 @@ public final class NettyTransport implements MeshTransport {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            acceptor.onAccepted(adopt((SocketChannel) context.channel()));
+            SocketChannel channel = (SocketChannel) context.channel();
+            acceptor.onAccepted(adopt(channel, channel.remoteAddress()));
         }
     }
 

@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
  * One connection from its first octet to its end: introduction, then messages, heartbeats and timeouts (mesh protocol,
  * sections 4, 5, 8 and 9). A state machine: octets and time in, octets and messages out. Its owner handles the messages
  * and decides between connections. Confined to the mesh loop.
+ *
+ * <p>{@link #start} and {@link #send} never call the owner, although a write may fail before it returns: the owner
+ * learns of that in a later turn of the loop. So the owner may send in the middle of a change of its own state.
  */
 public final class PeerConnection implements ByteStream.Listener {
     static final Duration HEADER_TIMEOUT = Duration.ofSeconds(10);
@@ -50,6 +53,9 @@ public final class PeerConnection implements ByteStream.Listener {
     private Duration nextHeartbeat = Duration.ZERO;
     private boolean ended;
     private boolean slowConsumer;
+    private boolean writing;
+    /** The end of the connection, until the owner has been notified. */
+    private @Nullable StreamEnd unreported;
 
     /** Gets the events of a connection, on the mesh loop. */
     public interface Owner {
@@ -83,7 +89,7 @@ public final class PeerConnection implements ByteStream.Listener {
     public void start() {
         readDeadline = scheduler.uptime().plus(HEADER_TIMEOUT);
         stream.start(this);
-        stream.write(introduction.greeting().toArray());
+        write(introduction.greeting());
         armTimer(scheduler.uptime().plus(WATCH));
     }
 
@@ -102,7 +108,7 @@ public final class PeerConnection implements ByteStream.Listener {
         return stream.local();
     }
 
-    /** Whether {@link Owner#onEnd} has been called. */
+    /** Whether the connection has ended; {@link Owner#onEnd} has been called, or is about to be. */
     public boolean hasEnded() {
         return ended;
     }
@@ -127,22 +133,38 @@ public final class PeerConnection implements ByteStream.Listener {
             Octets octets = out.encode(message);
             if (stream.queuedBytes() + octets.length() > QUEUE_LIMIT) {
                 slowConsumer = true;
-                close(CloseReason.TIMEOUT, "slow consumer: " + stream.queuedBytes() + " octets wait to be sent");
+                abort(CloseReason.TIMEOUT, "slow consumer: " + stream.queuedBytes() + " octets wait to be sent");
                 return;
             }
-            stream.write(octets.toArray());
+            write(octets);
         } catch (ProtocolException e) {
-            close(CloseReason.ERROR, String.valueOf(e.getMessage()));
+            abort(CloseReason.ERROR, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Ends the connection with a reset. Does nothing after the end. */
-    public void close(CloseReason reason, String text) {
-        if (ended) {
-            return;
+    private void write(Octets octets) {
+        writing = true;
+        try {
+            stream.write(octets.toArray());
+        } finally {
+            writing = false;
         }
+    }
+
+    /** Ends the connection with a reset, unless it has ended. The owner has been notified when this returns. */
+    public void close(CloseReason reason, String text) {
+        if (!ended) {
+            stream.reset();
+            end(reason, text);
+        }
+        reportEnd();
+    }
+
+    /** Ends the connection with a reset, and notifies the owner in a later turn of the loop. */
+    private void abort(CloseReason reason, String text) {
         stream.reset();
         end(reason, text);
+        scheduler.execute(this::reportEnd);
     }
 
     private void end(CloseReason reason, String text) {
@@ -150,7 +172,15 @@ public final class PeerConnection implements ByteStream.Listener {
         if (timer != null) {
             timer.cancel();
         }
-        owner.onEnd(this, reason, text);
+        unreported = new StreamEnd(reason, text);
+    }
+
+    private void reportEnd() {
+        StreamEnd end = unreported;
+        if (end != null) {
+            unreported = null;
+            owner.onEnd(this, end.reason(), end.text());
+        }
     }
 
     @Override
@@ -178,14 +208,14 @@ public final class PeerConnection implements ByteStream.Listener {
         boolean headerBefore = introduction.headerReceived();
         Octets reply = introduction.feed(bytes);
         if (!reply.isEmpty()) {
-            stream.write(reply.toArray());
+            write(reply);
         }
         introduction.requireIntact();
         if (!headerBefore && introduction.headerReceived()) {
             readDeadline = scheduler.uptime().plus(READ_TIMEOUT);
         }
         Optional<Introduced> outcome = introduction.outcome();
-        if (outcome.isPresent()) {
+        if (outcome.isPresent() && !ended) {
             MessageFramer in = outcome.get().framer();
             framer = in;
             nextHeartbeat = scheduler.uptime().plus(HEARTBEAT);
@@ -210,7 +240,9 @@ public final class PeerConnection implements ByteStream.Listener {
 
     @Override
     public void onDrained() {
-        if (!ended && framer != null) {
+        if (writing) {
+            scheduler.execute(this::onDrained);
+        } else if (!ended && framer != null) {
             owner.onDrained(this);
         }
     }
@@ -221,6 +253,11 @@ public final class PeerConnection implements ByteStream.Listener {
             boolean refused =
                     framer == null && introduction.headerReceived() && how.reason() == CloseReason.REMOTE_CLOSED;
             end(how.reason(), refused ? how.text() + REFUSED : how.text());
+            if (writing) {
+                scheduler.execute(this::reportEnd);
+            } else {
+                reportEnd();
+            }
         }
     }
 

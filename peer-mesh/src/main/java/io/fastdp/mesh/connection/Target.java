@@ -11,6 +11,9 @@ final class Target {
     static final Duration LONGEST_INTERVAL = Duration.ofMinutes(6);
     static final Duration STABLE = Duration.ofMinutes(1);
 
+    /** A connection that ends later than this after its dial has worked, so its end resets the backoff. */
+    private static final Duration WORKED = Duration.ofSeconds(5);
+
     enum State {
         WAITING,
         ATTEMPTING,
@@ -21,6 +24,7 @@ final class Target {
     private State state = State.WAITING;
     private Duration due;
     private Duration interval = FIRST_INTERVAL;
+    private Duration dialledAt = Duration.ZERO;
     private boolean never;
     private boolean met;
     private String error = "";
@@ -75,7 +79,8 @@ final class Target {
         error = reason;
     }
 
-    void attempt() {
+    void attempt(Duration now) {
+        dialledAt = now;
         state = State.ATTEMPTING;
     }
 
@@ -95,6 +100,9 @@ final class Target {
 
     /** A connection ended: one that was stable is dialled again at once. */
     void ended(Duration now, String text, RandomGenerator random) {
+        if (now.minus(dialledAt).compareTo(WORKED) >= 0) {
+            interval = FIRST_INTERVAL;
+        }
         if (now.minus(due).compareTo(STABLE) <= 0) {
             failed(now, text, random);
             return;

@@ -1,5 +1,6 @@
 package io.fastdp.mesh.testing;
 
+import java.util.function.Predicate;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.connection.MeshScheduler;
@@ -37,6 +38,7 @@ public final class SimulatedNetwork {
     private int longestRead = Integer.MAX_VALUE;
     private Duration shortestLatency = Duration.ofMillis(1);
     private Duration longestLatency = Duration.ofMillis(20);
+    private Predicate<InetAddress> writeFails = writer -> false;
     private int ports = FIRST_EPHEMERAL_PORT;
 
     /** A network whose random numbers depend on {@code seed} only. */
@@ -78,6 +80,14 @@ public final class SimulatedNetwork {
     public void latency(Duration shortest, Duration longest) {
         shortestLatency = shortest;
         longestLatency = longest;
+    }
+
+    /**
+     * Sets which writes fail; it is asked for each one, with the address of the writing host. A failed write resets its
+     * stream and reports the end before it returns, as a socket does that has received a reset.
+     */
+    public void failWrites(Predicate<InetAddress> writer) {
+        writeFails = writer;
     }
 
     /** The transport of the host with this address; a new one after each {@link MeshTransport#close}. */
@@ -127,6 +137,10 @@ public final class SimulatedNetwork {
 
     boolean isCut(InetAddress a, InetAddress b) {
         return cutLinks.contains(ends(a, b));
+    }
+
+    boolean writeFails(InetAddress writer) {
+        return writeFails.test(writer);
     }
 
     Duration drawLatency() {

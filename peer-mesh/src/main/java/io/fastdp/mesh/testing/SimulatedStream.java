@@ -69,6 +69,12 @@ final class SimulatedStream implements ByteStream {
         if (ended || to == null) {
             return;
         }
+        if (network.writeFails(local.getAddress())) {
+            reset();
+            Optional.ofNullable(listener)
+                    .ifPresent(it -> it.onEnd(new StreamEnd(CloseReason.REMOTE_CLOSED, "write: broken pipe")));
+            return;
+        }
         inFlight += bytes.length;
         if (!network.isCut(local.getAddress(), remote.getAddress())) {
             afterLatency(() -> {
