@@ -1,5 +1,6 @@
 package io.fastdp.controller;
 
+import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.Upkeep.AwaitedModule;
 import io.fastdp.controller.Upkeep.BrokenAllocator;
 import io.fastdp.controller.Upkeep.Repair;
@@ -387,6 +388,7 @@ final class AgentAssembly {
             mtu.own().ifPresent(gossip::announceMtu);
         });
         LOG.info("Sniffing traffic on {}", bridge.sniffing());
+        parts.add(UnderlayWatch.start(kernel, host.node().plan(), change -> forwarder.mesh().networkChanged()));
         forwarder.mesh().start();
         forwarder
                 .mesh()

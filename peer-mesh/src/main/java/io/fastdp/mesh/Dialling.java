@@ -1,5 +1,7 @@
 package io.fastdp.mesh;
 
+import java.util.LinkedHashMap;
+import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.ConnectionMaker;
@@ -30,6 +32,14 @@ final class Dialling implements MeshLinks.DialOutcomes {
     /** How long the answer holds whether there is a route to an address. */
     private static final Duration ROUTES_HOLD = Duration.ofMinutes(1);
 
+    /** The events of one change of the network, such as carrier, address and routes, come within this time. */
+    private static final Duration CHANGE_DELAY = Duration.ofMillis(200);
+
+    /** So many changes of the network in a row end the backoff at once, and after them one in each refill time. */
+    private static final int CHANGES_IN_A_BURST = 5;
+
+    private static final Duration CHANGE_REFILL = Duration.ofSeconds(30);
+
     private static final Logger log = LoggerFactory.getLogger(Dialling.class);
 
     private final InetSocketAddress local;
@@ -40,6 +50,11 @@ final class Dialling implements MeshLinks.DialOutcomes {
     private final UnknownNames unknown;
     private final Outside outside;
     private final Map<InetAddress, Boolean> routes = new HashMap<>();
+    /** The newest attempt for each address whose TCP connection is not open yet. */
+    private final Map<InetSocketAddress, Attempt> connecting = new LinkedHashMap<>();
+
+    private final RateLimit changes;
+    private boolean changePending;
     private Duration routesSince = Duration.ZERO;
     private MeshScheduler.@Nullable Timer wakeUp;
     private MeshEvent.TargetsChanged told = new MeshEvent.TargetsChanged(List.of(), 0);
@@ -57,6 +72,7 @@ final class Dialling implements MeshLinks.DialOutcomes {
         this.outside = outside;
         this.names = new DirectPeers(environment.resolver());
         this.unknown = new UnknownNames(scheduler, this::lookUp);
+        this.changes = new RateLimit(CHANGES_IN_A_BURST, CHANGE_REFILL, scheduler.uptime());
         this.maker = new ConnectionMaker(
                 new ConnectionMaker.Settings(
                         config.identity().name(), config.port(), config.discovery(), config.connectionLimit()),
@@ -136,6 +152,32 @@ final class Dialling implements MeshLinks.DialOutcomes {
         evaluateSoon();
     }
 
+    /** Ends all backoff soon. A change that exceeds the rate limit is delayed, never dropped. */
+    void networkChanged() {
+        if (!changePending) {
+            changePending = true;
+            var unused = scheduler.schedule(CHANGE_DELAY, this::retryAll);
+        }
+    }
+
+    private void retryAll() {
+        if (stopped) {
+            return;
+        }
+        Duration wait = changes.acquire(scheduler.uptime());
+        if (!wait.isZero()) {
+            var unused = scheduler.schedule(wait, this::retryAll);
+            return;
+        }
+        changePending = false;
+        routes.clear();
+        unknown.retryNow();
+        maker.resetBackoff(scheduler.uptime());
+        // These may have the old source address, and the kernel repeats their SYN at growing intervals.
+        List.copyOf(connecting.values()).forEach(attempt -> dial(attempt.dial));
+        evaluateSoon();
+    }
+
     List<String> directPeers() {
         return Stream.concat(maker.directPeers().stream(), unknown.given().stream())
                 .toList();
@@ -201,18 +243,35 @@ final class Dialling implements MeshLinks.DialOutcomes {
 
     private void dial(ConnectionMaker.Dial dial) {
         log.info("->[{}] attempting connection", Addresses.text(dial.address()));
-        transport.dial(local, dial.address(), new MeshTransport.DialListener() {
-            @Override
-            public void onConnected(ByteStream stream) {
-                outside.links().get().dialled(stream, dial.acceptUnknown());
-            }
+        Attempt attempt = new Attempt(dial);
+        connecting.put(dial.address(), attempt);
+        transport.dial(local, dial.address(), attempt);
+    }
 
-            @Override
-            public void onDialFailed(String text) {
+    /** One dial. Its outcome is discarded if a newer one has replaced it. */
+    private final class Attempt implements MeshTransport.DialListener {
+        private final ConnectionMaker.Dial dial;
+
+        Attempt(ConnectionMaker.Dial dial) {
+            this.dial = dial;
+        }
+
+        @Override
+        public void onConnected(ByteStream stream) {
+            if (connecting.remove(dial.address(), this)) {
+                outside.links().get().dialled(stream, dial.acceptUnknown());
+            } else {
+                stream.reset();
+            }
+        }
+
+        @Override
+        public void onDialFailed(String text) {
+            if (connecting.remove(dial.address(), this)) {
                 log.info("->[{}] error during connection attempt: {}", Addresses.text(dial.address()), text);
                 failed(dial.address(), text);
             }
-        });
+        }
     }
 
     @Override

@@ -29,6 +29,9 @@ public final class Mesh implements AutoCloseable {
     private final DirectPeers directPeers;
     private final MeshLoop loop;
     private final AtomicBoolean closed = new AtomicBoolean();
+    /** Set while a call of {@link #networkChanged} waits for the loop, so that a flood of them needs no memory. */
+    private final AtomicBoolean networkChanged = new AtomicBoolean();
+
     private volatile int port;
     private final CountDownLatch resting = new CountDownLatch(1);
     private volatile boolean processEnds;
@@ -138,6 +141,19 @@ public final class Mesh implements AutoCloseable {
     public void forget(Collection<String> peers) {
         List<String> given = List.copyOf(peers);
         transport.scheduler().execute(() -> loop.forget(given));
+    }
+
+    /**
+     * Reports a change of the host's network after which failed dials and name look-ups may succeed. They are retried
+     * at once, and their backoff starts over. Calls are coalesced and rate-limited, so one for each event does no harm.
+     */
+    public void networkChanged() {
+        if (networkChanged.compareAndSet(false, true)) {
+            transport.scheduler().execute(() -> {
+                networkChanged.set(false);
+                loop.networkChanged();
+            });
+        }
     }
 
     /** The newest view. */

@@ -175,6 +175,10 @@ final class MeshLoop implements MeshTransport.Acceptor {
         }
     }
 
+    void networkChanged() {
+        dialling.networkChanged();
+    }
+
     void stop() {
         if (stopped) {
             return;

@@ -1,5 +1,6 @@
 package io.fastdp.mesh;
 
+import org.jspecify.annotations.Nullable;
 import io.fastdp.mesh.connection.ConnectionMaker;
 import io.fastdp.mesh.connection.MeshScheduler;
 import java.net.InetSocketAddress;
@@ -24,7 +25,7 @@ final class UnknownNames {
     private final Consumer<String> lookUp;
     private final Map<String, Waiting> names = new LinkedHashMap<>();
 
-    private record Waiting(String reason, Duration pause, Duration due) {}
+    private record Waiting(String reason, Duration pause, Duration due, MeshScheduler.Timer timer) {}
 
     /** @param lookUp looks one up, and calls {@link #add} if it still has no address */
     UnknownNames(MeshScheduler scheduler, Consumer<String> lookUp) {
@@ -43,18 +44,29 @@ final class UnknownNames {
 
     void add(String given, String reason) {
         Waiting before = names.get(given);
-        Duration doubled = before == null ? FIRST_PAUSE : before.pause.multipliedBy(2);
+        Duration doubled = before == null || before.pause.isZero() ? FIRST_PAUSE : before.pause.multipliedBy(2);
         Duration pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
-        names.put(given, new Waiting(reason, pause, scheduler.uptime().plus(pause)));
-        var unused = scheduler.schedule(pause, () -> {
-            if (names.containsKey(given)) {
-                lookUp.accept(given);
-            }
-        });
+        lookUpAfter(pause, given, reason);
+    }
+
+    /** Looks all names up now, and lets their backoff start over. */
+    void retryNow() {
+        new LinkedHashMap<>(names).forEach((given, waiting) -> lookUpAfter(Duration.ZERO, given, waiting.reason));
+    }
+
+    private void lookUpAfter(Duration pause, String given, String reason) {
+        MeshScheduler.Timer timer = scheduler.schedule(pause, () -> lookUp.accept(given));
+        cancel(names.put(given, new Waiting(reason, pause, scheduler.uptime().plus(pause), timer)));
     }
 
     void remove(Collection<String> given) {
-        given.forEach(names::remove);
+        given.forEach(name -> cancel(names.remove(name)));
+    }
+
+    private static void cancel(@Nullable Waiting waiting) {
+        if (waiting != null) {
+            waiting.timer.cancel();
+        }
     }
 
     /** The waiting names, for the list of targets that are not connected. */

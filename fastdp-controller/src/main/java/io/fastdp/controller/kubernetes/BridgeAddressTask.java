@@ -1,5 +1,7 @@
 package io.fastdp.controller.kubernetes;
 
+import io.fastdp.kubernetes.api.ApiException;
+import io.fastdp.kubernetes.api.Backoff;
 import io.fastdp.controller.agent.AgentControl;
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.ipam.AllocatorEvent;
@@ -23,8 +25,6 @@ import org.slf4j.LoggerFactory;
  */
 final class BridgeAddressTask implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(BridgeAddressTask.class);
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(60);
     /**
      * How long the owner of an address that is in use here may take to say whether it uses it, too. The owner may be
      * unreachable.
@@ -83,8 +83,8 @@ final class BridgeAddressTask implements Runnable {
 
     /** Repeats a step until it succeeds, also after unexpected exceptions, since no other thread would retry. */
     private void insist(String failure, KubernetesCluster.Step step) throws InterruptedException {
-        Duration pause = FIRST_PAUSE;
-        while (true) {
+        Backoff backoff = new Backoff(timing::chance);
+        for (boolean first = true; ; first = false) {
             try {
                 step.take();
                 return;
@@ -93,13 +93,13 @@ final class BridgeAddressTask implements Runnable {
                     throw new InterruptedException();
                 }
                 LOG.warn("{}: {}; trying again", failure, e.getMessage());
+                timing.pause(e instanceof ApiException refusal ? backoff.after(refusal) : backoff.next());
             } catch (RuntimeException e) {
-                if (pause.equals(FIRST_PAUSE)) {
+                if (first) {
                     LOG.error("{} because of a mistake of this program; trying again", failure, e);
                 }
+                timing.pause(backoff.next());
             }
-            timing.pause(pause.plusMillis((long) (pause.toMillis() * timing.chance())));
-            pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause.multipliedBy(2);
         }
     }
 

@@ -16,8 +16,15 @@ public record Neighbour(LinkIndex link, InetAddress address, Optional<MacAddress
     /** {@code NUD_PERMANENT}: never resolved, never aged. */
     public static final int PERMANENT = 0x80;
 
+    private static final int NUD_FAILED = 0x20;
+
     public static Neighbour permanent(LinkIndex link, InetAddress address, MacAddress mac, int protocol) {
         return new Neighbour(link, address, Optional.of(mac), PERMANENT, protocol);
+    }
+
+    /** Whether the kernel has asked for the address and got no answer. */
+    public boolean hasFailed() {
+        return (state & NUD_FAILED) != 0;
     }
 
     public boolean isPermanent() {

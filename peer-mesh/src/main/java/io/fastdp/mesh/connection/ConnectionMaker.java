@@ -125,6 +125,11 @@ public final class ConnectionMaker {
         targets.computeIfAbsent(next.socketAddress(port), address -> target.elsewhere(turn == 0 ? target.due() : now));
     }
 
+    /** Makes all waiting targets due, and lets the backoff of all targets start over. */
+    public void resetBackoff(Duration now) {
+        targets.values().forEach(target -> target.resetBackoff(now));
+    }
+
     /** Forgets direct peers, identified by the given texts. */
     public void forget(Collection<String> given) {
         given.forEach(direct::remove);
@@ -209,7 +214,7 @@ public final class ConnectionMaker {
     /** When the earliest waiting target is due; empty if none waits. In uptime. */
     public Optional<Duration> nextTry() {
         return targets.values().stream()
-                .filter(target -> target.state() == Target.State.WAITING && !target.isNever())
+                .filter(Target::isScheduled)
                 .map(Target::due)
                 .min(Duration::compareTo);
     }
@@ -320,9 +325,7 @@ public final class ConnectionMaker {
                 .count();
         for (Map.Entry<InetSocketAddress, Target> entry : targets.entrySet()) {
             Target target = entry.getValue();
-            if (target.state() != Target.State.WAITING
-                    || target.isNever()
-                    || target.due().compareTo(now) > 0) {
+            if (!target.isScheduled() || target.due().compareTo(now) > 0) {
                 continue;
             }
             if (attempting >= ATTEMPTS_AT_ONCE) {

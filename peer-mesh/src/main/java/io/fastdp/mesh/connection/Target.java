@@ -26,6 +26,9 @@ final class Target {
     private Duration interval = FIRST_INTERVAL;
     private Duration dialledAt = Duration.ZERO;
     private boolean never;
+    /** Whether the target is dialled once although {@link #never} is set. That stays until the outcome is known. */
+    private boolean recheck;
+
     private boolean met;
     private String error = "";
     private @Nullable PeerName leadsTo;
@@ -79,17 +82,34 @@ final class Target {
         error = reason;
     }
 
+    /**
+     * Makes the target due, and lets its backoff start over. An address at which this peer or a namesake answered is
+     * tried once more, since it may have moved to another host.
+     */
+    void resetBackoff(Duration now) {
+        interval = FIRST_INTERVAL;
+        if (isIdle()) {
+            due = now;
+            recheck = never;
+        }
+    }
+
     void attempt(Duration now) {
+        recheck = false;
         dialledAt = now;
         state = State.ATTEMPTING;
     }
 
     void connected() {
+        never = false;
         state = State.CONNECTED;
     }
 
     /** The dial or the handshake failed, or the connection did not last. */
     void failed(Duration now, String text, RandomGenerator random) {
+        if (state == State.ATTEMPTING) {
+            never = false;
+        }
         long nanos = interval.toNanos();
         due = now.plusNanos(nanos / 2 + random.nextLong(nanos));
         Duration longer = interval.multipliedBy(3).dividedBy(2);
@@ -138,6 +158,11 @@ final class Target {
 
     boolean isNever() {
         return never;
+    }
+
+    /** Whether the target is to be dialled when it is {@link #due}. */
+    boolean isScheduled() {
+        return state == State.WAITING && (!never || recheck);
     }
 
     Duration due() {

@@ -1,0 +1,195 @@
+package io.fastdp.controller.bridge;
+
+import com.google.common.net.InetAddresses;
+import io.fastdp.controller.threads.Threads;
+import io.fastdp.netlink.NetlinkClosedException;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.Neighbour;
+import io.fastdp.netlink.route.RouteEntry;
+import io.fastdp.netlink.route.RouteEvent;
+import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.netlink.route.RoutingEvents;
+import java.io.Closeable;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports changes of the host's network after which a failed connection may succeed: a link gains carrier; an address,
+ * a route or a routing rule is added or removed; or a neighbour that did not answer, such as a gateway, is back. The
+ * agent's own devices and the ports of new containers cause no report. The state belongs to a thread of its own.
+ */
+public final class UnderlayWatch implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(UnderlayWatch.class);
+    private static final Duration RECEIVE_TIMEOUT = Duration.ofHours(1);
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    /** The most unanswered neighbours that are remembered; the oldest is forgotten first. */
+    private static final int MOST_FAILED = 1024;
+
+    private final NetlinkKernel kernel;
+    private final RoutingEvents events;
+    private final BridgePlan plan;
+    private final Consumer<String> listener;
+    private final Set<LinkIndex> own = new HashSet<>();
+    /** Whether a link has carrier. A link that was created since the start is absent until it first has. */
+    private final Map<LinkIndex, Boolean> carrier = new HashMap<>();
+
+    private final Set<InetAddress> failed = new LinkedHashSet<>();
+    private boolean stale;
+
+    private UnderlayWatch(NetlinkKernel kernel, RoutingEvents events, BridgePlan plan, Consumer<String> listener) {
+        this.kernel = kernel;
+        this.events = events;
+        this.plan = plan;
+        this.listener = listener;
+    }
+
+    /**
+     * Subscribes and starts the thread.
+     *
+     * @param listener gets a description of each change, on that thread; it must not block
+     * @throws NetlinkException the kernel refused a socket
+     */
+    public static UnderlayWatch start(NetlinkKernel kernel, BridgePlan plan, Consumer<String> listener)
+            throws NetlinkException {
+        UnderlayWatch watch =
+                new UnderlayWatch(kernel, RoutingEvents.open(kernel), plan, listener);
+        try {
+            watch.readLinks();
+        } catch (NetlinkException e) {
+            watch.close();
+            throw e;
+        }
+        Threads.start("fastdp-underlay", watch::run);
+        return watch;
+    }
+
+    private void run() {
+        while (true) {
+            try {
+                for (RoutingEvents.Event event : events.receive(stale ? Duration.ZERO : RECEIVE_TIMEOUT)) {
+                    onEvent(event).ifPresent(this::report);
+                }
+                if (stale) {
+                    readLinks();
+                    report("events were lost");
+                }
+            } catch (NetlinkClosedException e) {
+                return;
+            } catch (NetlinkException e) {
+                LOG.warn("Watching the host's network failed and is retried: {}", e.getMessage());
+                stale = true;
+                LockSupport.parkNanos(RETRY.toNanos());
+            }
+        }
+    }
+
+    private void report(String change) {
+        LOG.debug("The host's network has changed: {}", change);
+        listener.accept(change);
+    }
+
+    private void readLinks() throws NetlinkException {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            own.clear();
+            carrier.clear();
+            for (Link link : route.links().list()) {
+                if (isOwn(link)) {
+                    own.add(link.index());
+                } else {
+                    carrier.put(link.index(), link.isRunning());
+                }
+            }
+        }
+        stale = false;
+    }
+
+    private boolean isOwn(Link link) {
+        return link.name().equals(plan.bridge()) || link.name().equals(plan.datapath()) || DeviceNames.isOurs(link) || DeviceNames.isVxlan(link.name());
+    }
+
+    private Optional<String> onEvent(RoutingEvents.Event event) {
+        if (event instanceof RoutingEvents.RouteChanged changed) {
+            return onRoute(changed.route());
+        }
+        if (!(event instanceof RoutingEvents.Other other)) {
+            return Optional.of("a routing rule changed");
+        }
+        if (other.event() instanceof RouteEvent.LinkChanged changed) {
+            return onLink(changed.link());
+        }
+        if (other.event() instanceof RouteEvent.NeighbourChanged changed && changed.present()) {
+            return onNeighbour(changed.neighbour());
+        }
+        if (other.event() instanceof RouteEvent.LinkRemoved removed) {
+            own.remove(removed.link().index());
+            carrier.remove(removed.link().index());
+        }
+        stale |= other.event() instanceof RouteEvent.EventsLost;
+        return Optional.empty();
+    }
+
+    private Optional<String> onLink(Link link) {
+        if (isOwn(link)) {
+            own.add(link.index());
+            return Optional.empty();
+        }
+        if (!link.isRunning()) {
+            carrier.replace(link.index(), false);
+            return Optional.empty();
+        }
+        Boolean before = carrier.put(link.index(), true);
+        boolean newContainer =
+                before == null && link.isOfKind("veth") && link.master().isPresent();
+        return newContainer || Boolean.TRUE.equals(before)
+                ? Optional.empty()
+                : Optional.of("link " + link.name() + " has carrier");
+    }
+
+    /** A removal counts, too: the route may have been a blackhole, or have hidden a better one. */
+    private Optional<String> onRoute(RouteEntry route) {
+        InetAddress destination = route.destination().address();
+        boolean ofEveryLink = route.kind() == RouteEntry.Kind.OTHER
+                || destination.isMulticastAddress()
+                || (destination instanceof Inet6Address && destination.isLinkLocalAddress());
+        return ofEveryLink || route.link().filter(own::contains).isPresent()
+                ? Optional.empty()
+                : Optional.of("the route to " + route.destination() + " changed");
+    }
+
+    private Optional<String> onNeighbour(Neighbour neighbour) {
+        if (own.contains(neighbour.link())) {
+            return Optional.empty();
+        }
+        if (neighbour.hasFailed()) {
+            if (failed.add(neighbour.address()) && failed.size() > MOST_FAILED) {
+                failed.remove(failed.iterator().next());
+            }
+            return Optional.empty();
+        }
+        return neighbour.mac().isPresent() && failed.remove(neighbour.address())
+                ? Optional.of("neighbour " + InetAddresses.toAddrString(neighbour.address()) + " answers again")
+                : Optional.empty();
+    }
+
+    /** Ends the thread; idempotent, does not wait. */
+    @Override
+    public void close() {
+        events.close();
+    }
+}

@@ -1,0 +1,78 @@
+package io.fastdp.netlink.route;
+
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.NetlinkMessage;
+import io.fastdp.netlink.NetlinkProtocol;
+import io.fastdp.netlink.NetlinkSubscription;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A subscription to everything that decides where a packet of IPv4 or IPv6 goes: links, neighbours, routing rules, and
+ * routes of all kinds and tables. An address appears as a {@linkplain RouteEntry.Kind#LOCAL local} route when it
+ * becomes usable, which for IPv6 is after duplicate address detection, and not again when its lifetime is renewed.
+ *
+ * <p>{@link #receive} is for one thread; {@link #close} may be called from any.
+ */
+public final class RoutingEvents implements Closeable {
+    private static final int RTNLGRP_IPV4_RULE = 8;
+    private static final int RTNLGRP_IPV6_RULE = 19;
+    private static final int RTM_DELRULE = 33;
+
+    private final NetlinkSubscription subscription;
+
+    /** A notification of the kernel. Immutable. */
+    public sealed interface Event {}
+
+    /** A route was added, replaced or removed. */
+    public record RouteChanged(RouteEntry route) implements Event {}
+
+    /** A routing rule was added or removed. */
+    public record RuleChanged() implements Event {}
+
+    /** An event of a link or a neighbour, or a loss of events, as {@link RouteEvents} reports it. */
+    public record Other(RouteEvent event) implements Event {}
+
+    private RoutingEvents(NetlinkSubscription subscription) {
+        this.subscription = subscription;
+    }
+
+    public static RoutingEvents open(NetlinkKernel kernel) throws NetlinkException {
+        return new RoutingEvents(NetlinkSubscription.open(
+                kernel,
+                NetlinkProtocol.ROUTE,
+                RouteGroup.LINK.number(),
+                RouteGroup.NEIGHBOUR.number(),
+                RouteGroup.IPV4_ROUTE.number(),
+                RouteGroup.IPV6_ROUTE.number(),
+                RTNLGRP_IPV4_RULE,
+                RTNLGRP_IPV6_RULE));
+    }
+
+    /**
+     * Waits for events.
+     *
+     * @return in the order of the kernel; empty after the timeout
+     * @throws NetlinkException if the socket failed or was closed
+     */
+    public List<Event> receive(Duration timeout) throws NetlinkException {
+        return subscription.receive(timeout, RoutingEvents::read, new Other(new RouteEvent.EventsLost()));
+    }
+
+    private static Optional<Event> read(NetlinkMessage message) {
+        return switch (message.type()) {
+            case Rtnetlink.RTM_NEWROUTE, Rtnetlink.RTM_DELROUTE ->
+                RouteCodec.readEntry(message.payload()).map(RouteChanged::new);
+            case Rtnetlink.RTM_NEWRULE, RTM_DELRULE -> Optional.of(new RuleChanged());
+            default -> RouteEventReader.read(message).map(Other::new);
+        };
+    }
+
+    @Override
+    public void close() {
+        subscription.close();
+    }
+}
