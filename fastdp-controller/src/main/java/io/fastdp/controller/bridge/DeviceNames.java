@@ -1,5 +1,7 @@
 package io.fastdp.controller.bridge;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import io.fastdp.controller.forwarding.TunnelId;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
@@ -58,6 +60,8 @@ public final class DeviceNames {
     /** Begins the name of every VXLAN port. */
     public static final String VXLAN_PREFIX = "vxlan-";
 
+    private static final Set<String> SHARED = Set.of(ROUTER_PORT, DATAPATH_PORT, SLEEVE_PORT, CAPTURE, TUNNEL_PARENT);
+
     private static final int ID_LENGTH = 7;
     private static final int SHORTEST_ID = 5;
 
@@ -101,6 +105,27 @@ public final class DeviceNames {
         return link.name().startsWith(PREFIX) || isContainerPort(link);
     }
 
+    /** Whether a link is an end of one of the pairs that carry the frames of all containers. */
+    static boolean isShared(Link link) {
+        return SHARED.contains(link.name());
+    }
+
+    /**
+     * The agent's links, other than bridge, datapath and VXLAN ports, that must be up for frames to pass. A pair that
+     * Docker has not moved into a container yet, or has left behind, is not among them.
+     */
+    public static List<Link> inUse(List<Link> links) {
+        Set<String> unused = links.stream()
+                .map(Link::name)
+                .filter(name -> name.startsWith(INNER_PREFIX))
+                .map(name -> CONTAINER_PREFIX + name.substring(INNER_PREFIX.length()))
+                .collect(Collectors.toSet());
+        return links.stream()
+                .filter(link -> isShared(link) || isTunnel(link) || isPort(link) || isJoined(link))
+                .filter(link -> !unused.contains(link.name()))
+                .toList();
+    }
+
     /** The host end of an endpoint of Docker: as the agent names it, and as Weave Net did. */
     public static List<String> ofEndpoint(String id) {
         return List.of(
@@ -113,7 +138,7 @@ public final class DeviceNames {
     }
 
     /** Whether a link leads to another bridge. */
-    static boolean isJoin(Link link) {
+    public static boolean isJoin(Link link) {
         return link.name().startsWith(JOIN_PREFIX);
     }
 

@@ -38,10 +38,8 @@ final class LinkWatch {
     private boolean isOurs(Link link) {
         return link.index().equals(bridge)
                 || DeviceNames.isVxlan(link.name())
-                || (link.name().startsWith(DeviceNames.PREFIX)
-                        && !DeviceNames.isPort(link)
-                        && !DeviceNames.isTunnel(link)
-                        && !link.name().equals(DeviceNames.RELAYS));
+                || DeviceNames.isShared(link)
+                || DeviceNames.isJoined(link);
     }
 
     void onLink(Link link) {
