@@ -1,6 +1,5 @@
 package io.fastdp.controller;
 
-import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.Upkeep.AwaitedModule;
 import io.fastdp.controller.Upkeep.BrokenAllocator;
 import io.fastdp.controller.Upkeep.Repair;
@@ -25,6 +24,7 @@ import io.fastdp.controller.bridge.OwnBroadcasts;
 import io.fastdp.controller.bridge.PeerPorts;
 import io.fastdp.controller.bridge.Plugging;
 import io.fastdp.controller.bridge.Reset;
+import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.AgentEvent;
@@ -388,7 +388,8 @@ final class AgentAssembly {
             mtu.own().ifPresent(gossip::announceMtu);
         });
         LOG.info("Sniffing traffic on {}", bridge.sniffing());
-        parts.add(UnderlayWatch.start(kernel, host.node().plan(), change -> forwarder.mesh().networkChanged()));
+        parts.add(UnderlayWatch.start(
+                kernel, host.node().plan(), change -> forwarder.mesh().networkChanged()));
         forwarder.mesh().start();
         forwarder
                 .mesh()

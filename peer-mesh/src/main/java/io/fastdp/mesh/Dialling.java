@@ -1,19 +1,19 @@
 package io.fastdp.mesh;
 
-import java.util.LinkedHashMap;
-import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.ConnectionMaker;
 import io.fastdp.mesh.connection.DirectPeer;
 import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.connection.MeshTransport;
+import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.fastdp.mesh;
 
-import org.jspecify.annotations.Nullable;
 import io.fastdp.mesh.connection.ConnectionMaker;
 import io.fastdp.mesh.connection.MeshScheduler;
 import java.net.InetSocketAddress;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Direct peers whose names have no address yet. They are looked up repeatedly, since name servers may start later than

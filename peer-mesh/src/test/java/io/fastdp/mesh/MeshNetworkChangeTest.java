@@ -90,7 +90,9 @@ class MeshNetworkChangeTest {
         assertThat(established()).isOne();
 
         harness.advance(Duration.ofMinutes(2));
-        assertThat(mesh.status().connections()).as("after the first dial has timed out").hasSize(1);
+        assertThat(mesh.status().connections())
+                .as("after the first dial has timed out")
+                .hasSize(1);
         assertThat(dials).isEqualTo(2);
     }
 

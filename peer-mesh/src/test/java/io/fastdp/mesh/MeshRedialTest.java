@@ -1,18 +1,18 @@
 package io.fastdp.mesh;
 
-import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.gossip.GossipData;
-import io.fastdp.mesh.gossip.ComparedGossiper;
-import java.util.Optional;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.mesh.gossip.ComparedGossiper;
+import io.fastdp.mesh.gossip.GossipData;
+import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.testing.MeshHarness;
 import io.fastdp.mesh.testing.MeshHarness.Host;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -172,6 +172,8 @@ class MeshRedialTest {
                 early.add(event);
             }
         }
-        assertThat(early).as("connections of %s that closed before they were added", host).isEmpty();
+        assertThat(early)
+                .as("connections of %s that closed before they were added", host)
+                .isEmpty();
     }
 }

@@ -1,7 +1,5 @@
 package io.fastdp.controller.bridge;
 
-import java.util.stream.Collectors;
-import java.util.Set;
 import io.fastdp.controller.forwarding.TunnelId;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
@@ -10,6 +8,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Names of the links that the agent creates. Operators know them, and the reset removes links by these names. */
 public final class DeviceNames {

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -67,8 +66,7 @@ public final class UnderlayWatch implements Closeable {
      */
     public static UnderlayWatch start(NetlinkKernel kernel, BridgePlan plan, Consumer<String> listener)
             throws NetlinkException {
-        UnderlayWatch watch =
-                new UnderlayWatch(kernel, RoutingEvents.open(kernel), plan, listener);
+        UnderlayWatch watch = new UnderlayWatch(kernel, RoutingEvents.open(kernel), plan, listener);
         try {
             watch.readLinks();
         } catch (NetlinkException e) {
@@ -120,7 +118,10 @@ public final class UnderlayWatch implements Closeable {
     }
 
     private boolean isOwn(Link link) {
-        return link.name().equals(plan.bridge()) || link.name().equals(plan.datapath()) || DeviceNames.isOurs(link) || DeviceNames.isVxlan(link.name());
+        return link.name().equals(plan.bridge())
+                || link.name().equals(plan.datapath())
+                || DeviceNames.isOurs(link)
+                || DeviceNames.isVxlan(link.name());
     }
 
     private Optional<String> onEvent(RoutingEvents.Event event) {

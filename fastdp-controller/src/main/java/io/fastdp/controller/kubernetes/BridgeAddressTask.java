@@ -1,7 +1,5 @@
 package io.fastdp.controller.kubernetes;
 
-import io.fastdp.kubernetes.api.ApiException;
-import io.fastdp.kubernetes.api.Backoff;
 import io.fastdp.controller.agent.AgentControl;
 import io.fastdp.controller.bridge.Attachments;
 import io.fastdp.ipam.AllocatorEvent;
@@ -10,7 +8,9 @@ import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.AllocatorStatus.Clash;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.Timing;
+import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServer;
+import io.fastdp.kubernetes.api.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -21,6 +21,7 @@ class UnderlayWatchKernelTest {
 
     private final BlockingQueue<String> changes = new LinkedBlockingQueue<>();
     private TestNode node;
+    private UnderlayWatch watch;
 
     @BeforeEach
     void start() throws IOException {
@@ -31,6 +32,9 @@ class UnderlayWatchKernelTest {
 
     @AfterEach
     void stop() {
+        if (watch != null) {
+            watch.close();
+        }
         if (node != null) {
             node.close();
         }
@@ -51,55 +55,55 @@ class UnderlayWatchKernelTest {
                 "ip -6 rule add from 2001:db8::1 table 7 | a routing rule changed"
             })
     void changeIsReported(String command, String report) throws Exception {
-        try (UnderlayWatch unused = watch()) {
-            run(command);
+        watch();
 
-            awaitReport(report);
-        }
+        run(command);
+
+        awaitReport(report);
     }
 
     @Test
     void carrierThatComesBackIsReportedAlsoOnAPortOfABridge() throws Exception {
         run("ip link add br0 up type bridge; ip link set e0 master br0; ip link set switch down");
-        try (UnderlayWatch unused = watch()) {
-            run("ip link set switch up");
+        watch();
 
-            awaitReport("link e0 has carrier");
-        }
+        run("ip link set switch up");
+
+        awaitReport("link e0 has carrier");
     }
 
     @Test
     void neighbourThatAnswersAgainIsReported() throws Exception {
-        try (UnderlayWatch unused = watch()) {
-            run("ip neighbour add 192.0.2.2 dev e0 lladdr 02:00:00:00:00:02 nud stale;"
-                    + " ip neighbour change 192.0.2.2 dev e0 nud failed;"
-                    + " ip neighbour change 192.0.2.2 dev e0 lladdr 02:00:00:00:00:02 nud reachable");
+        watch();
 
-            awaitReport("neighbour 192.0.2.2 answers again");
-        }
+        run("ip neighbour add 192.0.2.2 dev e0 lladdr 02:00:00:00:00:02 nud stale;"
+                + " ip neighbour change 192.0.2.2 dev e0 nud failed;"
+                + " ip neighbour change 192.0.2.2 dev e0 lladdr 02:00:00:00:00:02 nud reachable");
+
+        awaitReport("neighbour 192.0.2.2 answers again");
     }
 
     @Test
     void containersAndRenewedAddressesAreNotReported() throws Exception {
         run("ip link add docker0 up type bridge; ip link set switch master docker0");
         long container = node.container();
-        try (UnderlayWatch unused = watch()) {
-            node.namespace.call(() -> node.attacher().attach(TestNode.request(container, "10.32.0.2/12")));
-            run("ip address add 10.32.0.1/12 dev weave;"
-                    + " ip link add veth1234 up master docker0 type veth peer name eth7 netns " + container + ";"
-                    + " nsenter -n -t " + container + " ip link set eth7 up;"
-                    + " ip address change 192.0.2.1/24 dev e0 valid_lft 600 preferred_lft 600;"
-                    + " ip link set veth1234 alias running; ip rule add table 7");
+        watch();
 
-            // The carrier of the devices that were made before the watch may be reported late.
-            assertThat(awaitReport("a routing rule changed"))
-                    .filteredOn(report -> !report.matches("link (e0|switch|docker0) has carrier"))
-                    .isEmpty();
-        }
+        node.namespace.call(() -> node.attacher().attach(TestNode.request(container, "10.32.0.2/12")));
+        run("ip address add 10.32.0.1/12 dev weave;"
+                + " ip link add veth1234 up master docker0 type veth peer name eth7 netns " + container + ";"
+                + " nsenter -n -t " + container + " ip link set eth7 up;"
+                + " ip address change 192.0.2.1/24 dev e0 valid_lft 600 preferred_lft 600;"
+                + " ip link set veth1234 alias running; ip rule add table 7");
+
+        // The carrier of the devices that were made before the watch may be reported late.
+        assertThat(awaitReport("a routing rule changed"))
+                .filteredOn(report -> !report.matches("link (e0|switch|docker0) has carrier"))
+                .isEmpty();
     }
 
-    private UnderlayWatch watch() throws IOException {
-        return UnderlayWatch.start(node.kernel(), PLAN, changes::add);
+    private void watch() throws IOException {
+        watch = UnderlayWatch.start(node.kernel(), PLAN, changes::add);
     }
 
     /** Returns the reports that came before. */

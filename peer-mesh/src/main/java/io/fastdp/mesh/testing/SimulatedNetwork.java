@@ -1,6 +1,5 @@
 package io.fastdp.mesh.testing;
 
-import java.util.function.Predicate;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.connection.MeshScheduler;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
