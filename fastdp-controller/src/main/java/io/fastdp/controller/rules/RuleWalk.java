@@ -241,19 +241,23 @@ public final class RuleWalk {
             this.ends = ends;
         }
 
-        /** Whether the packet may come out at the end of a chain. */
+        /** Whether the packet may reach the end of a chain, or return from it. */
         boolean walk(String name, int depth) {
             boolean mayReturn = false;
             for (List<String> rule : tables.rules(table, name)) {
                 Fit fit = depth > DEEPEST ? Fit.NO : new Options(rule, packet, mark).fit();
-                int at = Math.max(rule.indexOf("-j"), rule.indexOf("-g"));
+                int at = targetOption(rule);
                 if (fit == Fit.NO || at < 0 || at + 1 >= rule.size()) {
                     continue;
                 }
                 String target = rule.get(at + 1);
                 Optional<Chain> chain = tables.chain(table, target);
                 boolean goesOn;
-                if (chain.isPresent()) {
+                if (chain.isPresent() && rule.get(at).equals("-g")) {
+                    // After a goto, the packet returns to the caller of this chain.
+                    mayReturn |= walk(target, depth + 1);
+                    goesOn = false;
+                } else if (chain.isPresent()) {
                     goesOn = walk(target, depth + 1);
                 } else if (target.equals("RETURN")) {
                     mayReturn = true;
@@ -266,6 +270,16 @@ public final class RuleWalk {
                 }
             }
             return true;
+        }
+
+        /** The index of {@code -j} or {@code -g}; -1 if the rule has no target. */
+        private static int targetOption(List<String> rule) {
+            for (int i = 0; i < rule.size(); i += rule.get(i).equals("--comment") ? 2 : 1) {
+                if (rule.get(i).equals("-j") || rule.get(i).equals("-g")) {
+                    return i;
+                }
+            }
+            return -1;
         }
 
         /** Whether the packet meets the next rule, too. */

@@ -69,6 +69,10 @@ class PacketFilterKernelTest {
                 "FORWARD | inet mine | hook forward priority 7 | limit rate 5/second drop | may drop: nftables, table inet mine, chain c: limit rate 5/second drop",
                 "FORWARD | inet mine | hook forward priority 7 | meta iifname vmap { eth0 : drop, weave : jump more }; drop | passes",
                 "FORWARD | inet mine | hook forward priority 7 | goto other; accept | drops: nftables, table inet mine, chain other: meta mark & 0x0000ffff == 0x00000000 drop",
+                "FORWARD | inet mine | hook forward priority 7 | goto back; drop | passes",
+                "FORWARD | inet mine | hook forward priority 7 | iifname vmap { weave : goto back }; drop | passes",
+                "FORWARD | inet mine | hook forward priority 7; policy drop | goto back; accept | drops: nftables, table inet mine, chain c: policy drop",
+                "FORWARD | inet mine | hook forward priority 7 | jump onward; ip protocol tcp drop | drops: nftables, table inet mine, chain c: ip protocol tcp drop",
                 "FORWARD | inet firewalld | hook forward priority 10 | ct status dnat accept; reject with icmpx admin-prohibited | drops: firewalld, table inet firewalld, chain c: reject with icmpx admin-prohibited",
                 "FORWARD | inet fastdp-policy | hook forward priority 0; policy drop | ct state new drop | passes",
                 "PREROUTING | ip raw | hook prerouting priority -300 | iifname weave ip daddr != 10.32.0.0/12 drop | drops: nftables, table ip raw, chain c: iifname \"weave\" ip daddr != 10.32.0.0/12 drop",
@@ -81,7 +85,7 @@ class PacketFilterKernelTest {
     void ruleThatRefusesAPacketIsNamed(Hook hook, String table, String entry, String rules, String expected)
             throws IOException {
         String text = "table " + table
-                + " {\nchain more { accept; }\nchain other { meta mark & 0xffff == 0 drop; }\nchain c { type filter "
+                + " {\nchain more { accept; }\nchain back { return; drop; }\nchain onward { goto back; accept; }\nchain other { meta mark & 0xffff == 0 drop; }\nchain c { type filter "
                 + entry + ";\n" + rules + ";\n}\n}\n";
 
         assertThat(text(refusal("nft", text, hook, PACKET))).isEqualTo(expected);
@@ -94,10 +98,12 @@ class PacketFilterKernelTest {
                 "-A FORWARD -s 10.32.0.2/32 -j DROP | drops",
                 "-A FORWARD -i weave ! -o weave -j ACCEPT | passes",
                 "-A FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT | drops",
-                "-A FORWARD -p tcp --dport 80 -j ACCEPT | drops"
+                "-A FORWARD -p tcp --dport 80 -j ACCEPT | drops",
+                "-A FORWARD -g EMPTY; -A FORWARD -j ACCEPT | drops",
+                "-A FORWARD -j EMPTY; -A FORWARD -j ACCEPT | passes"
             })
     void rulesOfIptablesAreFollowedWithThePolicyOfTheirChain(String rule, String expected) throws IOException {
-        String text = "*filter\n:FORWARD DROP [0:0]\n" + rule + "\nCOMMIT\n";
+        String text = "*filter\n:FORWARD DROP [0:0]\n:EMPTY - [0:0]\n" + rule.replace("; ", "\n") + "\nCOMMIT\n";
 
         for (String program : new String[] {"iptables-nft-restore", "iptables-legacy-restore"}) {
             assertThat(text(refusal(program, text, Hook.FORWARD, PACKET)))

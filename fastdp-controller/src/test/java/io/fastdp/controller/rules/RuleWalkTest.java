@@ -10,6 +10,8 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RuleWalkTest {
     private static final int TCP = 6;
@@ -158,5 +160,30 @@ class RuleWalkTest {
                 """);
 
         assertThat(fates(rules, "FORWARD", packet("10.32.0.2", 80))).containsExactly(Fate.REFUSED, Fate.ACCEPTED);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "-A FORWARD -g ONE; -A FORWARD -j DROP | policy",
+                "-A FORWARD -g ONE; -A FORWARD -j DROP; -A ONE -j RETURN; -A ONE -j REJECT | policy",
+                "-A FORWARD -g ONE; -A FORWARD -j DROP; -A ONE -j REJECT | -A ONE -j REJECT",
+                "-A FORWARD -p udp -g ONE; -A FORWARD -j DROP | -A FORWARD -j DROP",
+                "-A FORWARD -m limit --limit 1/sec -g ONE; -A FORWARD -j DROP | -A FORWARD -j DROP, policy",
+                "-A FORWARD -j ONE; -A FORWARD -j REJECT; -A ONE -g TWO; -A ONE -j DROP; -A TWO -j RETURN | -A FORWARD -j REJECT",
+                "-A FORWARD -g ONE; -A FORWARD -j DROP; -A ONE -j TWO; -A ONE -j REJECT | -A ONE -j REJECT",
+                "-A FORWARD -m comment --comment -j -g ONE; -A FORWARD -j DROP | policy",
+                "-A FORWARD -j LOG --log-prefix -g; -A FORWARD -j DROP | -A FORWARD -j DROP"
+            })
+    void aPacketDoesNotReturnToTheChainOfAGoto(String rules, String expected) {
+        RuleWalk walk = RuleWalk.of("*filter\n:FORWARD ACCEPT [0:0]\n:ONE - [0:0]\n:TWO - [0:0]\n"
+                + rules.replace("; ", "\n") + "\nCOMMIT\n");
+
+        List<End> ends = walk.through("filter", "FORWARD", packet("10.32.0.2", 80));
+
+        assertThat(ends)
+                .map(end -> end.rule().isEmpty() ? "policy" : end.rule())
+                .containsExactly(expected.split(", ", -1));
     }
 }
