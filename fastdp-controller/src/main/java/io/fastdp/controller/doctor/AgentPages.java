@@ -3,6 +3,7 @@ package io.fastdp.controller.doctor;
 import io.fastdp.kubernetes.api.Json;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /**
  * What the agent says of itself. Immutable.
@@ -87,12 +88,14 @@ record AgentPages(
      * A connection to another node.
      *
      * @param address of the other end, with its port
+     * @param dialledPort that port, if this node dialled it
      * @param state as the status page has it
      * @param info overlay and peer, or what went wrong
      * @param reason why frames do not go by the fast datapath; blank if they do
      * @param encrypted whether there is a password
      */
-    record Connection(String address, String state, String info, String reason, boolean encrypted) {
+    record Connection(
+            String address, String state, String info, String reason, boolean encrypted, OptionalInt dialledPort) {
         private static Connection of(Map<String, Object> report) {
             Map<String, Object> attributes = Json.object(report, "Attrs");
             return new Connection(
@@ -100,7 +103,8 @@ record AgentPages(
                     Json.text(report, "State"),
                     Json.text(report, "Info"),
                     Json.text(attributes, "reason"),
-                    Boolean.TRUE.equals(attributes.get("encrypted")));
+                    Boolean.TRUE.equals(attributes.get("encrypted")),
+                    NodeTraffic.dialledPort(report));
         }
 
         /** Whether it failed and is tried again, now or later. */

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.primitives.Doubles;
 import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.kubernetes.api.Json;
+import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
 /** Reads the agent's pages twice, since what lasts is a fault and what has just begun is none. Confined to one thread. */
 final class AgentReader {
     private static final Pattern TROUBLE = Pattern.compile(" *(?:NotReady|Problem): (.*)");
-    private static final int USUAL_PORT = 6783;
+    private static final Pattern PORT_FLAG = Pattern.compile("(?:^| )--?port[= ](\\d{1,5})(?= |$)");
 
     /** After which an agent listens, if it has a processor. */
     private static final Duration YOUNG = Duration.ofMinutes(1);
@@ -118,9 +119,21 @@ final class AgentReader {
                 : List.of();
     }
 
-    int port() {
+    /** The mesh port: that of the running agent, or else the one that its service is configured with. */
+    int port(Optional<Readings.Service> service) {
         int port = Json.number(Json.object(earlier, "Router"), "Port");
-        return port == 0 ? USUAL_PORT : port;
+        return port != 0
+                ? port
+                : configuredPort(service.map(Readings.Service::flags).orElse(List.of()));
+    }
+
+    static int configuredPort(List<String> flags) {
+        return PORT_FLAG
+                .matcher(String.join(" ", flags))
+                .results()
+                .map(found -> Integer.valueOf(found.group(1)))
+                .reduce((first, last) -> last)
+                .orElse(MeshConfig.DEFAULT_PORT);
     }
 
     AgentPages end() {

@@ -128,7 +128,7 @@ public final class Doctor {
         List<Duplicate> duplicates = Privilege.isGiven()
                 ? look.read("addresses", List.of(), () -> DuplicateReader.read(parts.bridge(), pods, pages::nodeOf))
                 : List.of();
-        Filter filter = filter(look, parts, pages, pods);
+        Filter filter = filter(look, parts, pages, pods, pages.port(service));
         Map<String, String> refusals =
                 look.read("packet filter", Map.of(), () -> JoinedBridges.refusals(devices.joined()));
         HostFiles onDisk = files(look, files, parts.dbPrefix(), holders);
@@ -175,8 +175,8 @@ public final class Doctor {
     /** Begins to look for what other nodes send, while everything else is read. */
     private FutureTask<Map<String, Long>> arrivals(AgentReader pages) {
         boolean able = listens && pages.answers() && Privilege.isGiven();
-        FutureTask<Map<String, Long>> arrivals = new FutureTask<>(
-                new ArrivalReader(able ? pages.connections() : List.of(), pages.port() + 1, SHORTEST.toNanos()));
+        FutureTask<Map<String, Long>> arrivals = new FutureTask<>(new ArrivalReader(
+                able ? pages.connections() : List.of(), pages.port(Optional.empty()) + 1, SHORTEST.toNanos()));
         Threads.start("fastdp-doctor", arrivals);
         return arrivals;
     }
@@ -196,7 +196,7 @@ public final class Doctor {
         });
     }
 
-    private Filter filter(Look look, HostParts parts, AgentReader pages, List<PodEnd> pods) {
+    private Filter filter(Look look, HostParts parts, AgentReader pages, List<PodEnd> pods, int meshPort) {
         Filter nothing = new Filter(Optional.empty(), List.of(), false);
         if (!Privilege.isGiven()) {
             look.missed("packet filter", "run as root");
@@ -210,7 +210,7 @@ public final class Doctor {
         return look.read(
                 "packet filter",
                 nothing,
-                () -> FilterReader.read(parts, pages.port(), pages.connections(), ipv6Only, place.root()));
+                () -> FilterReader.read(parts, meshPort, pages.connections(), ipv6Only, place.root()));
     }
 
     private DockerCheck.Seen docker(Look look, AgentReader pages) {

@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Reads what this host does with the packets of pods and of other nodes. */
 final class FilterReader {
@@ -70,13 +71,14 @@ final class FilterReader {
             List<BlockingRule> blocks = new ArrayList<>(blocks(
                     new NodeTraffic(filter, meshPort),
                     route,
+                    connections,
                     peers.isEmpty() && ofIpv6.isEmpty() ? List.of(UNKNOWN) : peers));
             boolean hasTwins = hasTwins(route, parts.bridge());
             boolean servicesOfIpv6 = false;
             if (hasTwins || !ofIpv6.isEmpty()) {
                 PacketFilter other = PacketFilter.read(true);
                 cuts.addAll(RouteSurvey.look(route, parts.bridge(), true, ofIpv6, Optional.of(other), root));
-                blocks.addAll(blocks(new NodeTraffic(other, meshPort), route, ofIpv6));
+                blocks.addAll(blocks(new NodeTraffic(other, meshPort), route, connections, ofIpv6));
                 servicesOfIpv6 = hasTwins && other.hasServices();
             }
             return new Filter(rules, blocks, !ipv6Only && filter.hasServices(), cuts, servicesOfIpv6);
@@ -100,7 +102,8 @@ final class FilterReader {
                         .anyMatch(each -> Ipv6Range.ipv4Of(each.prefix()).isPresent());
     }
 
-    private static List<BlockingRule> blocks(NodeTraffic traffic, RouteNetlink route, List<InetAddress> peers)
+    private static List<BlockingRule> blocks(
+            NodeTraffic traffic, RouteNetlink route, List<Connection> connections, List<InetAddress> peers)
             throws IOException {
         List<BlockingRule> blocks = new ArrayList<>();
         for (InetAddress peer : peers.subList(0, Math.min(MOST, peers.size()))) {
@@ -108,9 +111,13 @@ final class FilterReader {
             String device = answer.refusal().isPresent()
                     ? ""
                     : route.links().get(answer.link()).map(Link::name).orElse("");
+            OptionalInt port = connections.stream()
+                    .filter(each -> peers(List.of(each), InetAddress.class).contains(peer))
+                    .flatMapToInt(each -> each.dialledPort().stream())
+                    .findFirst();
             traffic
                     .blocks(new NodeTraffic.Path(
-                            answer.source().orElse(peer instanceof Inet6Address ? OWN_IPV6 : OWN), peer, device))
+                            answer.source().orElse(peer instanceof Inet6Address ? OWN_IPV6 : OWN), peer, port, device))
                     .stream()
                     .filter(block -> !blocks.contains(block))
                     .forEach(blocks::add);

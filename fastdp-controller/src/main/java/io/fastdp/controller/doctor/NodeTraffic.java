@@ -1,16 +1,20 @@
 package io.fastdp.controller.doctor;
 
+import com.google.common.primitives.Ints;
 import io.fastdp.controller.hostpath.PacketFilter;
 import io.fastdp.controller.hostpath.PacketFilter.Hook;
 import io.fastdp.controller.hostpath.PacketFilter.Refusal;
 import io.fastdp.controller.rules.RuleWalk.Passing;
+import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -53,9 +57,29 @@ public final class NodeTraffic {
      * The way to another node.
      *
      * @param own address of this host
+     * @param peerPort the other node's mesh port; absent if that node dialled, in which case the agent assumes its own
      * @param device by which the other one is reached
      */
-    public record Path(InetAddress own, InetAddress peer, String device) {}
+    public record Path(InetAddress own, InetAddress peer, OptionalInt peerPort, String device) {}
+
+    /** The port that the agent dialled for a connection of its report; empty if the other node dialled. */
+    public static OptionalInt dialledPort(Map<String, Object> connection) {
+        String address = Json.text(connection, "Address");
+        Integer port = Ints.tryParse(address.substring(address.lastIndexOf(':') + 1));
+        return port != null && Boolean.TRUE.equals(connection.get("Outbound"))
+                ? OptionalInt.of(port)
+                : OptionalInt.empty();
+    }
+
+    /** This node's mesh port. */
+    public int meshPort() {
+        return meshPort;
+    }
+
+    /** The mesh port of the node that receives; VXLAN uses the next one. */
+    public int port(Path path, boolean incoming) {
+        return incoming ? meshPort : path.peerPort().orElse(meshPort);
+    }
 
     /**
      * The rule that drops what an overlay sends.
@@ -67,16 +91,17 @@ public final class NodeTraffic {
     public Optional<Refusal> blocked(Path path, boolean isSleeve, boolean encrypted, boolean incoming) {
         return encrypted && !isSleeve
                 ? blocked(path, ESP, 0, incoming)
-                : blocked(path, ProbePacket.UDP, isSleeve ? meshPort : meshPort + 1, incoming);
+                : blocked(path, ProbePacket.UDP, port(path, incoming) + (isSleeve ? 0 : 1), incoming);
     }
 
     /** All such rules. */
     List<BlockingRule> blocks(Path path) {
         List<BlockingRule> found = new ArrayList<>();
         for (boolean incoming : new boolean[] {true, false}) {
-            add(found, "TCP", meshPort, incoming, blocked(path, ProbePacket.TCP, meshPort, incoming));
-            add(found, "UDP", meshPort, incoming, blocked(path, ProbePacket.UDP, meshPort, incoming));
-            add(found, "UDP", meshPort + 1, incoming, blocked(path, ProbePacket.UDP, meshPort + 1, incoming));
+            int port = port(path, incoming);
+            add(found, "TCP", port, incoming, blocked(path, ProbePacket.TCP, port, incoming));
+            add(found, "UDP", port, incoming, blocked(path, ProbePacket.UDP, port, incoming));
+            add(found, "UDP", port + 1, incoming, blocked(path, ProbePacket.UDP, port + 1, incoming));
             add(found, "ESP", 0, incoming, blocked(path, ESP, 0, incoming));
         }
         return found;

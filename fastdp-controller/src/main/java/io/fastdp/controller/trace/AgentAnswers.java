@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.doctor.NodeTraffic;
 import io.fastdp.controller.log.LineText;
 import io.fastdp.controller.trace.Facts.Agent;
 import io.fastdp.controller.trace.Facts.Owner;
@@ -13,6 +14,7 @@ import io.fastdp.controller.trace.Facts.Policies;
 import io.fastdp.controller.trace.Facts.Target;
 import io.fastdp.controller.trace.FilterProgram.IpHeader;
 import io.fastdp.kubernetes.api.Json;
+import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +28,7 @@ import java.util.stream.Collectors;
 /** What the agent knows of other nodes, and of network policies. Without an agent there is nothing. Confined to one thread. */
 final class AgentAnswers {
     private static final int OK = 200;
-    private static final int MESH_PORT = 6783;
+
     private static final Policies NONE = new Policies(false, Optional.empty(), Optional.empty(), "");
 
     private static final String REPORT = "/report?tables=false";
@@ -63,7 +65,7 @@ final class AgentAnswers {
 
     int meshPort() {
         int port = Json.number(Json.object(report, "Router"), "Port");
-        return port == 0 ? MESH_PORT : port;
+        return port == 0 ? MeshConfig.DEFAULT_PORT : port;
     }
 
     /** The headers of packets to other nodes; both if no connection is known. */
@@ -215,6 +217,7 @@ final class AgentAnswers {
         return new PathToPeer(
                 nickname,
                 peer,
+                NodeTraffic.dialledPort(connection),
                 hop.flatMap(Facts.Hop::source),
                 // One that is held has no state.
                 !address.isEmpty() && (state.equals("established") || state.isEmpty()),

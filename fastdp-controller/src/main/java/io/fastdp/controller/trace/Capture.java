@@ -42,6 +42,7 @@ public final class Capture implements Closeable {
     private final String node;
     private final End pod;
     private final int snapLength;
+    private final int vxlanPort;
     private final Set<IpHeader> underlay;
     private final List<Tap> taps = new ArrayList<>();
     private final List<Seen> waiting = new ArrayList<>();
@@ -64,9 +65,10 @@ public final class Capture implements Closeable {
      */
     public record Summary(long packets, long octets, long lost, String end) {}
 
-    private Capture(String node, End pod, int snapLength, Set<IpHeader> underlay) {
-        this.underlay = underlay;
-        this.node = node;
+    private Capture(FactReader reader, End pod, int snapLength) {
+        this.underlay = reader.underlay();
+        this.node = reader.nodeName();
+        this.vxlanPort = reader.meshPort() + 1;
         this.pod = pod;
         this.snapLength = snapLength;
     }
@@ -100,7 +102,7 @@ public final class Capture implements Closeable {
                     ? List.of(end.address())
                     : List.copyOf(end.pod().get().addresses());
             CaptureFilter filter = new CaptureFilter(own, far, protocol, port);
-            Capture capture = new Capture(reader.nodeName(), end, snapLength, reader.underlay());
+            Capture capture = new Capture(reader, end, snapLength);
             try {
                 capture.listen(filter, Optional.empty());
                 if (end.pod().isPresent()) {
@@ -230,7 +232,7 @@ public final class Capture implements Closeable {
                                         .anyMatch(
                                                 link -> link.name().equals(device) && DeviceNames.isContainerPort(link))
                                 ? "port of another pod"
-                                : "of this node; UDP 6784 is VXLAN (Decode As)";
+                                : "of this node; UDP " + vxlanPort + " is VXLAN (Decode As)";
         };
     }
 

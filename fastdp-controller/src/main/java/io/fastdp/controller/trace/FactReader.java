@@ -47,6 +47,10 @@ final class FactReader implements Closeable {
         return agent.nodeName();
     }
 
+    int meshPort() {
+        return agent.meshPort();
+    }
+
     Set<FilterProgram.IpHeader> underlay() {
         return agent.underlay();
     }

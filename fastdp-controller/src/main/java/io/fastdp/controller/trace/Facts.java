@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -224,6 +225,7 @@ record Facts(
      *
      * @param peer at its other end, which passes on what is for others
      * @param address of its host
+     * @param port its mesh port, if this node dialled it
      * @param own address of this host, as that one sees it
      * @param overlay {@code fastdp} or {@code sleeve}
      * @param device of this host by which it is reached
@@ -231,6 +233,7 @@ record Facts(
     record PathToPeer(
             String peer,
             InetAddress address,
+            OptionalInt port,
             Optional<InetAddress> own,
             boolean established,
             String overlay,

@@ -421,9 +421,10 @@ record Forecast(List<TraceStep> steps, Verdict arrives, Verdict answered) {
 
         private boolean isBlocked(PathToPeer path, boolean incoming) {
             NodeTraffic.Path way =
-                    new NodeTraffic.Path(path.own().orElse(path.address()), path.address(), path.device());
+                    new NodeTraffic.Path(path.own().orElse(path.address()), path.address(), path.port(), path.device());
             Optional<Refusal> rule = facts.traffic().blocked(way, !path.isFast(), path.encrypted(), incoming);
-            rule.ifPresent(refusal -> steps.add(RuleSteps.cutOff(refusal)));
+            rule.ifPresent(refusal ->
+                    steps.add(RuleSteps.cutOff(refusal, facts.traffic().port(way, incoming))));
             return rule.isPresent();
         }
 

@@ -19,15 +19,16 @@ import java.util.Optional;
  *
  * @param probe that was sent
  * @param peer the other node, if frames to it are encrypted
+ * @param sleevePort this node's UDP port of sleeve. The other end may use another port, or be behind NAT
  */
-record Marks(ProbePacket probe, Optional<InetAddress> peer) {
+record Marks(ProbePacket probe, Optional<InetAddress> peer, int sleevePort) {
     private static final int ETHERNET_TYPE = 12;
     private static final int TAG = 0x8100;
     private static final int TAG_BYTES = 4;
     private static final int IPV4 = 0x0800;
     private static final int IPV6 = 0x86dd;
     private static final int ESP = 50;
-    private static final int SLEEVE_PORT = 6783;
+
     private static final int VXLAN_FLAGS = 0x0800;
     private static final int RESET = 0x04;
     private static final int ECHO_REPLY = 0;
@@ -66,7 +67,7 @@ record Marks(ProbePacket probe, Optional<InetAddress> peer) {
                 program.any(FilterProgram.and(
                         ofPeer,
                         FilterProgram.octet(outer.protocol(), ProbePacket.UDP),
-                        FilterProgram.half(outer.length() + (field == outer.source() ? 0 : 2), SLEEVE_PORT)));
+                        FilterProgram.half(outer.length() + (field == outer.source() ? 2 : 0), sleevePort)));
             }
         });
         for (int ip : FilterProgram.inside(List.of(IpHeader.IPV4, IpHeader.IPV6))) {
@@ -124,20 +125,23 @@ record Marks(ProbePacket probe, Optional<InetAddress> peer) {
 
     private Optional<Found> betweenNodes(
             byte[] octets, int protocol, int body, InetAddress sender, InetAddress receiver) {
-        boolean isSleeve = protocol == ProbePacket.UDP
-                && (half(octets, body) == SLEEVE_PORT || half(octets, body + 2) == SLEEVE_PORT);
-        if (peer.isPresent() && (protocol == ESP || isSleeve)) {
-            Kind kind = sender.equals(peer.get()) ? Kind.UNSEALED : Kind.SEALED;
-            return Optional.of(new Found(kind, sender, new InetSocketAddress(receiver, 0)));
+        boolean isUdp = protocol == ProbePacket.UDP;
+        boolean isFromPeer = peer.filter(sender::equals).isPresent();
+        if (peer.isPresent()
+                && (protocol == ESP || (isUdp && half(octets, body + (isFromPeer ? 2 : 0)) == sleevePort))) {
+            return Optional.of(
+                    new Found(isFromPeer ? Kind.UNSEALED : Kind.SEALED, sender, new InetSocketAddress(receiver, 0)));
         }
-        if (protocol != ProbePacket.UDP) {
+        if (!isUdp) {
             return Optional.empty();
         }
-        return isSleeve
-                ? frame(octets, body + FilterProgram.DATAGRAM_HEADER + FilterProgram.SLEEVE_HEADER)
-                : half(octets, body + FilterProgram.DATAGRAM_HEADER) == VXLAN_FLAGS
-                        ? frame(octets, body + FilterProgram.DATAGRAM_HEADER + FilterProgram.VXLAN_HEADER)
-                        : Optional.empty();
+        // The ports alone do not tell the overlays apart: another node may receive VXLAN on our port of sleeve.
+        int payload = body + FilterProgram.DATAGRAM_HEADER;
+        Optional<Found> inVxlan = half(octets, payload) == VXLAN_FLAGS
+                ? frame(octets, payload + FilterProgram.VXLAN_HEADER)
+                : Optional.empty();
+        boolean maybeSleeve = half(octets, body) == sleevePort || half(octets, body + 2) == sleevePort;
+        return inVxlan.isEmpty() && maybeSleeve ? frame(octets, payload + FilterProgram.SLEEVE_HEADER) : inVxlan;
     }
 
     private Optional<Kind> tcp(byte[] octets, int at) {

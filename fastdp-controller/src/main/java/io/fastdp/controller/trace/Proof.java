@@ -54,7 +54,7 @@ record Proof(List<Sighting> sightings, Optional<String> unsent) {
     static Proof send(Facts facts, ProbePacket probe, Duration patience, BooleanSupplier isOver) throws IOException {
         Optional<InetAddress> sealed =
                 facts.agent().connection().filter(Facts.PathToPeer::encrypted).map(Facts.PathToPeer::address);
-        Marks marks = new Marks(probe, sealed);
+        Marks marks = new Marks(probe, sealed, facts.traffic().meshPort());
         try (Watch watch = new Watch(marks)) {
             watch.open(Site.NODE, Optional.empty());
             Optional<ContainerDevice> source = facts.source().pod();

@@ -70,11 +70,11 @@ final class RuleSteps {
     }
 
     /** A rule drops what nodes send each other. */
-    static TraceStep cutOff(Refusal rule) {
+    static TraceStep cutOff(Refusal rule, int meshPort) {
         return TraceStep.end(
                         "firewall",
                         "drops what nodes send each other: " + rule.name().text(),
-                        "let it accept TCP and UDP 6783, UDP 6784 and ESP between nodes")
+                        "let it accept TCP and UDP " + meshPort + ", UDP " + (meshPort + 1) + " and ESP between nodes")
                 .counted(Meter.firewall(rule.key()));
     }
 }

@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Tells another node which way a marked packet takes here, and where it was seen. Of other packets nothing is told. Stateless; blocks
@@ -79,7 +80,7 @@ public final class TraceWitness implements Answerer {
         ProbePacket probe = probe(arguments);
         InetAddress underlay = address(arguments, "underlay");
         boolean encrypted = Boolean.TRUE.equals(arguments.get("encrypted"));
-        Marks marks = new Marks(probe, encrypted ? Optional.of(underlay) : Optional.empty());
+        Marks marks = new Marks(probe, encrypted ? Optional.of(underlay) : Optional.empty(), meshPort);
         // First, since the packet may come while all else is read.
         try (HostReader host = HostReader.open(parts);
                 Watch watch = new Watch(marks)) {
@@ -142,6 +143,7 @@ public final class TraceWitness implements Answerer {
         return new PathToPeer(
                 "",
                 underlay,
+                OptionalInt.empty(),
                 uplink.flatMap(Hop::source),
                 true,
                 Json.text(arguments, "overlay"),

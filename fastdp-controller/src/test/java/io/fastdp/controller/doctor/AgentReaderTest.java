@@ -65,4 +65,13 @@ class AgentReaderTest {
 
         assertThat(reader.end().state()).isEqualTo(AgentPages.State.AWAY);
     }
+
+    @Test
+    void withoutAnAgentThePortIsTakenFromTheFlagsOfTheService() {
+        assertThat(AgentReader.configuredPort(List.of("--plugin", "--port=7000")))
+                .isEqualTo(7000);
+        assertThat(AgentReader.configuredPort(List.of("--port=7000", "--port", "8000")))
+                .isEqualTo(8000);
+        assertThat(AgentReader.configuredPort(List.of("--other-port=1"))).isEqualTo(6783);
+    }
 }

@@ -10,13 +10,18 @@ import io.fastdp.controller.rules.HostProgram.Ended;
 import io.fastdp.netlink.NetworkNamespace;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** Rules that the running kernel has, in a network namespace of its own. */
 class NodeTrafficKernelTest {
     private static final NodeTraffic.Path PATH = new NodeTraffic.Path(
-            InetAddresses.forString("172.17.0.11"), InetAddresses.forString("172.17.0.12"), "eth0");
+            InetAddresses.forString("172.17.0.11"),
+            InetAddresses.forString("172.17.0.12"),
+            OptionalInt.empty(),
+            "eth0");
 
     private static List<String> blocks(String program, String rules, String... arguments) throws IOException {
         RealKernel.requireRoot();
@@ -94,5 +99,29 @@ class NodeTrafficKernelTest {
                 """;
 
         assertThat(blocks("iptables-legacy-restore", rules)).hasSize(2);
+    }
+
+    @Test
+    void outgoingPacketsGoToThePortThatWasDialled() {
+        NodeTraffic traffic = new NodeTraffic(PacketFilter.of("""
+            *filter
+            :INPUT ACCEPT [0:0]
+            :OUTPUT ACCEPT [0:0]
+            -A INPUT -p udp -m udp --dport 7001 -j DROP
+            -A INPUT -p udp -m udp --dport 8000 -j DROP
+            -A OUTPUT -p udp -m udp --dport 7001 -j DROP
+            -A OUTPUT -p udp -m udp --dport 8000 -j DROP
+            COMMIT
+            """), 7000);
+        OptionalInt dialled = NodeTraffic.dialledPort(Map.of("Address", "172.17.0.12:8000", "Outbound", true));
+
+        List<BlockingRule> found =
+                traffic.blocks(new NodeTraffic.Path(PATH.own(), PATH.peer(), dialled, PATH.device()));
+
+        assertThat(found)
+                .map(rule -> rule.port() + (rule.incoming() ? " in" : " out"))
+                .containsExactly("7001 in", "8000 out");
+        assertThat(NodeTraffic.dialledPort(Map.of("Address", "172.17.0.12:41234", "Outbound", false)))
+                .isEmpty();
     }
 }

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +129,7 @@ class ForecastTest {
                         Optional.of(new PathToPeer(
                                 "node02",
                                 address("172.17.0.12"),
+                                OptionalInt.empty(),
                                 Optional.empty(),
                                 isConnected,
                                 "fastdp",

@@ -23,8 +23,8 @@ class MarksTest {
     private static final int MARK = 0x80ff_0102;
     private static final int SOURCE_PORT = 61_001;
     private static final int ESP = 50;
-    private static final int VXLAN = 6784;
-    private static final int SLEEVE = 6783;
+    private static final int VXLAN = 7001;
+    private static final int SLEEVE = 7000;
 
     private static Inet4Address address(String text) {
         return (Inet4Address) InetAddresses.forString(text);
@@ -73,7 +73,7 @@ class MarksTest {
     }
 
     private static Optional<Kind> kind(int protocol, byte[] frame) {
-        return new Marks(probe(protocol), Optional.empty()).find(frame).map(Marks.Found::kind);
+        return new Marks(probe(protocol), Optional.empty(), SLEEVE).find(frame).map(Marks.Found::kind);
     }
 
     @ParameterizedTest
@@ -92,7 +92,7 @@ class MarksTest {
         byte[] packet = probeOfIpv6(protocol).octets();
         byte[] frame =
                 ByteBuffer.wrap(frame(packet)).putShort(12, (short) 0x86dd).array();
-        Marks marks = new Marks(probeOfIpv6(protocol), Optional.empty());
+        Marks marks = new Marks(probeOfIpv6(protocol), Optional.empty(), SLEEVE);
 
         assertThat(List.of(frame, carried(HERE, THERE, VXLAN, 8, frame), carried(HERE, THERE, SLEEVE, 20, frame)))
                 .map(each -> marks.find(each).orElseThrow())
@@ -113,7 +113,7 @@ class MarksTest {
                 .put(14 + 48, probe.octets())
                 .array();
 
-        assertThat(new Marks(probe, Optional.empty()).find(complaint).map(Marks.Found::kind))
+        assertThat(new Marks(probe, Optional.empty(), SLEEVE).find(complaint).map(Marks.Found::kind))
                 .contains(Kind.REFUSAL);
     }
 
@@ -143,7 +143,7 @@ class MarksTest {
 
     @Test
     void encryptedFramesAreCountedByTheirDirectionOnly() {
-        Marks marks = new Marks(probe(ProbePacket.TCP), Optional.of(THERE));
+        Marks marks = new Marks(probe(ProbePacket.TCP), Optional.of(THERE), SLEEVE);
 
         assertThat(marks.find(frame(packet(HERE, THERE, ESP, new byte[60]))).map(Marks.Found::kind))
                 .contains(Kind.SEALED);
@@ -155,7 +155,7 @@ class MarksTest {
 
     @Test
     void anyFrameIsRead() {
-        Marks marks = new Marks(probe(ProbePacket.UDP), Optional.of(THERE));
+        Marks marks = new Marks(probe(ProbePacket.UDP), Optional.of(THERE), SLEEVE);
         byte[] frame = frame(probe(ProbePacket.UDP).octets());
 
         int read = Fuzzing.run(
@@ -165,5 +165,28 @@ class MarksTest {
                 marks::find);
 
         assertThat(read).isPositive();
+    }
+
+    @Test
+    void sleeveIsRecognisedByTheLocalPortWhateverThePeerUses() {
+        byte[] sent =
+                carried(HERE, THERE, SLEEVE, 20, frame(probe(ProbePacket.TCP).octets()));
+        ByteBuffer.wrap(sent).putShort(14 + 20 + 2, (short) 40_000);
+        byte[] received = carried(THERE, HERE, SLEEVE, 20, new byte[60]);
+        ByteBuffer.wrap(received).putShort(14 + 20, (short) 40_000);
+        Marks encrypted = new Marks(probe(ProbePacket.TCP), Optional.of(THERE), SLEEVE);
+
+        assertThat(kind(ProbePacket.TCP, sent)).contains(Kind.THERE);
+        assertThat(encrypted.find(sent).map(Marks.Found::kind)).contains(Kind.SEALED);
+        assertThat(encrypted.find(received).map(Marks.Found::kind)).contains(Kind.UNSEALED);
+    }
+
+    @Test
+    void vxlanToAPeerIsRecognisedOnOurPortOfSleeve() {
+        byte[] sent =
+                carried(HERE, THERE, VXLAN, 8, frame(probe(ProbePacket.TCP).octets()));
+        ByteBuffer.wrap(sent).putShort(14 + 20 + 2, (short) SLEEVE);
+
+        assertThat(kind(ProbePacket.TCP, sent)).contains(Kind.THERE);
     }
 }
