@@ -115,6 +115,7 @@ public final class DeviceKeeper {
         }
         trouble = cutOff ? Optional.of("another program changed " + String.join(", ", changed)) : Optional.empty();
         restoreSettings(found.keySet());
+        disableFeatures();
         if (changed.stream().anyMatch(mending::isDue) && (mendOwn(changed) || stopped)) {
             return !stopped;
         }
@@ -146,6 +147,16 @@ public final class DeviceKeeper {
         List<String> wrong = LinkSettings.restore(
                 plan.get().bridge(), made.captureName(), between, path -> mending.isDue(setting(path)));
         mending.mended(wrong.stream().map(DeviceKeeper::setting).toList());
+    }
+
+    private void disableFeatures() throws NetlinkException {
+        for (BridgeFeature feature : BridgeFeature.enabled(route, made.bridge())) {
+            String setting = feature.keyword() + " of " + plan.get().bridge();
+            if (mending.isDue(setting)) {
+                feature.disable(route, made.bridge());
+                mending.mended(List.of(setting));
+            }
+        }
     }
 
     private static String setting(String path) {

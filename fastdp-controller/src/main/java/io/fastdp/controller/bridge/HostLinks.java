@@ -14,6 +14,9 @@ import java.util.Optional;
 
 /** Creates or adopts the bridge's device and the veth pairs of a plan. Confined to one thread. */
 final class HostLinks {
+    private static final List<BridgePortOption> FLOODING =
+            List.of(BridgePortOption.UNICAST_FLOOD, BridgePortOption.MULTICAST_FLOOD, BridgePortOption.BROADCAST_FLOOD);
+
     private final BridgePlan plan;
     private final RouteNetlink route;
     private final UndoLog undo;
@@ -28,7 +31,11 @@ final class HostLinks {
         if (route.links().get(plan.bridge()).isEmpty()) {
             createBridge();
         }
-        return own();
+        LinkIndex bridge = own();
+        for (BridgeFeature feature : BridgeFeature.enabled(route, bridge)) {
+            feature.disable(route, bridge);
+        }
+        return bridge;
     }
 
     /** This host's interface in the network: the device of the bridge or datapath. */
@@ -41,6 +48,7 @@ final class HostLinks {
         LinkSettings.refuseRouterAdvertisements(plan.bridge());
         LinkSettings.skipDuplicateSearch(plan.bridge());
         LinkSettings.tuneArp(plan.bridge());
+        LinkSettings.keepOtherAddresses(plan.bridge());
         return bridge;
     }
 
@@ -80,6 +88,15 @@ final class HostLinks {
                 .filter(p -> p.has(BridgePortOption.NEIGH_SUPPRESS))
                 .isEmpty()) {
             suppressNeighbours(port.index());
+        }
+        for (BridgePortOption option : FLOODING) {
+            // Old kernels lack some of these options, and always flood.
+            if (port.details()
+                    .port()
+                    .filter(p -> !p.options().getOrDefault(option, true))
+                    .isPresent()) {
+                route.links().setPortOptions(port.index(), Map.of(option, true));
+            }
         }
         return port.index();
     }

@@ -41,6 +41,7 @@ public final class LinkSettings {
     static List<String> restore(String bridge, String capture, Collection<String> between, Predicate<String> due) {
         Map<String, Integer> wanted = new TreeMap<>(arp(bridge));
         wanted.put("ipv6/conf/" + bridge + "/accept_ra", 0);
+        wanted.put("ipv4/conf/" + bridge + "/promote_secondaries", 1);
         between.forEach(link -> wanted.putAll(silence(link)));
         wanted.putAll(foreignIpv4(capture));
         wanted.keySet().removeIf(due.negate());

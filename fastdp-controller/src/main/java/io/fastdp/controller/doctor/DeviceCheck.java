@@ -1,5 +1,6 @@
 package io.fastdp.controller.doctor;
 
+import io.fastdp.controller.bridge.BridgeFeature;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.doctor.Finding.Severity;
 import io.fastdp.controller.doctor.Readings.Devices;
@@ -29,6 +30,7 @@ final class DeviceCheck implements Check {
                 found.add(down(bridge.get(), "no pod of this node reaches any other", seen));
             }
             ports(bridge.get(), seen, found);
+            devices.features().forEach(feature -> found.add(enabled(feature, devices.bridge())));
         } else if (ours || seen.agent().state() == AgentPages.State.ANSWERS) {
             found.add(changed("the bridge " + devices.bridge() + " is missing, so that pods are cut off", seen));
         }
@@ -41,6 +43,16 @@ final class DeviceCheck implements Check {
                     devices.lostNeighbours().get(0)));
         }
         return found;
+    }
+
+    private static Finding enabled(BridgeFeature feature, String bridge) {
+        String[] command = {"ip", "link", "set", bridge, "type", "bridge", feature.keyword(), "0"};
+        return Finding.of(
+                        Severity.WARNING,
+                        feature.description() + " is on for the bridge " + bridge + ": " + feature.consequence(),
+                        "run as root: " + String.join(" ", command)
+                                + "; if it comes on again, find the program that sets it")
+                .repairedBy(command);
     }
 
     private static void ports(Link bridge, Readings seen, List<Finding> found) {

@@ -2,6 +2,7 @@ package io.fastdp.controller.doctor;
 
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.bridge.BridgeFeature;
 import io.fastdp.controller.bridge.BridgeNeighbours;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.HostParts;
@@ -58,7 +59,8 @@ final class DeviceReader {
                 Optional.empty(),
                 0,
                 List.of(),
-                Map.of());
+                Map.of(),
+                List.of());
     }
 
     /** Entries that {@link #read} found and the kernel counts against its limit. */
@@ -98,7 +100,10 @@ final class DeviceReader {
                     vports,
                     flows,
                     alone && bridge.isPresent() && told.isEmpty() ? announced() : List.of(),
-                    managers(links, files));
+                    managers(links, files),
+                    bridge.isPresent()
+                            ? BridgeFeature.enabled(route, bridge.get().index())
+                            : List.of());
         }
     }
 

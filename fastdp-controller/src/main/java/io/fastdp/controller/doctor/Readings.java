@@ -1,5 +1,6 @@
 package io.fastdp.controller.doctor;
 
+import io.fastdp.controller.bridge.BridgeFeature;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.PodEnd;
 import io.fastdp.controller.hostpath.RouteSurvey.Cut;
@@ -89,6 +90,7 @@ public record Readings(
      * @param lostNeighbours addresses of other nodes' containers that an agent which is away had told the bridge, and that it no longer
      *     has
      * @param managers names of our devices that another program manages, and which
+     * @param features of the bridge that are on, and must be off
      */
     record Devices(
             String bridge,
@@ -99,7 +101,8 @@ public record Readings(
             Optional<Set<String>> vports,
             long flows,
             List<String> lostNeighbours,
-            Map<String, String> managers) {
+            Map<String, String> managers,
+            List<BridgeFeature> features) {
         /** Whether no pod's port is half made, or half removed. */
         boolean areSettled() {
             return links.stream()

@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.Sysctl;
+import io.fastdp.netlink.route.BridgeOption;
 import io.fastdp.netlink.route.BridgePortOption;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.LinkSpec;
@@ -16,8 +22,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A host without a datapath whose devices another program changes, on the real kernel. */
 class DeviceKeeperKernelTest {
@@ -155,5 +164,74 @@ class DeviceKeeperKernelTest {
 
         assertThat(link("vethwepl2").master()).contains(link("weave").index());
         assertThat(link("vethwepl2").isUp()).isTrue();
+    }
+
+    private Map<BridgeOption, Boolean> bridgeOptions() throws IOException {
+        return route.links().bridgeOptions(link("weave").index());
+    }
+
+    private void enable(BridgeOption option) throws IOException {
+        Assumptions.assumeTrue(bridgeOptions().containsKey(option), "needs a kernel with " + option);
+        try {
+            route.links().setBridgeOptions(link("weave").index(), Map.of(option, true));
+        } catch (NetlinkException e) {
+            Assumptions.assumeFalse(e.is(Errno.EOPNOTSUPP), "needs a kernel with " + option);
+            throw e;
+        }
+        assertThat(bridgeOptions()).containsEntry(option, true);
+    }
+
+    @Test
+    void aNewBridgeDoesNotSnoop() throws IOException {
+        route.links().delete("weave");
+
+        keeper();
+
+        assertThat(bridgeOptions()).isNotEmpty().doesNotContainValue(true);
+    }
+
+    @ParameterizedTest
+    @EnumSource(BridgeOption.class)
+    void filteringIsTurnedOffOnAnAdoptedBridge(BridgeOption option) throws IOException {
+        enable(option);
+
+        keeper();
+
+        assertThat(bridgeOptions()).containsEntry(option, false);
+    }
+
+    @ParameterizedTest
+    @EnumSource(BridgeOption.class)
+    void filteringThatAnotherProgramTurnsOnIsTurnedOff(BridgeOption option) throws IOException {
+        enable(option);
+
+        look();
+
+        assertThat(bridgeOptions()).containsEntry(option, false);
+        assertThat(restarts).hasValue(0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNICAST_FLOOD", "MULTICAST_FLOOD", "BROADCAST_FLOOD"})
+    void anAdoptedPortToOtherNodesFloods(BridgePortOption option) throws IOException {
+        route.links().setPortOptions(link(DeviceNames.ROUTER_PORT).index(), Map.of(option, false));
+
+        keeper();
+
+        assertThat(link(DeviceNames.ROUTER_PORT).details().port().orElseThrow().options())
+                .containsEntry(option, true);
+    }
+
+    @Test
+    void hidingTheFirstAddressOfASubnetKeepsTheOthers() throws IOException {
+        host.call(() -> Sysctl.write("ipv4/conf/all/promote_secondaries", 0));
+        host.call(() -> Sysctl.write("ipv4/conf/weave/promote_secondaries", 0));
+        keeper();
+        Attacher attacher = new Attacher(route, "weave");
+        host.call(() -> attacher.expose(Cidr.parse("10.32.0.1/12")) && attacher.expose(Cidr.parse("10.32.0.2/12")));
+
+        attacher.hide(Cidr.parse("10.32.0.1/12"));
+
+        assertThat(attacher.bridgeAddresses()).containsExactly(IpPrefix.parse("10.32.0.2/12"));
     }
 }

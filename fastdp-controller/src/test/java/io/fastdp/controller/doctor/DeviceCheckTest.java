@@ -2,6 +2,7 @@ package io.fastdp.controller.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.bridge.BridgeFeature;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,5 +97,11 @@ class DeviceCheckTest {
                     node.release("vethwe-bridge");
                 }))
                 .contains("systemd-networkd manages weave and 1 more");
+    }
+
+    @Test
+    void snoopingIsReported() {
+        assertThat(MadeUpReadings.firstAfter(node -> node.features = List.of(BridgeFeature.SNOOPING)))
+                .contains("IGMP and MLD snooping is on for the bridge weave");
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.controller.doctor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.controller.bridge.BridgeFeature;
 import io.fastdp.controller.bridge.PodEnd;
 import io.fastdp.controller.doctor.Readings.Devices;
 import io.fastdp.controller.doctor.Readings.Filter;
@@ -65,6 +66,7 @@ final class MadeUpReadings {
     long flows = 12;
     List<String> lostNeighbours = List.of();
     Map<String, String> managers = Map.of();
+    List<BridgeFeature> features = List.of();
     PodEnd pod = new PodEnd(
             "vethweplabcdefg",
             "default/web",
@@ -184,7 +186,17 @@ final class MadeUpReadings {
         return new Readings(
                 pages,
                 service,
-                new Devices("weave", "datapath", links, addresses, routes, vports, flows, lostNeighbours, managers),
+                new Devices(
+                        "weave",
+                        "datapath",
+                        links,
+                        addresses,
+                        routes,
+                        vports,
+                        flows,
+                        lostNeighbours,
+                        managers,
+                        features),
                 List.of(pod),
                 duplicates,
                 new Filter(rules, blocks, services, cuts, false),

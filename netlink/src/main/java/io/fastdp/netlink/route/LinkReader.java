@@ -42,6 +42,16 @@ final class LinkReader {
         return new LinkReader(fixed.u8(0) == AF_BRIDGE).read(fixed);
     }
 
+    /** The attributes that are specific to a kind of link; empty if the link is of another kind, or has none. */
+    static Optional<AttributeReader> kindData(ByteBuffer payload, String kind) {
+        AttributeReader all = new FixedPart(payload, IFINFOMSG, "ifinfomsg").attributes();
+        if (!read(payload).isOfKind(kind) || !all.seek(IFLA_LINKINFO)) {
+            return Optional.empty();
+        }
+        AttributeReader info = all.nested();
+        return info.seek(Rtnetlink.IFLA_INFO_DATA) ? Optional.of(info.nested()) : Optional.empty();
+    }
+
     private Link read(FixedPart fixed) {
         AttributeReader attributes = fixed.attributes();
         while (attributes.next()) {

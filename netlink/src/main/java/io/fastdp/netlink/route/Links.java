@@ -47,17 +47,17 @@ public final class Links {
         if (!LinkName.isValid(name)) {
             return Optional.empty();
         }
-        return get("get link " + name, LinkWriter.byName(name));
+        return get(query("get link " + name), LinkWriter.byName(name));
     }
 
     /** Empty if there is no link with that index. */
     public Optional<Link> get(LinkIndex index) throws NetlinkException {
-        return get("get link " + index, LinkWriter.byIndex(index));
+        return get(query("get link " + index), LinkWriter.byIndex(index));
     }
 
-    private Optional<Link> get(String operation, AttributeWriter body) throws NetlinkException {
+    private <T> Optional<T> get(TableSocket.Query<T> query, AttributeWriter body) throws NetlinkException {
         try {
-            return socket.get(query(operation), body);
+            return socket.get(query, body);
         } catch (NetlinkException e) {
             if (e.is(Errno.ENODEV)) {
                 return Optional.empty();
@@ -133,6 +133,21 @@ public final class Links {
     public void setPortOptions(LinkIndex port, Map<BridgePortOption, Boolean> options) throws NetlinkException {
         String operation = "set " + options + " on bridge port " + port;
         socket.execute(operation, RTM_SETLINK, 0, LinkWriter.port(port, options));
+    }
+
+    /** The options of a Linux bridge that the running kernel has; none for other links, and for one that does not exist. */
+    public Map<BridgeOption, Boolean> bridgeOptions(LinkIndex bridge) throws NetlinkException {
+        var query = new TableSocket.Query<>(
+                "get options of bridge " + bridge,
+                RTM_GETLINK,
+                RTM_NEWLINK,
+                payload -> Optional.of(BridgeOption.read(payload)));
+        return get(query, LinkWriter.byIndex(bridge)).orElse(Map.of());
+    }
+
+    /** Changes a Linux bridge; options that are not named keep their value. */
+    public void setBridgeOptions(LinkIndex bridge, Map<BridgeOption, Boolean> options) throws NetlinkException {
+        socket.execute("set " + options + " on bridge " + bridge, RTM_NEWLINK, 0, BridgeOption.write(bridge, options));
     }
 
     /** Makes a Linux bridge forget the addresses that it has learnt on a port; static ones stay. */

@@ -69,20 +69,16 @@ final class VxlanCodec {
 
     /** Empty for other links, which old kernels list, too. */
     static Optional<VxlanDevice> read(ByteBuffer payload) {
+        Optional<AttributeReader> settings = LinkReader.kindData(payload, KIND);
+        if (settings.isEmpty()) {
+            return Optional.empty();
+        }
         Link link = LinkReader.read(payload);
         FixedPart fixed = new FixedPart(payload, IFINFOMSG, "ifinfomsg");
-        AttributeReader all = fixed.attributes();
-        if (!link.isOfKind(KIND) || !all.seek(IFLA_LINKINFO)) {
-            return Optional.empty();
-        }
-        AttributeReader info = all.nested();
-        if (!info.seek(IFLA_INFO_DATA)) {
-            return Optional.empty();
-        }
         int vni = 0;
         int udpPort = 0;
         InetAddress local = null;
-        for (AttributeReader data = info.nested(); data.next(); ) {
+        for (AttributeReader data = settings.get(); data.next(); ) {
             switch (data.type()) {
                 case IFLA_VXLAN_ID -> vni = data.u32();
                 case IFLA_VXLAN_PORT -> udpPort = data.be16();

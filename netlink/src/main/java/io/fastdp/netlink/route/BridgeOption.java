@@ -1,0 +1,64 @@
+package io.fastdp.netlink.route;
+
+import io.fastdp.netlink.AttributeReader;
+import io.fastdp.netlink.AttributeWriter;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** A switch of a Linux bridge ({@code IFLA_BR_*} of {@code linux/if_link.h}); each is on or off. */
+public enum BridgeOption {
+    /** The spanning tree protocol, run by the kernel or by a daemon ({@code IFLA_BR_STP_STATE}). */
+    STP(5, Integer.BYTES),
+    /** Ports pass only the VLANs that they are members of. */
+    VLAN_FILTERING(7, Byte.BYTES),
+    /** While an IGMP or MLD querier is present, multicast goes only to ports with known members. On in a new bridge. */
+    MULTICAST_SNOOPING(23, Byte.BYTES);
+
+    private final int attribute;
+    private final int bytes;
+
+    BridgeOption(int attribute, int bytes) {
+        this.attribute = attribute;
+        this.bytes = bytes;
+    }
+
+    /** Encodes a request that changes these options. */
+    static AttributeWriter write(LinkIndex bridge, Map<BridgeOption, Boolean> options) {
+        return LinkWriter.byIndex(bridge)
+                .nest(
+                        Rtnetlink.IFLA_LINKINFO,
+                        info -> info.string(Rtnetlink.IFLA_INFO_KIND, "bridge")
+                                .nest(
+                                        Rtnetlink.IFLA_INFO_DATA,
+                                        data -> options.forEach((option, on) -> option.write(data, on ? 1 : 0))));
+    }
+
+    private void write(AttributeWriter data, int value) {
+        if (bytes == Byte.BYTES) {
+            data.u8(attribute, value);
+        } else {
+            data.u32(attribute, value);
+        }
+    }
+
+    /** Decodes the options in a link message; none if the link is not a Linux bridge. */
+    static Map<BridgeOption, Boolean> read(ByteBuffer payload) {
+        Map<BridgeOption, Boolean> options = new EnumMap<>(BridgeOption.class);
+        Optional<AttributeReader> data = LinkReader.kindData(payload, "bridge");
+        while (data.isPresent() && data.get().next()) {
+            for (BridgeOption option : values()) {
+                if (option.attribute == data.get().type()) {
+                    options.put(
+                            option,
+                            (option.bytes == Byte.BYTES
+                                            ? data.get().u8()
+                                            : data.get().u32())
+                                    != 0);
+                }
+            }
+        }
+        return options;
+    }
+}
