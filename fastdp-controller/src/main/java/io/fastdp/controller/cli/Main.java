@@ -108,7 +108,7 @@ public final class Main {
                 LoggerFactory.getLogger(Main.class).warn("The range is not compared with routes: {}", e.getMessage());
             }
         }
-        return Controller.run(config);
+        return Controller.runOnHost(config, ServiceManager::notifyReady);
     }
 
     private static Optional<String> overlap(String bridge, Cidr range) throws IOException {
