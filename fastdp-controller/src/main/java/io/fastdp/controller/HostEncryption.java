@@ -99,8 +99,9 @@ final class HostEncryption {
         } catch (NetlinkException e) {
             if (mesh.password().isPresent() && fastdp) {
                 LOG.warn(
-                        "This kernel cannot encrypt frames ({}); those for peers that are not in --trusted-subnets go"
-                                + " by sleeve, and nothing but your firewall keeps strangers out of UDP port {}",
+                        "This kernel cannot encrypt frames ({}); they go by sleeve, except to peers in"
+                                + " --trusted-subnets, which turns encryption off. Only your firewall keeps other hosts out of"
+                                + " UDP port {}",
                         e.getMessage(),
                         mesh.vxlanPort());
             }

@@ -3,6 +3,7 @@ package io.fastdp.controller.cli;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
+import io.fastdp.controller.hostpath.Distribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ final class SetupCniCommand {
     private static final String PLUGIN_DIRECTORY = "/opt/cni/bin";
     // where the other is read-only, as on Google's nodes
     private static final String OTHER_PLUGIN_DIRECTORY = "/home/kubernetes/bin";
-    private static final String DEBIANS_PORTMAP = "/usr/lib/cni/portmap";
+    private static final List<String> PACKAGED_PORTMAPS = List.of("/usr/lib/cni/portmap", "/usr/libexec/cni/portmap");
     static final String CONFIG_DIRECTORY = "/etc/cni/net.d";
 
     private final Path program;
@@ -71,10 +72,12 @@ final class SetupCniCommand {
 
     /** How it gets there. */
     private static String portmap(String root, Path plugins) {
-        return Files.exists(Path.of(root + DEBIANS_PORTMAP))
-                ? "run 'ln -s " + DEBIANS_PORTMAP + " " + plugins + "/', and see that bin_dir of containerd names that"
-                        + " directory, too"
-                : "install the standard CNI plugins (in Debian containernetworking-plugins)";
+        return PACKAGED_PORTMAPS.stream()
+                .filter(file -> Files.exists(Path.of(root + file)))
+                .findFirst()
+                .map(file -> "run 'ln -s " + file + " " + plugins + "/', and see that bin_dir of containerd names that"
+                        + " directory, too")
+                .orElseGet(() -> Distribution.of(Path.of(root + "/")).installCniPlugins());
     }
 
     /** Where it is now. */

@@ -276,7 +276,8 @@ final class EncryptionTable {
                     "IPsec: " + e.getMessage()
                             + "; the kernel needs " + esp + ", xfrm_user and AES-GCM (modprobe " + esp
                             + ", then restart the"
-                            + " agent), or list the peer's subnet in --trusted-subnets on both sides"));
+                            + " agent); listing the peer's subnet in --trusted-subnets on both sides avoids IPsec,"
+                            + " but turns encryption off for that subnet"));
         }
     }
 }

@@ -44,6 +44,8 @@ class SetupCniCommandTest {
 
     @Test
     void pluginAndConfigurationAreInstalledOnce() throws Exception {
+        Files.writeString(Files.createDirectories(host.resolve("etc")).resolve("os-release"), "ID=alpine\n");
+
         int status = setup();
 
         Path plugins = host.resolve("opt/cni/bin");
@@ -55,7 +57,7 @@ class SetupCniCommandTest {
                         "linked " + plugins.resolve("weave-net") + " to " + PLUGIN,
                         "linked " + plugins.resolve("weave-ipam") + " to " + PLUGIN,
                         "installed " + config);
-        assertThat(err.toString(UTF_8)).contains("there is no portmap in " + plugins, "containernetworking-plugins");
+        assertThat(err.toString(UTF_8)).contains("there is no portmap in " + plugins, "apk add cni-plugins");
         assertThat(names(plugins)).containsExactly(PLUGIN, "weave-ipam", "weave-net");
         assertThat(plugins.resolve("weave-net")).hasContent("program");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(plugins.resolve(PLUGIN))))

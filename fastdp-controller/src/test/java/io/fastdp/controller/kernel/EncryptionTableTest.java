@@ -222,7 +222,7 @@ class EncryptionTableTest {
         assertThat(events).isNotEmpty().allSatisfy(event -> {
             AgentEvent.EncryptionRefused refused = (AgentEvent.EncryptionRefused) event;
             assertThat(refused.remote()).isEqualTo(PEER);
-            assertThat(refused.reason()).contains("modprobe esp4", "--trusted-subnets");
+            assertThat(refused.reason()).contains("modprobe esp4", "--trusted-subnets", "turns encryption off");
         });
 
         events.clear();
