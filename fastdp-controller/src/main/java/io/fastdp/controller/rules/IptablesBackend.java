@@ -121,7 +121,7 @@ final class IptablesBackend implements RuleBackend {
         }
         if (!saidSet) {
             saidSet = true;
-            LOG.warn("--no-masq-local has no effect: this host has no ipset program (Debian package ipset)");
+            LOG.warn("--no-masq-local has no effect: this host has no ipset program; install the package ipset");
         }
         List<FilterRule> nat = wanted.nat().stream()
                 .filter(rule -> !rule.matches().contains(new FilterMatch.TowardsOwned()))
