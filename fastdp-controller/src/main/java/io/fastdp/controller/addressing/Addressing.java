@@ -57,7 +57,7 @@ public final class Addressing {
     }
 
     /**
-     * Opens the channel; nothing happens before {@link #begin}.
+     * Opens the channel and loads the saved ring, so that no other part of the agent ever sees an allocator without it.
      *
      * @param config with a range
      * @param self this peer
@@ -73,11 +73,9 @@ public final class Addressing {
                 random::nextDouble);
         AllocatorHost host = AllocatorHost.of(allocator, store, mesh::channel, Clock.systemUTC());
         var loaded = store.loaded();
-        return new Addressing(
-                config,
-                host,
-                new AllocatorEvent.Start(loaded.content().snapshot(), loaded.ringMayBeStale()),
-                new OriginalPeers(self.name()));
+        var first = new AllocatorEvent.Start(loaded.content().snapshot(), loaded.ringMayBeStale());
+        host.start(first);
+        return new Addressing(config, host, first, new OriginalPeers(self.name()));
     }
 
     public AllocatorHost host() {
@@ -85,13 +83,12 @@ public final class Addressing {
     }
 
     /**
-     * Begins, before the mesh does.
+     * Reports the peers and the addresses in use to the allocator. Call it before the mesh starts.
      *
      * @param targets how many peers the operator named
      * @param onBridge claimed, like the addresses of containers, before a caller can ask for one
      */
     public void begin(int targets, Collection<IpPrefix> onBridge, Collection<Attachment> containers) {
-        host.start(first);
         host.post(new AllocatorEvent.PeersExpected(1 + targets));
         new AddressesInUse(config.datapath().bridge(), range().prefixLength())
                 .claims(onBridge, containers)

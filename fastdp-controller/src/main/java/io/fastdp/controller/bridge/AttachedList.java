@@ -6,6 +6,7 @@ import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,14 @@ public final class AttachedList {
     /** @param events hears of each change first */
     public AttachedList(EventSink events) {
         this.events = events;
+    }
+
+    /**
+     * Begins with the containers that the agent found at its start. Otherwise a container that is attached before the first search ends
+     * would be reported as the only one.
+     */
+    public synchronized void adopt(Collection<Attachment> found) {
+        found.forEach(each -> known.put(each.hostLink(), each));
     }
 
     /** Tells a listener of all changes from now on. */

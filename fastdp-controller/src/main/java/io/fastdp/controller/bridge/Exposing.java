@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import com.google.common.base.Suppliers;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
@@ -10,6 +11,7 @@ import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.rules.DnsAccess;
 import io.fastdp.controller.rules.Exposure;
 import io.fastdp.controller.rules.HostRulesKeeper;
+import io.fastdp.controller.rules.InstalledRanges;
 import io.fastdp.controller.rules.RuleOptions;
 import io.fastdp.controller.rules.RulesStatus;
 import io.fastdp.controller.state.StateFile;
@@ -33,6 +35,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,13 +80,18 @@ public final class Exposing implements AutoCloseable {
         HostRulesKeeper.note(config.identity().dbPrefix(), options.rules());
         if (options.rules() != RuleTables.OFF) {
             DockerBridges docker = new DockerBridges(config);
+            Supplier<List<Cidr>> withoutRing =
+                    options.masqueradeLocal() ? List::of : Suppliers.memoize(() -> InstalledRanges.read(kernel));
+            Supplier<List<Cidr>> owned = () -> addresses
+                    .map(AllocatorHost::status)
+                    .map(status -> status.entries().isEmpty() ? withoutRing.get() : owned(status, self))
+                    .orElse(List.of());
             exposing.rules = Optional.of(HostRulesKeeper.start(
                     kernel,
                     options.rules(),
                     ruleOptions(config),
                     options.hooks(),
-                    () -> exposing.facts(
-                            addresses.map(host -> owned(host.status(), self)).orElse(List.of()), docker.dnsAccess())));
+                    () -> exposing.facts(owned.get(), docker.dnsAccess())));
         }
         return exposing;
     }

@@ -16,6 +16,9 @@ interface IpSet {
     /** Creates the set if necessary, and replaces its networks by these. */
     void converge(Collection<Cidr> wanted) throws IOException;
 
+    /** The set's networks; empty if it does not exist. */
+    Optional<Set<Cidr>> read() throws IOException;
+
     /** Removes the set; returns whether it existed. No rule may refer to it. */
     boolean remove() throws IOException;
 
@@ -58,8 +61,8 @@ interface IpSet {
             }
         }
 
-        /** The set's networks; empty if it does not exist. */
-        private Optional<Set<Cidr>> read() throws IOException {
+        @Override
+        public Optional<Set<Cidr>> read() throws IOException {
             Ended ended = ipset.run("", "save", HostRules.OWNED);
             if (ended.status() != 0 && ended.errors().contains("does not exist")) {
                 return Optional.empty();

@@ -1,20 +1,24 @@
 package io.fastdp.controller.rules;
 
+import io.fastdp.controller.rules.NftablesText.Parts;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.RefusedChangeException;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the rules in a table of nftables that only the agent uses, replaced in one transaction. The kernel numbers the
+ * Keeps the rules in a table of nftables that only the agent uses, and changes it in place (ADR 40). The kernel numbers the
  * changes of all tables, so a check costs one short request if nothing has changed.
  */
 final class NftablesBackend implements RuleBackend {
@@ -59,11 +63,24 @@ final class NftablesBackend implements RuleBackend {
             outcome = found.equals(Content.NONE) ? Outcome.FLUSHED : Outcome.CHANGED;
         }
         last = null; // null until all is written
-        nft.commit(NftablesText.table(new TableChanges(table), wanted));
+        write(wanted);
         installed = read();
         generation = now;
         last = wanted;
         return outcome;
+    }
+
+    private void write(HostRules wanted) throws IOException {
+        TableChanges make = new TableChanges(table);
+        Parts have = new Parts(nft.chains(table), nft.sets(table), nft.elements(table, NftablesText.OWNED));
+        try {
+            nft.commit(NftablesText.changes(make, have, wanted));
+        } catch (RefusedChangeException e) {
+            // Another program has given a part another type, which cannot be changed in place.
+            List<NftChange> replacement = new ArrayList<>(make.emptyTable());
+            replacement.addAll(NftablesText.changes(make, Parts.NONE, wanted));
+            nft.commit(replacement);
+        }
     }
 
     private Content read() throws IOException {

@@ -1,5 +1,7 @@
 package io.fastdp.controller.rules;
 
+import com.google.common.collect.Sets;
+import com.google.common.primitives.Ints;
 import io.fastdp.controller.rules.FilterMatch.Connection;
 import io.fastdp.controller.rules.FilterMatch.Protocol;
 import io.fastdp.ipam.address.Cidr;
@@ -19,7 +21,11 @@ import io.fastdp.netlink.nft.TableName;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /** Converts the rules to a table of nftables. Pure. */
 final class NftablesText implements FilterMatch.Handler {
@@ -38,18 +44,45 @@ final class NftablesText implements FilterMatch.Handler {
         return new TableName(family.nft(), TABLE.name());
     }
 
-    /** Replaces whatever table has the name. */
-    static List<NftChange> table(TableChanges make, HostRules wanted) {
-        List<NftChange> changes = new ArrayList<>(make.emptyTable());
-        wanted.owned().ifPresent(owned -> {
+    /** The chains, sets and owned ranges that a table has. */
+    record Parts(List<NftChain> chains, List<NftSet> sets, List<NftElement> owned) {
+        static final Parts NONE = new Parts(List.of(), List.of(), List.of());
+    }
+
+    /** The changes that give a table the wanted rules in place. Owned ranges that stay are not touched. */
+    static List<NftChange> changes(TableChanges make, Parts have, HostRules wanted) {
+        List<NftChange> changes = new ArrayList<>(List.of(make.addTable()));
+        have.chains().forEach(chain -> changes.add(make.flushChain(chain.name())));
+        wanted.owned().map(NftablesText::ranges).ifPresent(owned -> {
             changes.add(make.addSet(OWNED));
-            changes.add(make.addElements(OWNED, ranges(owned)));
+            changes.add(make.deleteElements(OWNED, without(have.owned(), owned)));
+            changes.add(make.addElements(OWNED, without(owned, have.owned())));
         });
-        wanted.expose().ifPresent(rules -> add(make, changes, NftChain.of(HostRules.EXPOSE), rules));
-        add(make, changes, NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
-        add(make, changes, NftChain.at(NftHook.FORWARD, 0, false, "forward"), wanted.forward());
-        add(make, changes, NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), wanted.nat());
+        Map<NftChain, List<FilterRule>> chains = chains(wanted);
+        chains.forEach((chain, rules) -> add(make, changes, chain, rules));
+        have.sets().stream()
+                .filter(set -> wanted.owned().isEmpty() || !set.name().equals(OWNED.name()))
+                .forEach(set -> changes.add(make.deleteSet(set.name())));
+        have.chains().stream()
+                .map(NftChain::name)
+                .filter(name ->
+                        chains.keySet().stream().noneMatch(chain -> chain.name().equals(name)))
+                .forEach(name -> changes.add(make.deleteChain(name)));
         return changes;
+    }
+
+    /** Each chain comes before those that jump to it. */
+    private static Map<NftChain, List<FilterRule>> chains(HostRules wanted) {
+        Map<NftChain, List<FilterRule>> chains = new LinkedHashMap<>();
+        wanted.expose().ifPresent(rules -> chains.put(NftChain.of(HostRules.EXPOSE), rules));
+        chains.put(NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
+        chains.put(NftChain.at(NftHook.FORWARD, 0, false, "forward"), wanted.forward());
+        chains.put(NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), wanted.nat());
+        return chains;
+    }
+
+    private static List<NftElement> without(List<NftElement> all, List<NftElement> others) {
+        return List.copyOf(Sets.difference(new LinkedHashSet<>(all), Set.copyOf(others)));
     }
 
     private static void add(TableChanges make, List<NftChange> changes, NftChain chain, List<FilterRule> rules) {
@@ -57,6 +90,17 @@ final class NftablesText implements FilterMatch.Handler {
                 chain.base().filter(base -> base.hook() == NftHook.POSTROUTING).isPresent();
         changes.add(nat ? make.addNatChain(chain) : make.addChain(chain));
         rules.forEach(each -> changes.add(make.appendRule(chain.name(), rule(each))));
+    }
+
+    /** The networks that elements of the set {@link #OWNED} cover. */
+    static List<Cidr> networks(List<NftElement> ranges) {
+        return ranges.stream()
+                .flatMap(range -> new Span(number(range.first()), number(range.last()) + 1).cidrs().stream())
+                .toList();
+    }
+
+    private static long number(FieldValue address) {
+        return Integer.toUnsignedLong(Ints.fromByteArray(address.octets()));
     }
 
     private static List<NftElement> ranges(Collection<Cidr> networks) {

@@ -33,6 +33,15 @@ class AttachedListTest {
     }
 
     @Test
+    void changeBeforeTheFirstSearchKeepsTheAdoptedContainers() {
+        list.adopt(List.of(pod("a"), pod("b")));
+
+        list.plugged(pod("c"));
+
+        assertThat(told).containsExactly("a b c");
+    }
+
+    @Test
     void aSearchFindsWhatWentByItself() throws IOException {
         list.plugged(pod("a"));
         list.search(() -> List.of(pod("b")));

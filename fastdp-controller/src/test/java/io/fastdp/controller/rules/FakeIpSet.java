@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Sets in memory that a test can also change. */
@@ -18,6 +19,11 @@ final class FakeIpSet implements IpSet {
     public void converge(Collection<Cidr> wanted) {
         content.retainAll(wanted);
         content.addAll(wanted);
+    }
+
+    @Override
+    public Optional<Set<Cidr>> read() {
+        return Optional.of(Set.copyOf(content));
     }
 
     @Override

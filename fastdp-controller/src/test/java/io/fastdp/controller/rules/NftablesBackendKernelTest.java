@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.bridge.RealKernel;
 import io.fastdp.controller.rules.RuleBackend.Outcome;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
@@ -100,6 +105,54 @@ class NftablesBackendKernelTest {
                                 other.rules(NftablesText.TABLE),
                                 other.elements(NftablesText.TABLE, NftablesText.OWNED)))
                         .isEqualTo(before);
+            }
+        });
+    }
+
+    /** A packet in flight can miss the rules of a table that is replaced. A counter in the table shows whether it was. */
+    @Test
+    void tableIsChangedInPlace() throws IOException {
+        inside((backend, kernel) -> {
+            backend.converge(wanted());
+            try (NftNetlink other = NftNetlink.open(kernel);
+                    NftablesBackend next = new NftablesBackend(NftNetlink.open(kernel), RuleFamily.IPV4)) {
+                other.commit(List.of(new TableChanges(NftablesText.TABLE).addCounter("witness")));
+                List<Cidr> split =
+                        List.of(Cidr.parse("10.32.0.0/14"), Cidr.parse("10.38.0.0/15"), Cidr.parse("10.40.0.7/32"));
+
+                next.converge(wanted());
+                next.converge(HostRules.of(OWNED_APART, new HostRulesKeeper.Facts(List.of(), split, false)));
+                assertThat(InstalledRanges.read(kernel)).isEqualTo(split);
+                next.converge(WantedRules.plain(EXPOSED));
+
+                assertThat(other.counters(NftablesText.TABLE)).hasSize(1);
+                assertThat(other.sets(NftablesText.TABLE)).isEmpty();
+            }
+        });
+    }
+
+    @Test
+    void foreignPartsOfOurTableGo() throws IOException {
+        inside((backend, kernel) -> {
+            try (NftNetlink other = NftNetlink.open(kernel)) {
+                backend.converge(wanted());
+                List<NftChain> right = other.chains(NftablesText.TABLE);
+                TableChanges make = new TableChanges(NftablesText.TABLE);
+                NftRule drop = NftRule.builder().drop();
+                for (List<NftChange> foreign : List.of(
+                        List.of(
+                                make.addChain(NftChain.at(NftHook.INPUT, 5, false, "more")),
+                                make.appendRule("more", drop)),
+                        List.of(
+                                make.deleteTable(),
+                                make.addTable(),
+                                make.addChain(NftChain.at(NftHook.OUTPUT, 7, false, "input"))))) {
+                    other.commit(foreign);
+
+                    backend.converge(wanted());
+
+                    assertThat(other.chains(NftablesText.TABLE)).isEqualTo(right);
+                }
             }
         });
     }

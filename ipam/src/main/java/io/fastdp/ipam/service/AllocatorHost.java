@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * The allocator's thread and its queue of requests, peers' messages and clock ticks. All waiting jobs are handled in
  * one turn with one write to the disk, so many concurrent clients cost little more than one.
  *
- * <p>Thread-safe; only {@link #close} blocks.
+ * <p>Thread-safe; only {@link #start} and {@link #close} block.
  */
 public final class AllocatorHost implements AddressControl, AutoCloseable {
     /** Interval of the allocator's clock ticks. */
@@ -94,9 +94,9 @@ public final class AllocatorHost implements AddressControl, AutoCloseable {
         return new AllocatorHost(logic, store, owner -> mesh.apply(AllocationGossip.CHANNEL, owner), clock);
     }
 
-    /** Starts the thread; this event is the first one. */
+    /** Handles the first event on the caller's thread, so that {@link #status} shows the saved state, and then starts the thread. */
     public void start(AllocatorEvent.Start first) {
-        queue.add(Job.ours(first));
+        turn(List.of(Job.ours(first)));
         nextTick = System.nanoTime() + TICK.toNanos();
         thread.start();
     }

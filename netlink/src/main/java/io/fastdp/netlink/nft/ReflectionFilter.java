@@ -42,14 +42,25 @@ public final class ReflectionFilter implements Closeable {
     }
 
     /**
-     * Creates or replaces the table, for these ports only.
+     * Creates the table, or changes it in place, for these ports only.
      *
      * @throws NetlinkException among others where the kernel has no nftables for bridges
      */
     public void replace(Collection<LinkIndex> ports) throws NetlinkException {
-        List<NftChange> changes = new ArrayList<>(TABLE.emptyTable());
+        try {
+            write(List.of(TABLE.addTable()), ports);
+        } catch (NetlinkException e) {
+            // A frame in flight can miss a table that is replaced, so this is only for parts of another type.
+            write(TABLE.emptyTable(), ports);
+        }
+    }
+
+    private void write(List<NftChange> table, Collection<LinkIndex> ports) throws NetlinkException {
+        List<NftChange> changes = new ArrayList<>(table);
         changes.add(TABLE.addSet(PORTS));
+        changes.add(TABLE.flushSet(PORTS.name()));
         changes.add(TABLE.addChain(CHAIN));
+        changes.add(TABLE.flushChain(CHAIN.name()));
         changes.add(TABLE.appendRule(CHAIN.name(), RULE));
         changes.add(TABLE.addElements(PORTS, elements(ports)));
         transact("filter what bridges send back", changes);

@@ -38,7 +38,8 @@ class HostRulesE2eIT {
             theOutsideReachesThePodAsItself(node, outside, pod);
             aFlushIsRepaired(node, agent, pod, outside);
             aHeldLockDelaysOnlyRules(node, agent, pod, outside);
-            aRestartExposesTheSame(node, agent);
+            Agent next = aRestartExposesTheSame(node, agent);
+            anAgentWithoutItsRingKeepsTheOwnedRanges(node, next);
             aResetLeavesNothing(node);
         }
     }
@@ -111,15 +112,23 @@ class HostRulesE2eIT {
     private static void aFlushIsRepaired(Node node, Agent agent, TestPod pod, Node outside) {
         String before = rules(node);
         for (String flush : List.of("iptables-legacy -F FORWARD; iptables-legacy -t nat -F", FLUSH_ALL)) {
+            long repairs = repairs(agent);
             node.run("sh", "-c", flush).orFail();
-            assertThat(rules(node)).isNotEqualTo(before);
             Await.until(
                     "rules after " + flush,
                     LIMIT,
-                    () -> rules(node),
-                    () -> rules(node).equals(before));
+                    () -> rules(node) + agent.log(),
+                    () -> repairs(agent) > repairs && rules(node).equals(before));
         }
         podReachesTheOutsideMasqueraded(outside, pod, agent);
+    }
+
+    /** The log shows that a flush had an effect. The flushed tables do not, since the agent may have repaired them already. */
+    private static long repairs(Agent agent) {
+        return agent.log()
+                .lines()
+                .filter(line -> line.contains("Re-configuring iptables"))
+                .count();
     }
 
     /** All rules, in the order of their tables, without what changes with time. */
@@ -153,7 +162,7 @@ class HostRulesE2eIT {
         assertThat(rules(node)).contains("-A WEAVE-EXPOSE -d 10.64.0.0/16").doesNotContain("-s 10.64.0.0/16");
     }
 
-    private static void aRestartExposesTheSame(Node node, Agent agent) {
+    private static Agent aRestartExposesTheSame(Node node, Agent agent) {
         String before = rules(node);
         agent.stop();
         node.run("sh", "-c", FLUSH_ALL).orFail();
@@ -167,6 +176,21 @@ class HostRulesE2eIT {
                 () -> rules(node) + next.log(),
                 () -> rules(node).equals(before));
         assertThat(next.log()).contains("Re-exposing 10.64.0.1/16 on bridge \"weave\"");
+        assertThat(next.log())
+                .as("changes of the set of owned ranges")
+                .doesNotContain("deleting entry", "adding entry");
+        return next;
+    }
+
+    private static void anAgentWithoutItsRingKeepsTheOwnedRanges(Node node, Agent agent) {
+        agent.stop();
+        node.run("sh", "-c", FLUSH_ALL + "; rm " + node.lab().directory(node.name()) + "/weaveipam.journal*")
+                .orFail();
+
+        Agent next = node.launch(List.of(), "--host-rules=auto", "--no-masq-local", "--ipalloc-init=consensus=2");
+
+        Await.until("rules", Lab.COMMAND_LIMIT, next::log, () -> rules(node).contains("weaver-no-masq-local"));
+        assertThat(node.run("ipset", "save").output()).contains("add weaver-no-masq-local 10.32.0.0/12");
     }
 
     private static void aResetLeavesNothing(Node node) {
