@@ -21,12 +21,12 @@ class ForeignFlowE2eIT {
 
         node.fastdp("datapath", "flow", "add", "datapath", strange, "drop").orFail();
 
-        assertThat(node.flows()).anyMatch(flow -> flow.contains(MAC));
         Await.until(
                 "removal of the flow",
                 AUDIT,
                 cluster::logs,
-                () -> node.flows().stream().noneMatch(flow -> flow.contains(MAC)));
+                () -> cluster.agent(1).metric("fastdp_foreign_flows_total") > before
+                        && node.flows().stream().noneMatch(flow -> flow.contains(MAC)));
         assertThat(cluster.agent(1).log().lines())
                 .filteredOn(line -> line.contains("another program put into our datapath") && line.contains(MAC))
                 .singleElement()

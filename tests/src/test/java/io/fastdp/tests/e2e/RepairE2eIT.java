@@ -64,15 +64,12 @@ class RepairE2eIT {
     }
 
     private static void whileItIsChangedAgainAndAgainTheStatusSaysSo(Node node, Agent agent) {
-        Await.until("word of a program that does not give in", LIMIT, agent::log, () -> {
+        // The status reports a change only until it is repaired, so the change is repeated until both are seen.
+        Await.until("report of a program that repeats its change", LIMIT, agent::log, () -> {
             node.run("ip", "link", "set", "weave", "down").orFail();
-            return agent.log().contains("Another program keeps changing weave");
+            return agent.log().contains("Another program keeps changing weave")
+                    && agent.http("/status").errors().contains("another program changed weave");
         });
-        Await.until(
-                "trouble in the status",
-                LIMIT,
-                agent::log,
-                () -> agent.http("/status").errors().contains("another program changed weave"));
         agent.awaitReady();
     }
 }
