@@ -5,6 +5,7 @@ import io.fastdp.controller.bridge.BridgePorts.Plugged;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
@@ -68,6 +69,7 @@ public final class Attacher {
     Plugged attach(InterfaceRequest wanted, BooleanSupplier awaited) throws BridgeException {
         return in("attach", wanted.namespace(), namespace -> {
             Link master = bridge();
+            checkMac(wanted, master, namespace);
             Host host = hostEnd(wanted, master, namespace);
             List<Cidr> added = new ArrayList<>();
             try {
@@ -85,6 +87,20 @@ public final class Attacher {
                 throw e;
             }
         });
+    }
+
+    private void checkMac(InterfaceRequest wanted, Link master, NetworkNamespace namespace) throws IOException {
+        Optional<MacAddress> mac = wanted.options().mac();
+        if (mac.isEmpty()) {
+            return;
+        }
+        Optional<MacAddress> present = inside(namespace, wanted.interfaceName(), (inside, inner) -> inner.mac());
+        if (present.isEmpty()) {
+            RequestedMac.requireFree(mac.get(), wanted, master, new AttachmentSearch(route).of(master));
+        } else if (!present.equals(mac)) {
+            throw new BridgeException("interface \"" + wanted.interfaceName() + "\" exists already with MAC address "
+                    + present.get() + ", not " + mac.get() + ": remove it first");
+        }
     }
 
     /** Removes what a call added, as far as it is there; returns whether there was any. */
@@ -173,7 +189,10 @@ public final class Attacher {
     private boolean create(String name, InterfaceRequest request, Link master, NetworkNamespace namespace)
             throws NetlinkException {
         LinkSpec inner = LinkSpec.peer(request.interfaceName())
-                .withMac(Attachment.macOf(request.addresses().get(0).address()))
+                .withMac(request.options()
+                        .mac()
+                        .orElseGet(() ->
+                                Attachment.macOf(request.addresses().get(0).address())))
                 .withMtu(request.options().mtu().orElse(master.mtu()))
                 .inNamespace(namespace);
         LinkSpec outer =
@@ -199,19 +218,15 @@ public final class Attacher {
         if (!hostEnd.isUp()) {
             route.links().setUp(hostEnd.index());
         }
-        Optional<String> alias = wanted.identifier()
-                .flatMap(id -> Attachment.alias(
-                        id,
-                        wanted.network(),
-                        hairpin,
-                        wanted.pod(),
-                        wanted.options().ipv6().stream().findFirst()));
+        Optional<String> alias = PortAlias.of(wanted);
         if (alias.isPresent()) {
             route.links().setAlias(hostEnd.index(), alias.get());
         }
         return inside(namespace, wanted.interfaceName(), (inside, inner) -> {
                     plug.behind(hostEnd, inner.mac());
                     new InnerEnd(inside, inner).configure(wanted, () -> plug.isForwarding(hostEnd), added);
+                    MultiHoming.afterAdding(
+                            inside, link -> hostEndOf(link, master).isPresent());
                     return new Attachment(
                             hostEnd.name(),
                             hostEnd.index(),
@@ -241,7 +256,8 @@ public final class Attacher {
     }
 
     private boolean detach(InterfaceRequest request, RouteNetlink inside, Link inner) throws IOException {
-        Optional<Link> hostEnd = hostEndOf(inner, bridge());
+        Link master = bridge();
+        Optional<Link> hostEnd = hostEndOf(inner, master);
         if (hostEnd.isEmpty()) {
             return false;
         }
@@ -254,6 +270,7 @@ public final class Attacher {
         if (removed && (hadIpv4 ? Cidr.ipv4(left) : Ipv6Range.assigned(left)).isEmpty()) {
             route.links().delete(hostEnd.get().index());
         }
+        MultiHoming.afterRemoving(inside, link -> hostEndOf(link, master).isPresent());
         return removed;
     }
 
@@ -266,14 +283,22 @@ public final class Attacher {
      */
     public Optional<String> unplug(NamespaceRef reference, String interfaceName, String identifier)
             throws BridgeException {
-        return in("detach", reference, namespace -> {
-            Optional<Link> hostEnd = inside(namespace, interfaceName, (inside, inner) -> hostEndOf(inner, bridge()))
-                    .flatMap(found -> found)
-                    .filter(found -> !Attachment.isOfAnother(found, Optional.of(identifier)));
-            return hostEnd.isPresent() && route.links().delete(hostEnd.get().index())
-                    ? hostEnd.map(Link::name)
-                    : Optional.empty();
-        });
+        return in(
+                "detach",
+                reference,
+                namespace -> inside(namespace, interfaceName, (inside, inner) -> unplug(inside, inner, identifier))
+                        .flatMap(name -> name));
+    }
+
+    private Optional<String> unplug(RouteNetlink inside, Link inner, String identifier) throws IOException {
+        Link master = bridge();
+        Optional<Link> hostEnd =
+                hostEndOf(inner, master).filter(found -> !Attachment.isOfAnother(found, Optional.of(identifier)));
+        if (hostEnd.isEmpty() || !route.links().delete(hostEnd.get().index())) {
+            return Optional.empty();
+        }
+        MultiHoming.afterRemoving(inside, link -> hostEndOf(link, master).isPresent());
+        return hostEnd.map(Link::name);
     }
 
     /** Finds an interface that is attached; empty if it is missing, on no bridge, or its host end is down. */
@@ -356,42 +381,7 @@ public final class Attacher {
      * @return false if it was joined already
      */
     public boolean join(String other) throws BridgeException {
-        return told("join bridge " + other, () -> {
-            Link master = bridge();
-            Link device = route.links()
-                    .get(other)
-                    .filter(link -> link.isOfKind("bridge") && !link.index().equals(master.index()))
-                    .orElseThrow(() -> new BridgeException("\"" + other
-                            + "\" is no other Linux bridge of this host; 'ip link show type bridge' lists them"));
-            VethPair pair = DeviceNames.join(other);
-            UndoLog undo = new UndoLog();
-            try {
-                pair.ensure(route, undo);
-                return join(pair, master, device);
-            } catch (IOException e) {
-                undo.rollBack(e);
-                throw e;
-            }
-        });
-    }
-
-    private boolean join(VethPair pair, Link master, Link other) throws IOException {
-        Link inner = LinkSettings.present(route, pair.inner());
-        boolean isNew = inner.master().isEmpty();
-        if (isNew) {
-            // Set first, because a bridge adopts the smallest MTU of its ports.
-            route.links().setMtu(inner.index(), other.mtu());
-            route.links().setMaster(inner.index(), other.index());
-        } else if (!inner.master().equals(Optional.of(other.index()))) {
-            throw new BridgeException(pair.inner() + " leads to another bridge whose name ends alike");
-        }
-        Link outer = LinkSettings.present(route, pair.outer());
-        for (Link end : List.of(inner, outer)) {
-            LinkSettings.refuseRouterAdvertisements(end.name());
-            route.links().setUp(end.index());
-        }
-        plug.in(outer, master, false);
-        return isNew;
+        return told("join bridge " + other, () -> new BridgeJoint(route, bridge(), plug).join(other));
     }
 
     /** Separates a joined bridge from the network; returns whether it was joined. */

@@ -1,5 +1,6 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.bridge.PortAlias.Word;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -8,7 +9,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param hostIndex index of the host end
  * @param mac of the container's end
  * @param prefixes addresses of the container's end, if its namespace was found; otherwise the IPv6 address in the alias
- * @param remembered otherwise: the address from which the MAC was derived, without a prefix length
+ * @param remembered otherwise: the address from which the MAC was derived, or that of the alias, without a prefix length
  * @param identifier under which its addresses are assigned; saved in the host end's alias
  * @param network the container runtime's network; saved there, too
  * @param pod the container's pod; saved there, too
@@ -35,10 +35,6 @@ public record Attachment(
         Optional<String> identifier,
         Optional<String> network,
         Optional<PodRef> pod) {
-    /** Begins the host end's alias. Aliases of other programs are ignored. */
-    private static final String ALIAS = "fastdp:";
-
-    private static final String NO_HAIRPIN = "no-hairpin";
     private static final long MAC_PREFIX = 0x0a58L << 32;
     private static final long MAC_PREFIX_MASK = 0xffffL << 32;
 
@@ -54,8 +50,14 @@ public record Attachment(
         return of(
                 hostEnd,
                 mac,
-                noted(hostEnd, 4).flatMap(Attachment::parse).map(Set::of).orElse(Set.of()),
-                addressOf(mac));
+                PortAlias.read(hostEnd, Word.IPV6)
+                        .flatMap(Attachment::parse)
+                        .map(Set::of)
+                        .orElse(Set.of()),
+                addressOf(mac)
+                        .or(() -> PortAlias.read(hostEnd, Word.IPV4)
+                                .flatMap(Attachment::parse)
+                                .map(IpPrefix::address)));
     }
 
     private static Optional<IpPrefix> parse(String address) {
@@ -74,9 +76,10 @@ public record Attachment(
                 mac,
                 prefixes,
                 remembered,
-                noted(hostEnd, 0),
-                noted(hostEnd, 1),
-                noted(hostEnd, 3).map(PodRef::ofNote));
+                PortAlias.read(hostEnd, Word.IDENTIFIER),
+                PortAlias.read(hostEnd, Word.NETWORK),
+                PortAlias.read(hostEnd, Word.POD)
+                        .map(note -> PodRef.ofNote(note, PortAlias.read(hostEnd, Word.POD_NAME))));
     }
 
     /**
@@ -85,12 +88,14 @@ public record Attachment(
      */
     static boolean isHairpin(Link hostEnd) {
         return !DeviceNames.isJoin(hostEnd)
-                && noted(hostEnd, 2).filter(NO_HAIRPIN::equals).isEmpty();
+                && PortAlias.read(hostEnd, Word.NO_HAIRPIN).isEmpty();
     }
 
     /** Whether the interface was attached under this identifier. */
     static boolean isOf(Link hostEnd, String identifier) {
-        return noted(hostEnd, 0).filter(identifier::equals).isPresent();
+        return PortAlias.read(hostEnd, Word.IDENTIFIER)
+                .filter(identifier::equals)
+                .isPresent();
     }
 
     /**
@@ -98,32 +103,8 @@ public record Attachment(
      * false.
      */
     static boolean isOfAnother(Link hostEnd, Optional<String> identifier) {
-        Optional<String> owner = noted(hostEnd, 0);
+        Optional<String> owner = PortAlias.read(hostEnd, Word.IDENTIFIER);
         return owner.isPresent() && identifier.isPresent() && !owner.equals(identifier);
-    }
-
-    private static Optional<String> noted(Link hostEnd, int word) {
-        return hostEnd.alias()
-                .filter(alias -> alias.startsWith(ALIAS))
-                .map(alias -> alias.substring(ALIAS.length()).split(" ", -1))
-                .filter(words -> words.length > word)
-                .map(words -> words[word])
-                .filter(text -> !text.isEmpty());
-    }
-
-    /** The host end's alias, without address and pod if that is too long; empty if it is still too long. */
-    static Optional<String> alias(
-            String identifier,
-            Optional<String> network,
-            boolean hairpin,
-            Optional<PodRef> pod,
-            Optional<IpPrefix> ipv6) {
-        String text = ALIAS + identifier + " " + network.orElse("") + " " + (hairpin ? "" : NO_HAIRPIN);
-        String withPod = text + " " + pod.map(PodRef::note).orElse("");
-        return Stream.of(withPod + " " + ipv6.map(IpPrefix::toString).orElse(""), withPod, text)
-                .map(String::stripTrailing)
-                .filter(alias -> alias.getBytes(StandardCharsets.UTF_8).length <= Link.MAX_ALIAS)
-                .findFirst();
     }
 
     /** The addresses without prefix lengths. */

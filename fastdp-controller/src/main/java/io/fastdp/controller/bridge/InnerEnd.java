@@ -8,7 +8,9 @@ import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.Route;
+import io.fastdp.netlink.route.RouteAnswer;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -71,13 +73,45 @@ final class InnerEnd {
         }
 
         for (PodRoute each : options.routes()) {
-            // A gateway outside the container's networks gets a route of its own.
-            Optional<InetAddress> outside = each.gateway().filter(via -> !isOnLink(via, request));
-            if (outside.isPresent()) {
-                add(new PodRoute(IpPrefix.host(outside.get()), Optional.empty()));
+            if (each.gateway().isPresent()) {
+                addVia(each, each.gateway().get(), request);
+            } else {
+                add(each);
             }
-            add(each);
         }
+    }
+
+    /** Adds a route, without taking the gateway from another interface: the node reaches that one from the gateway's address. */
+    private void addVia(PodRoute wanted, InetAddress gateway, InterfaceRequest request) throws IOException {
+        PodRoute toGateway = new PodRoute(IpPrefix.host(gateway), Optional.empty());
+        RouteAnswer path = inside.routes().ask(RouteQuestion.to(gateway));
+        boolean isOnAnotherLink = path.refusal().isEmpty()
+                && !path.isLocal()
+                && path.gateway().isEmpty()
+                && !path.link().equals(link.index());
+        if (!isOnAnotherLink) {
+            if (!isOnLink(gateway, request)) {
+                add(toGateway);
+            }
+            add(wanted);
+        } else if (!hasRoute(wanted.destination())) {
+            // The kernel chooses a route's interface by the route to its gateway, and only when it is added.
+            boolean isTemporary = add(toGateway);
+            try {
+                add(wanted);
+            } finally {
+                if (isTemporary) {
+                    inside.routes().delete(Route.onLink(toGateway.destination(), link.index()));
+                }
+            }
+        }
+    }
+
+    private boolean hasRoute(IpPrefix destination) throws NetlinkException {
+        return (destination.isIpv6()
+                        ? inside.routes().listIpv6()
+                        : inside.routes().list())
+                .stream().anyMatch(route -> route.destination().equals(destination.subnet()));
     }
 
     /** Refuses what the kernel would refuse without a reason. */
@@ -98,10 +132,11 @@ final class InnerEnd {
                 .anyMatch(own -> own.contains(other));
     }
 
-    private void add(PodRoute wanted) throws BridgeException {
+    /** Returns false if there is a route to that destination already. */
+    private boolean add(PodRoute wanted) throws BridgeException {
         IpPrefix destination = wanted.destination();
         try {
-            inside.routes()
+            return inside.routes()
                     .add(wanted.gateway()
                             .map(gateway -> Route.via(destination, gateway))
                             .orElseGet(() -> Route.onLink(destination, link.index())));

@@ -3,6 +3,7 @@ package io.fastdp.controller.bridge;
 import com.google.common.collect.Lists;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.util.List;
@@ -17,9 +18,15 @@ import java.util.OptionalInt;
  * @param ipv6 further addresses
  * @param routes of the container's namespace, in an order in which each can be added
  * @param ipv4 whether it gets its addresses of IPv4; if not, they are only kept from others
+ * @param mac absent: derived from its first address
  */
 public record InterfaceOptions(
-        boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<PodRoute> routes, boolean ipv4) {
+        boolean hairpin,
+        OptionalInt mtu,
+        List<IpPrefix> ipv6,
+        List<PodRoute> routes,
+        boolean ipv4,
+        Optional<MacAddress> mac) {
     /** To all groups. Programs that wait for their interface take it as the sign that it is ready, so it comes last. */
     private static final PodRoute MULTICAST =
             new PodRoute(Cidr.parse("224.0.0.0/4").prefix(), Optional.empty());
@@ -34,7 +41,7 @@ public record InterfaceOptions(
 
     /** With its addresses of IPv4. */
     public InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<PodRoute> routes) {
-        this(hairpin, mtu, ipv6, routes, true);
+        this(hairpin, mtu, ipv6, routes, true, Optional.empty());
     }
 
     /** Copies the lists. */
@@ -50,7 +57,8 @@ public record InterfaceOptions(
                 mtu,
                 ipv6,
                 Lists.transform(routes, route -> route.isIpv6() ? route : route.via(Optional.of(gateway))),
-                ipv4);
+                ipv4,
+                mac);
     }
 
     /** The same with the twins of its addresses, and that of the gateway for its routes of IPv6 that have none. */
@@ -63,6 +71,7 @@ public record InterfaceOptions(
                         .filter(route -> route.isIpv6() || !range.only())
                         .map(route -> route.isIpv6() ? route.via(gateway.map(range::twin)) : route)
                         .toList(),
-                !range.only());
+                !range.only(),
+                mac);
     }
 }

@@ -111,6 +111,12 @@ public final class LinkSettings {
         return Map.of("ipv4/conf/" + link + "/arp_ignore", 8, "ipv4/conf/" + link + "/rp_filter", 1);
     }
 
+    /** For one of several interfaces on the same network: ARP on it names only its own addresses. */
+    static void useOwnAddressesOnly(String link) {
+        ensure("ipv4/conf/" + link + "/arp_ignore", 1);
+        ensure("ipv4/conf/" + link + "/arp_announce", 2);
+    }
+
     /** Makes the kernel notice within seconds that an IP address has moved to another MAC. */
     static void tuneArp(String link) {
         arp(link).forEach(LinkSettings::ensure);

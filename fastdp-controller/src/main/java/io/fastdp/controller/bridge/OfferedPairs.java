@@ -8,7 +8,6 @@ import io.fastdp.netlink.route.LinkSpec;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -25,18 +24,7 @@ record OfferedPairs(RouteNetlink route, Link bridge, Plug plug) {
                         LinkSpec.veth(name, inner).withMtu(VethPair.LARGEST_MTU).started(), bridge));
         try {
             Link hostEnd = LinkSettings.present(route, name);
-            route.links()
-                    .setAlias(
-                            hostEnd.index(),
-                            Attachment.alias(
-                                            identifier,
-                                            Optional.empty(),
-                                            true,
-                                            Optional.empty(),
-                                            addresses.stream()
-                                                    .filter(IpPrefix::isIpv6)
-                                                    .findFirst())
-                                    .orElseThrow());
+            route.links().setAlias(hostEnd.index(), PortAlias.of(identifier, addresses, mac));
             LinkSettings.refuseRouterAdvertisements(name);
             plug.in(hostEnd, bridge, true);
             plug.behind(hostEnd, mac);

@@ -2,6 +2,7 @@ package io.fastdp.controller.bridge;
 
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -64,13 +65,24 @@ record OwnAddresses(RouteNetlink route, Link bridge) {
     /** Moves containers' routes from one gateway to another. */
     void reroute(InetAddress from, InetAddress to) throws IOException {
         AttachmentSearch containers = new AttachmentSearch(route);
-        containers.visit(containers.ports(bridge), (port, inside, inner) -> {
-            for (Route each : routes(inside, from)) {
-                if (each.gateway().equals(Optional.of(from))) {
-                    inside.routes().replace(Route.via(each.destination(), to).withProtocol(each.protocol()));
-                }
-            }
-        });
+        containers.visitNamespaces(
+                containers.ports(bridge),
+                (namespace, ports) -> namespace.call(() -> {
+                    try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
+                        for (Route each : routes(inside, from)) {
+                            if (each.gateway().equals(Optional.of(from))) {
+                                inside.routes()
+                                        .replace(Route.via(each.destination(), to)
+                                                .withProtocol(each.protocol()));
+                            }
+                        }
+                        MultiHoming.afterAdding(
+                                inside,
+                                inner -> ports.stream()
+                                        .anyMatch(port -> port.details().peer().equals(Optional.of(inner.index()))));
+                    }
+                    return true;
+                }));
     }
 
     private static List<Route> routes(RouteNetlink of, InetAddress like) throws NetlinkException {

@@ -1,5 +1,7 @@
 package io.fastdp.controller.bridge;
 
+import java.util.Optional;
+
 /**
  * The pod of Kubernetes that a container belongs to, as the container runtime names it. Immutable.
  *
@@ -13,12 +15,18 @@ public record PodRef(String namespace, String name, String uid) {
         return uid.isEmpty() ? namespace + "/" + name : uid;
     }
 
-    /** Reads what {@link #note} wrote. */
-    public static PodRef ofNote(String note) {
-        int slash = note.indexOf('/');
+    /**
+     * Reads what {@link #note} wrote.
+     *
+     * @param name namespace and name, if they were saved beside a uid
+     */
+    static PodRef ofNote(String note, Optional<String> name) {
+        String uid = note.contains("/") ? "" : note;
+        String named = name.orElse(note);
+        int slash = named.indexOf('/');
         return slash < 0
-                ? new PodRef("", "", note)
-                : new PodRef(note.substring(0, slash), note.substring(slash + 1), "");
+                ? new PodRef("", "", uid)
+                : new PodRef(named.substring(0, slash), named.substring(slash + 1), uid);
     }
 
     @Override

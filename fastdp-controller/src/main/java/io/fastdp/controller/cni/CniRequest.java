@@ -152,6 +152,11 @@ record CniRequest(Map<String, String> variables, String input) {
         return arguments("IP").toList();
     }
 
+    /** The MAC address requested by the argument {@code MAC}. */
+    Optional<String> mac() {
+        return arguments("MAC").findFirst();
+    }
+
     /** The pod of the call, if the runtime belongs to Kubernetes. */
     Optional<PodRef> pod() {
         String namespace = argument("K8S_POD_NAMESPACE");

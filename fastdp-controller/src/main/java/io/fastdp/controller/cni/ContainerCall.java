@@ -12,11 +12,13 @@ import io.fastdp.controller.bridge.InterfaceOptions;
 import io.fastdp.controller.bridge.InterfaceRequest;
 import io.fastdp.controller.bridge.NamespaceRef;
 import io.fastdp.controller.bridge.PodRoute;
+import io.fastdp.controller.bridge.RequestedMac;
 import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.controller.cni.CniException.Code;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -81,6 +83,9 @@ final class ContainerCall {
             config.requireBridge(network.bridge());
             request.interfaceName();
             request.requiredNamespace();
+        }
+        if (plugs && command.equals("ADD")) {
+            mac();
         }
         if (delegate.isPresent() && !request.isAnswered()) {
             if (command.equals("DEL")) {
@@ -162,8 +167,19 @@ final class ContainerCall {
                 request.interfaceName(),
                 Optional.of(identifier),
                 Optional.of(config.name()),
-                new InterfaceOptions(config.hairpin(), config.mtu(), ipv6, routes),
+                new InterfaceOptions(config.hairpin(), config.mtu(), ipv6, routes, true, mac()),
                 request.pod());
+    }
+
+    private Optional<MacAddress> mac() throws CniException {
+        try {
+            return config.mac().or(request::mac).map(RequestedMac::parse);
+        } catch (IllegalArgumentException e) {
+            throw config.mac().isPresent()
+                    ? new CniException(
+                            Code.INVALID_CONFIGURATION, "invalid mac in the configuration: " + e.getMessage(), e)
+                    : new CniException(Code.INVALID_ENVIRONMENT, "invalid MAC in CNI_ARGS: " + e.getMessage(), e);
+        }
     }
 
     private <T> CompletableFuture<T> begin(Attempt<T> attempt) {

@@ -16,6 +16,7 @@ import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param hairpin whether a pod's frames may return to it
  * @param ipam the assignment of addresses
  * @param wanted requested addresses of a pod, as text; empty: any
+ * @param mac requested MAC address, unchecked so that a wrong one does not fail a DEL
  * @param dns copied into the result
  * @param previous the result of the ADD
  * @param valid identifiers of all existing attachments, for a GC; absent: not given
@@ -40,6 +42,7 @@ record NetworkConfig(
         boolean hairpin,
         Ipam ipam,
         ImmutableList<String> wanted,
+        Optional<String> mac,
         JsonNode dns,
         Optional<CniResult> previous,
         Optional<ImmutableSet<String>> valid) {
@@ -87,6 +90,7 @@ record NetworkConfig(
             true,
             new Ipam(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
             ImmutableList.of(),
+            Optional.empty(),
             JSON.nullNode(),
             Optional.empty(),
             Optional.empty());
@@ -114,6 +118,7 @@ record NetworkConfig(
                     flag(root, "hairpinMode", true),
                     ipam(root.path("ipam")),
                     wanted(root),
+                    mac(root),
                     root.path("dns"),
                     previous.isObject() ? Optional.of(CniResult.read(previous)) : Optional.empty(),
                     valid(root.get("cni.dev/valid-attachments")));
@@ -183,6 +188,15 @@ record NetworkConfig(
             }
         }
         return ImmutableList.of();
+    }
+
+    private static Optional<String> mac(JsonNode root) {
+        return Stream.of(
+                        root.path("runtimeConfig").path("mac"),
+                        root.path("args").path("cni").path("mac"))
+                .map(mac -> mac.isContainerNode() ? mac.toString() : mac.asText(""))
+                .filter(text -> !text.isEmpty())
+                .findFirst();
     }
 
     private static Ipam ipam(JsonNode ipam) {

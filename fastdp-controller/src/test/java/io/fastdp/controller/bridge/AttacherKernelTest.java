@@ -38,6 +38,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs on the real kernel, in namespaces of its own. */
 class AttacherKernelTest {
@@ -529,5 +531,67 @@ class AttacherKernelTest {
         try (var files = java.nio.file.Files.list(Path.of("/proc/self/fd"))) {
             return files.count();
         }
+    }
+
+    private Attachment attachWithMac(long process, String address, String mac) throws IOException {
+        InterfaceOptions options = new InterfaceOptions(
+                true, OptionalInt.empty(), List.of(), List.of(), true, Optional.of(MacAddress.parse(mac)));
+        return attach(new InterfaceRequest(
+                "c" + process,
+                new NamespaceRef.OfProcess(process),
+                List.of(Cidr.parse(address)),
+                "eth0",
+                Optional.of("c" + process),
+                options));
+    }
+
+    @Test
+    void anInterfaceGetsTheRequestedMacAndItsAddressIsRemembered() throws IOException {
+        attachWithMac(container, "10.32.0.5/12", "c2:b0:57:49:47:f1");
+
+        Attachment again = attachWithMac(container, "10.32.0.5/12", "c2:b0:57:49:47:f1");
+
+        assertThat(again.mac()).hasToString("c2:b0:57:49:47:f1");
+        assertThat(Attachment.remembered(node.link(again.hostLink()), again.mac())
+                        .addresses())
+                .containsExactly(InetAddress.getByName("10.32.0.5"));
+        assertThatThrownBy(() -> attachWithMac(container, "10.32.0.5/12", "c2:b0:57:49:47:f2"))
+                .hasMessageContaining("exists already with MAC address c2:b0:57:49:47:f1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "c2:b0:57:49:47:f1, is in use by c",
+        "00:00:00:00:00:01, is in use by weave",
+        "0a:58:0a:20:00:09, is reserved for the container with the address 10.32.0.9"
+    })
+    void theMacOfAnotherInterfaceIsRefused(String mac, String reason) throws IOException {
+        Attachment first = attachWithMac(container, "10.32.0.5/12", "c2:b0:57:49:47:f1");
+        long second = node.container();
+
+        assertThatThrownBy(() -> attachWithMac(second, "10.32.0.6/12", mac)).hasMessageContaining(reason);
+        assertThat(ports()).containsExactlyInAnyOrder(DeviceNames.ROUTER_PORT, first.hostLink());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "253, false"})
+    void theAliasKeepsTheUidOfAPodAndItsNameIfThatFits(int length, boolean fits) throws IOException {
+        PodRef pod = new PodRef("default", "w".repeat(length), "d0e0616f-78e7-4e29-bab4-b93579031cf4");
+        attach(new InterfaceRequest(
+                "c1",
+                new NamespaceRef.OfProcess(container),
+                List.of(Cidr.parse("10.32.0.5/12")),
+                "eth0",
+                Optional.of("c1"),
+                Optional.of("weave"),
+                InterfaceOptions.DEFAULT,
+                Optional.of(pod)));
+
+        Attachment found = node.namespace.call(() -> node.attacher().list()).get(0);
+
+        assertThat(found.pod()).contains(fits ? pod : new PodRef("", "", pod.uid()));
+        assertThat(node.link(found.hostLink()).alias().orElseThrow())
+                .as("what released agents read")
+                .startsWith("fastdp:c1 weave  " + pod.uid());
     }
 }

@@ -11,6 +11,7 @@ import io.fastdp.controller.bridge.InterfaceOptions;
 import io.fastdp.controller.bridge.InterfaceRequest;
 import io.fastdp.controller.bridge.PodRef;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -568,6 +569,51 @@ class CniPluginTest {
                 .toCompletableFuture()
                 .join();
         return Objects.requireNonNull(heard.get());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
+                "'runtimeConfig':{'mac':'c2:b0:57:49:47:f1'},'args':{'cni':{'mac':'02:00:00:00:00:01'}} | MAC=02:00:00:00:00:02",
+                "'args':{'cni':{'mac':'C2-B0-57-49-47-F1'}} | MAC=02:00:00:00:00:02",
+                "'runtimeConfig':{'mac':''} | A=B;MAC=c2b0.5749.47f1",
+                "'runtimeConfig':{'mac':null} | MAC=c2:b0:57:49:47:f1"
+            })
+    void aRequestedMacIsPassedOn(String config, String arguments) {
+        ok(
+                "CNI_COMMAND=ADD CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/run/netns/pod CNI_ARGS=" + arguments,
+                "{'cniVersion':'1.0.0','name':'w'," + config + "}");
+
+        assertThat(pods.requests.get(0).options().mac()).contains(MacAddress.parse("c2:b0:57:49:47:f1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'none'",
+                "'c2:b0:57:49:47'",
+                "'c2:b0:57:49:47:f1:00:01'",
+                "'c2:b0-57:49:47:f1'",
+                "'01:00:5e:00:00:01'",
+                "'ff:ff:ff:ff:ff:ff'",
+                "'00:00:00:00:00:00'",
+                "7",
+                "['c2:b0:57:49:47:f1']"
+            })
+    void aWrongMacFailsTheAddButNotTheDel(String mac) {
+        String call = " CNI_CONTAINERID=c1 CNI_IFNAME=eth0 CNI_NETNS=/run/netns/pod";
+        String config = "{'cniVersion':'1.0.0','name':'w','runtimeConfig':{'mac':" + mac + "}}";
+
+        JsonNode ofConfig = failed("CNI_COMMAND=ADD" + call, config);
+        JsonNode ofArgument = failed("CNI_COMMAND=ADD CNI_ARGS=MAC=" + mac.replace("'", "") + call, CONFIG);
+
+        assertThat(ofConfig.path("code").asInt()).isEqualTo(7);
+        assertThat(ofConfig.path("msg").asText()).startsWith("invalid mac in the configuration: ");
+        assertThat(ofArgument.path("code").asInt()).isEqualTo(4);
+        assertThat(pods.held).isEmpty();
+        assertThat(answer(message("CNI_COMMAND=DEL" + call, config))).isEqualTo(CniAnswer.EMPTY);
     }
 
     private JsonNode ok(String variables, String config) {

@@ -58,6 +58,22 @@ final class RouteCodec {
         return body;
     }
 
+    /** A {@code fib_rule_hdr} with the action {@code FR_ACT_TO_TBL}. */
+    static AttributeWriter sourceRule(int priority, IpPrefix from, int table) {
+        return new AttributeWriter()
+                .putU8(AddressCodec.family(from.address()))
+                .putU8(0)
+                .putU8(from.length())
+                .putU8(0)
+                .putU16(0)
+                .putU8(0)
+                .putU8(RoutingRule.Action.TABLE.number())
+                .putU32(0)
+                .ip(Rtnetlink.FRA_SRC, from.network())
+                .u32(Rtnetlink.FRA_PRIORITY, priority)
+                .u32(Rtnetlink.FRA_TABLE, table);
+    }
+
     static AttributeWriter list(int family) {
         return new AttributeWriter().putU8(family).putU8(0).putU16(0).putU32(0).putU32(0);
     }

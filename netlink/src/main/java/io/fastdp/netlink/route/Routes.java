@@ -24,6 +24,8 @@ public final class Routes {
         Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.ESRCH, Errno.EACCES, Errno.EINVAL, Errno.EXDEV
     };
 
+    private static final int RTM_DELRULE = 33;
+
     private final TableSocket socket;
 
     Routes(TableSocket socket) {
@@ -121,5 +123,30 @@ public final class Routes {
         var query = new TableSocket.Query<>(
                 "list routing rules", RTM_GETRULE, RTM_NEWRULE, payload -> Optional.of(RuleReader.read(payload)));
         return socket.dump(query, RouteCodec.list(AddressCodec.family(version)));
+    }
+
+    /**
+     * Adds a rule that looks up packets from a network in a table.
+     *
+     * @return false if the rule exists
+     * @throws NetlinkException EOPNOTSUPP or EAFNOSUPPORT if the kernel has no policy routing
+     */
+    public boolean addSourceRule(int priority, IpPrefix from, int table) throws NetlinkException {
+        return socket.executeUnless(
+                Errno.EEXIST,
+                "add routing rule from " + from,
+                RTM_NEWRULE,
+                NLM_F_CREATE | NLM_F_EXCL,
+                RouteCodec.sourceRule(priority, from, table));
+    }
+
+    /** Deletes such a rule; returns whether it existed. */
+    public boolean deleteSourceRule(int priority, IpPrefix from, int table) throws NetlinkException {
+        return socket.executeUnless(
+                Errno.ENOENT,
+                "delete routing rule from " + from,
+                RTM_DELRULE,
+                0,
+                RouteCodec.sourceRule(priority, from, table));
     }
 }

@@ -49,6 +49,10 @@ public record RoutingRule(
             this.number = number;
         }
 
+        int number() {
+            return number;
+        }
+
         static Action of(int number) {
             for (Action action : values()) {
                 if (action.number == number) {
