@@ -23,7 +23,7 @@ final class DeviceCheck implements Check {
         Devices devices = seen.devices();
         // These cause what follows.
         List<Finding> found = new ArrayList<>(managed(devices));
-        boolean ours = devices.links().stream().anyMatch(link -> link.name().startsWith(DeviceNames.PREFIX));
+        boolean ours = !DeviceNames.inUse(devices.links()).isEmpty();
         Optional<Link> bridge = devices.link(devices.bridge());
         if (bridge.isPresent()) {
             if (!bridge.get().isUp()) {
@@ -61,11 +61,15 @@ final class DeviceCheck implements Check {
         if (linux && router.isEmpty()) {
             found.add(changed(DeviceNames.ROUTER_PORT + " is missing, so that pods reach no other node", seen));
         }
-        for (Link link : seen.devices().links()) {
+        for (Link link : DeviceNames.inUse(seen.devices().links())) {
             boolean port = (linux && link.name().equals(DeviceNames.ROUTER_PORT)) || DeviceNames.isContainerPort(link);
             String cut = DeviceNames.isContainerPort(link)
                     ? "one pod is cut off"
-                    : DeviceNames.isTunnel(link) ? "frames of one node are lost" : "pods reach no other node";
+                    : DeviceNames.isTunnel(link)
+                            ? "frames of one node are lost"
+                            : DeviceNames.isJoin(link) || DeviceNames.isJoined(link)
+                                    ? "the containers of a joined bridge are cut off"
+                                    : "pods reach no other node";
             if (port && link.master().isEmpty()) {
                 found.add(repairable(
                         changed(link.name() + " is not on the bridge " + bridge.name() + ": " + cut, seen),
@@ -80,9 +84,7 @@ final class DeviceCheck implements Check {
             }
             if (DeviceNames.isTunnel(link) && link.master().isEmpty()) {
                 found.add(changed(link.name() + " is on no bridge: " + cut, seen));
-            } else if (link.name().startsWith(DeviceNames.PREFIX)
-                    && !link.isUp()
-                    && !link.name().equals(DeviceNames.RELAYS)) {
+            } else if (!link.isUp()) {
                 found.add(down(link, cut, seen));
             }
         }

@@ -104,4 +104,15 @@ class DeviceCheckTest {
         assertThat(MadeUpReadings.firstAfter(node -> node.features = List.of(BridgeFeature.SNOOPING)))
                 .contains("IGMP and MLD snooping is on for the bridge weave");
     }
+
+    @Test
+    void devicesThatCarryNothingAreNoFault() {
+        MadeUpReadings node = new MadeUpReadings();
+        node.links.add(MadeUpReadings.link(20, "vethwepg1234567", "veth", 0, 0));
+        node.links.add(MadeUpReadings.link(21, "vethwepl1234567", "veth", 0, 0));
+        node.links.add(MadeUpReadings.link(22, "vethwe-probe", "vxlan", 0, 0));
+        node.links.add(MadeUpReadings.link(23, "vethwedu", "dummy", 0, 0));
+
+        assertThat(node.findings()).isEmpty();
+    }
 }
