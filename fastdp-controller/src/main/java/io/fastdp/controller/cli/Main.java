@@ -19,6 +19,7 @@ import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,10 @@ public final class Main {
      * @param arguments sub-command and its arguments
      */
     public static void main(String[] arguments) {
+        if (arguments.length > 0 && arguments[0].endsWith("launch")) {
+            // The agent retries name look-ups when the network changes. Java would repeat the last failure for 10 s.
+            Security.setProperty("networkaddress.cache.negative.ttl", "0");
+        }
         int status = run(System.out, System.err, Arrays.asList(arguments));
         System.out.flush();
         System.exit(status);
