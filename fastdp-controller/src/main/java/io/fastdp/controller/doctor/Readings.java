@@ -3,6 +3,7 @@ package io.fastdp.controller.doctor;
 import io.fastdp.controller.bridge.BridgeFeature;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.PodEnd;
+import io.fastdp.controller.hostpath.Distribution;
 import io.fastdp.controller.hostpath.RouteSurvey.Cut;
 import io.fastdp.controller.rules.RulesSurvey;
 import io.fastdp.ipam.address.Cidr;
@@ -194,6 +195,7 @@ public record Readings(
      * @param plugins configurations of CNI in the order in which runtimes take them; the first is used
      * @param ours that of fastdp, if it is there
      * @param bare network namespaces of pods without any interface, and when they were made
+     * @param distribution of the host, for the names of packages
      */
     record HostFiles(
             String state,
@@ -201,5 +203,17 @@ public record Readings(
             long free,
             List<String> plugins,
             Optional<String> ours,
-            Map<String, Instant> bare) {}
+            Map<String, Instant> bare,
+            Distribution distribution) {
+        /** Of a host whose distribution is not known. */
+        HostFiles(
+                String state,
+                Optional<String> unwritable,
+                long free,
+                List<String> plugins,
+                Optional<String> ours,
+                Map<String, Instant> bare) {
+            this(state, unwritable, free, plugins, ours, bare, Distribution.UNKNOWN);
+        }
+    }
 }
