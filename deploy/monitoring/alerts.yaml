@@ -94,7 +94,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value }} nodes that own addresses are gone, as {{ $labels.instance }} sees it"
-          description: "start it again; if it is lost for good: 'fastdp rmpeer --gone NAME'"
+          description: "it may still be running: start its agent if it is not, or run 'fastdp connect HOST' and then 'fastdp doctor'"
 
       - alert: FastdpPodsWaitForAddresses
         expr: weave_ipam_pending_allocates > 0

@@ -267,7 +267,7 @@ final class AgentAssembly {
                 plugging,
                 host.exposing(),
                 new StatusView(
-                        mesh::status,
+                        mesh,
                         state,
                         clock,
                         host.bridge(),

@@ -1,5 +1,13 @@
 package io.fastdp.controller;
 
+import java.util.stream.Collectors;
+import java.util.Set;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.nio.channels.DatagramChannel;
+import io.fastdp.controller.agent.FailureCause;
+import io.fastdp.mesh.Mesh;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.agent.AgentStatus;
@@ -44,7 +52,7 @@ import java.util.function.Supplier;
  * @param open problems that last
  */
 record StatusView(
-        Supplier<MeshStatus> meshStatus,
+        Mesh peers,
         Supplier<ForwardingState> forwarding,
         Supplier<Duration> clock,
         BridgeState bridge,
@@ -61,7 +69,7 @@ record StatusView(
     private static final int MOST_NAMED = 3;
 
     AgentStatus status(String version) {
-        MeshStatus mesh = meshStatus.get();
+        MeshStatus mesh = peers.status();
         ForwardingState state = forwarding.get();
         Map<PeerName, String> nickNames = nickNames(mesh);
         DatapathStatus shown = datapath(MacList.of(state, nickNames, clock.get(), Instant.now()));
@@ -141,13 +149,39 @@ record StatusView(
                 mesh.broadcastRoutes().stream()
                         .map(r -> new RouterStatus.BroadcastRoute(r.source().toString(), names(r.via())))
                         .toList(),
-                mesh.connections().stream()
+                explained(mesh.connections().stream()
                         .map(each -> ConnectionLine.of(each, state.links(), settings.encryption(), pods.mtu()))
-                        .toList(),
+                        .toList()),
                 mesh.counters().terminations(),
                 mesh.targets(),
                 held(state, nickNames),
-                Optional.of(new RouterStatus.PodMtu(pods.mtu(), pods.why())));
+                Optional.of(new RouterStatus.PodMtu(pods.mtu(), pods.why())),
+                lost(nickNames.keySet()));
+    }
+
+    private List<ConnectionLine> explained(List<ConnectionLine> lines) {
+        Set<String> failed = lines.stream()
+                .filter(ConnectionLine::isDialFailure)
+                .map(ConnectionLine::address)
+                .collect(Collectors.toSet());
+        Map<String, FailureCause> causes = FailureCause.of(failed, peers.view(), peers.port(), StatusView::isLocal);
+        return lines.stream().map(line -> line.explainedBy(causes)).toList();
+    }
+
+    /** The kernel binds a socket only to an address of this host. */
+    private static boolean isLocal(InetAddress address) {
+        try (DatagramChannel probe = DatagramChannel.open()) {
+            probe.bind(new InetSocketAddress(address, 0));
+            return true;
+        } catch (IOException | UnsupportedAddressTypeException e) {
+            return false;
+        }
+    }
+
+    private Map<String, String> lost(Set<PeerName> known) {
+        return peers.lastAddresses().entrySet().stream()
+                .filter(peer -> !known.contains(peer.getKey()))
+                .collect(Collectors.toMap(peer -> peer.getKey().toString(), peer -> InetAddresses.toAddrString(peer.getValue())));
     }
 
     private List<HeldPeerStatus> held(ForwardingState state, Map<PeerName, String> nickNames) {

@@ -1,5 +1,7 @@
 package io.fastdp.mesh;
 
+import io.fastdp.mesh.peer.PeerName;
+import java.util.Map;
 import io.fastdp.mesh.connection.MeshTransport;
 import io.fastdp.mesh.connection.Overlay;
 import io.fastdp.mesh.gossip.GossipChannel;
@@ -164,6 +166,11 @@ public final class Mesh implements AutoCloseable {
     /** The state for status pages. */
     public MeshStatus status() {
         return loop.status(port);
+    }
+
+    /** The remote address of the last connection to each peer, also to peers that have left the mesh since the start. */
+    public Map<PeerName, InetAddress> lastAddresses() {
+        return loop.lastAddresses();
     }
 
     /** The TCP port we listen on; after {@link #start} the real one. */

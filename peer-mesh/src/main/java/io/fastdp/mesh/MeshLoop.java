@@ -1,5 +1,6 @@
 package io.fastdp.mesh;
 
+import java.net.InetAddress;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.DirectPeer;
 import io.fastdp.mesh.connection.MeshScheduler;
@@ -149,6 +150,10 @@ final class MeshLoop implements MeshTransport.Acceptor {
                 peers.view(),
                 port,
                 new MeshStatus.Counters(links.terminations(), links.slowConsumers(), channels.droppedUnicasts()));
+    }
+
+    Map<PeerName, InetAddress> lastAddresses() {
+        return board.lastAddresses();
     }
 
     /** Begins to dial and to gossip. */

@@ -1,5 +1,7 @@
 package io.fastdp.mesh;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.net.InetAddress;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ConnectionMaker;
 import io.fastdp.mesh.connection.MeshScheduler;
@@ -34,6 +36,7 @@ final class MeshStatusBoard {
     private final MeshConfig config;
     private final MeshScheduler scheduler;
     private volatile Posted posted = new Posted(List.of(), List.of());
+    private final Map<PeerName, InetAddress> lastAddresses = new ConcurrentHashMap<>();
 
     private record Posted(List<MeshStatus.ConnectionStatus> connections, List<String> targets) {}
 
@@ -45,9 +48,20 @@ final class MeshStatusBoard {
     /** Publishes the lists; called on the loop. */
     void post(Iterable<MeshLink> links, List<ConnectionMaker.Pending> targets, List<String> directPeers) {
         List<MeshStatus.ConnectionStatus> connections = new ArrayList<>();
-        links.forEach(link -> connections.add(live(link)));
+        if (lastAddresses.size() > Topology.MOST_PEERS) {
+            lastAddresses.clear();
+        }
+        for (MeshLink link : links) {
+            connections.add(live(link));
+            lastAddresses.put(link.remote().name(), link.connection().remoteAddress().getAddress());
+        }
         targets.forEach(target -> connections.add(waiting(target)));
         posted = new Posted(List.copyOf(connections), directPeers);
+    }
+
+    /** Callable on any thread. */
+    Map<PeerName, InetAddress> lastAddresses() {
+        return Map.copyOf(lastAddresses);
     }
 
     private static MeshStatus.ConnectionStatus live(MeshLink link) {

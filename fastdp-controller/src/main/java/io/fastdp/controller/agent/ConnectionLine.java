@@ -21,9 +21,10 @@ import java.util.TreeMap;
  * @param info what the status page says behind the state: overlay and peer of a live one (see {@link #liveInfo}), reason
  *     and next attempt of a failed one
  * @param attributes details of the overlay, sorted by key: {@code name}, {@code mtu}, {@code encrypted}; empty if none
+ * @param cause of a failure, if the rest of the mesh explains it
  */
 public record ConnectionLine(
-        String address, boolean outbound, State state, String info, Map<String, Object> attributes) {
+        String address, boolean outbound, State state, String info, Map<String, Object> attributes, Optional<FailureCause> cause) {
 
     private static final int ENCRYPTION_WIDTH = 11;
     private static final int OVERLAY_WIDTH = 6;
@@ -31,6 +32,43 @@ public record ConnectionLine(
     /** Sorts and copies the attributes. */
     public ConnectionLine {
         attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+    }
+
+    /** A line without a known cause. */
+    public ConnectionLine(String address, boolean outbound, State state, String info, Map<String, Object> attributes) {
+        this(address, outbound, state, info, attributes, Optional.empty());
+    }
+
+    /** Whether the last attempt failed. */
+    public boolean hasFailed() {
+        return state == State.FAILED || state == State.RETRYING;
+    }
+
+    /** Whether the last attempt failed before TCP was connected. */
+    public boolean isDialFailure() {
+        return hasFailed() && info.startsWith("dial tcp");
+    }
+
+    /** Whether it is a failure that a healthy mesh has. */
+    public boolean isHarmless() {
+        return isToOurself() || cause.filter(FailureCause::isHarmless).isPresent();
+    }
+
+    private boolean isToOurself() {
+        return info.startsWith("cannot connect to ourself");
+    }
+
+    /**
+     * The same with its cause. An error of the handshake, such as another password, comes from an agent that has
+     * answered, so the topology does not explain it.
+     *
+     * @param causes by address
+     */
+    public ConnectionLine explainedBy(Map<String, FailureCause> causes) {
+        Optional<FailureCause> found = isToOurself()
+                ? Optional.of(FailureCause.OWN_ADDRESS)
+                : isDialFailure() ? Optional.ofNullable(causes.get(address)) : Optional.empty();
+        return new ConnectionLine(address, outbound, state, info, attributes, found);
     }
 
     /** How far a connection got; the order is that of the counts on the status page. */

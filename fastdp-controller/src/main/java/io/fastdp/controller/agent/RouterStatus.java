@@ -1,5 +1,8 @@
 package io.fastdp.controller.agent;
 
+import java.util.Collections;
+import java.util.TreeMap;
+import java.util.Map;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,6 +18,7 @@ import java.util.Optional;
  * @param targets addresses given by the operator, as given
  * @param held peers without a connection to which traffic goes on
  * @param podMtu the MTU of new containers; absent before the start
+ * @param lostPeers the last IP address of each former neighbour that is not in the mesh, by peer name
  */
 public record RouterStatus(
         RouterSettings settings,
@@ -25,7 +29,8 @@ public record RouterStatus(
         long terminationCount,
         List<String> targets,
         List<HeldPeerStatus> held,
-        Optional<PodMtu> podMtu) {
+        Optional<PodMtu> podMtu,
+        Map<String, String> lostPeers) {
 
     /** A router that has not started. */
     public static final RouterStatus EMPTY = new RouterStatus(
@@ -47,6 +52,13 @@ public record RouterStatus(
         connections = List.copyOf(connections);
         targets = List.copyOf(targets);
         held = List.copyOf(held);
+        lostPeers = Collections.unmodifiableMap(new TreeMap<>(lostPeers));
+    }
+
+    /** A router that has lost no peer. */
+    public RouterStatus(RouterSettings settings, List<PeerStatus> peers, List<UnicastRoute> unicastRoutes, List<BroadcastRoute> broadcastRoutes,
+            List<ConnectionLine> connections, long terminationCount, List<String> targets, List<HeldPeerStatus> held, Optional<PodMtu> podMtu) {
+        this(settings, peers, unicastRoutes, broadcastRoutes, connections, terminationCount, targets, held, podMtu, Map.of());
     }
 
     /**

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** The range of addresses, and who owns and uses which. */
 final class AddressCheck implements Check {
@@ -32,7 +31,7 @@ final class AddressCheck implements Check {
                 .filter(duplicate -> clashes.stream()
                         .noneMatch(clash -> Json.text(clash, "CIDR").startsWith(duplicate.address() + "/")))
                 .forEach(duplicate -> found.add(twice(duplicate)));
-        gone(addresses, found);
+        found.addAll(LostOwners.of(seen.agent()));
         // What gave way is told until the agent ends, and is over when no other node owns what is in use here.
         if (!Json.objects(addresses, "Strays").isEmpty() && clashes.isEmpty()) {
             yielding.stream().findFirst().ifPresent(range -> found.add(split(range)));
@@ -113,21 +112,6 @@ final class AddressCheck implements Check {
                         + Json.text(clash, "Other"),
                 "start one of both pods anew",
                 "here by " + Json.text(clash, "Ident"));
-    }
-
-    private static void gone(Map<String, Object> addresses, List<Finding> found) {
-        Map<String, Integer> sizes = new TreeMap<>();
-        for (Map<String, Object> entry : Json.objects(addresses, "Entries")) {
-            int size = Json.number(entry, "Size");
-            if (Boolean.FALSE.equals(entry.get("IsKnownPeer")) && size > 0) {
-                sizes.merge(Json.text(entry, "Peer") + "(" + Json.text(entry, "Nickname") + ")", size, Integer::sum);
-            }
-        }
-        sizes.forEach((peer, size) -> found.add(Finding.of(
-                Severity.WARNING,
-                "peer " + peer + " is gone and owns " + size + " addresses, which are not handed out",
-                "start it again; if it is lost for good: 'fastdp rmpeer --gone " + peer.replaceAll("\\(.*", "")
-                        + "'")));
     }
 
     private static Finding split(String range) {

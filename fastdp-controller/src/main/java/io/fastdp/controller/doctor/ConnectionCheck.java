@@ -1,5 +1,7 @@
 package io.fastdp.controller.doctor;
 
+import io.fastdp.controller.agent.FailureCause;
+import java.util.Arrays;
 import io.fastdp.controller.doctor.AgentPages.Connection;
 import io.fastdp.controller.doctor.Finding.Severity;
 import io.fastdp.controller.forwarding.Obstacle;
@@ -31,7 +33,7 @@ final class ConnectionCheck implements Check {
             switch (connection.state()) {
                 case "established" -> slow(connection, seen).ifPresent(found::add);
                 case "pending" -> found.add(pending(connection, port(seen)));
-                case "failed", "retrying" -> failed(connection).ifPresent(found::add);
+                case "failed", "retrying" -> failed(connection, seen.agent()).ifPresent(found::add);
                 default -> {} // the first attempt is not over
             }
         }
@@ -128,9 +130,43 @@ final class ConnectionCheck implements Check {
         return info.contains("peer names collision") || info.contains("two machines have the peer name");
     }
 
-    private static Optional<Finding> failed(Connection connection) {
+    /** What the agent knows of the failure from the rest of the mesh. */
+    private static Optional<FailureCause> cause(Connection connection, AgentPages agent) {
+        return Json.objects(Json.object(agent.report(), "Router"), "Connections").stream()
+                .filter(line -> Json.text(line, "Address").equals(connection.address()))
+                .flatMap(line -> Arrays.stream(FailureCause.values())
+                        .filter(cause -> cause.key().equals(Json.text(line, "Cause"))))
+                .findFirst();
+    }
+
+    /** Whether this node has dialled, and no agent answered at an address that is not known to be of a running one. */
+    static boolean isUnanswered(Connection connection, AgentPages agent) {
+        return connection.isBroken()
+                && (isSilent(connection) || isRefused(connection))
+                && cause(connection, agent).isEmpty();
+    }
+
+    private static boolean isSilent(Connection connection) {
+        String info = connection.info();
+        return info.contains("timed out") || info.contains("i/o timeout") || info.contains("no route to host");
+    }
+
+    private static boolean isRefused(Connection connection) {
+        return connection.info().contains("connection refused");
+    }
+
+    private static Optional<Finding> failed(Connection connection, AgentPages agent) {
         String info = connection.info();
         String node = "the node at " + connection.address();
+        Optional<FailureCause> cause = cause(connection, agent);
+        if (cause.isPresent()) {
+            return cause.filter(known -> !known.isHarmless())
+                    .map(relayed -> Finding.of(
+                            Severity.WARNING,
+                            node + " runs, but its TCP port is blocked; other nodes relay its frames, which is slower",
+                            "allow that port in the firewalls between, or forward it if that node is behind NAT",
+                            evidence(connection)));
+        }
         if (info.startsWith("cannot connect to ourself") || info.startsWith("Multiple connections to")) {
             return Optional.empty();
         }
@@ -159,13 +195,13 @@ final class ConnectionCheck implements Check {
                     node + " has another --ipalloc-range",
                     "give all nodes the same: 'fastdp reset' on those that you change, and start them with it"));
         }
-        if (info.contains("timed out") || info.contains("i/o timeout") || info.contains("no route to host")) {
+        if (isSilent(connection)) {
             return Optional.of(failed(
                     connection,
                     node + " does not answer: it is down, or its TCP port is blocked",
                     "see whether it runs, then allow that port in the firewalls between"));
         }
-        if (info.contains("connection refused")) {
+        if (isRefused(connection)) {
             return Optional.of(failed(
                     connection,
                     node + " refuses connections: no agent runs there, or a firewall rejects them",
@@ -180,7 +216,11 @@ final class ConnectionCheck implements Check {
                 Severity.CRITICAL,
                 what,
                 toDo,
-                connection.address() + " " + connection.state() + ": " + connection.info());
+                evidence(connection));
+    }
+
+    private static String evidence(Connection connection) {
+        return connection.address() + " " + connection.state() + ": " + connection.info();
     }
 
     /** The agent finds out what passes and keeps to it; but nothing tells pods that have been given more. */

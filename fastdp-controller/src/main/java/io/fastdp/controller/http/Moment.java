@@ -56,7 +56,7 @@ public record Moment(
         Set<String> lines = new HashSet<>(Problems.of(status));
         status.obstacle().ifPresent(lines::add);
         for (ConnectionLine connection : status.router().connections()) {
-            if (!isToOurself(connection)) {
+            if (!connection.isHarmless()) {
                 switch (way(connection)) {
                     case "fastdp" -> fastdp++;
                     case "sleeve" -> sleeve++;
@@ -86,11 +86,6 @@ public record Moment(
 
     private static long sum(Map<String, Long> counts) {
         return counts.values().stream().mapToLong(Long::longValue).sum();
-    }
-
-    /** An agent dials itself, too, until it knows that it is the one. */
-    static boolean isToOurself(ConnectionLine connection) {
-        return connection.info().startsWith("cannot connect to ourself");
     }
 
     /** By which overlay frames go; else the connection's state. */

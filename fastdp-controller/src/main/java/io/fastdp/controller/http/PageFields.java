@@ -95,7 +95,7 @@ final class PageFields {
     private List<Fields> attempts() {
         return status.router().connections().stream()
                 .filter(connection -> connection.attributes().isEmpty())
-                .filter(connection -> !Moment.isToOurself(connection))
+                .filter(connection -> !connection.isHarmless())
                 .filter(connection -> status.router().peers().stream()
                         .flatMap(peer -> peer.links().stream())
                         .noneMatch(link -> link.address().equals(connection.address())))

@@ -28,8 +28,7 @@ final class Problems {
 
     private static List<String> unconnected(List<ConnectionLine> connections) {
         List<String> failed = connections.stream()
-                .filter(c -> c.state() == State.FAILED || c.state() == State.RETRYING)
-                .filter(c -> !c.info().startsWith("cannot connect to ourself"))
+                .filter(c -> c.hasFailed() && !c.isHarmless())
                 .map(c -> "no connection to " + c.address() + ": " + c.info())
                 .toList();
         if (failed.size() <= SHOWN) {

@@ -45,7 +45,8 @@ final class Report {
                 router.terminationCount(),
                 router.targets(),
                 router.held(),
-                router.podMtu());
+                router.podMtu(),
+                router.lostPeers());
         List<MacStatus> asked = macs.isEmpty()
                 ? List.of()
                 : status.datapath().macs().stream()
@@ -119,7 +120,9 @@ final class Report {
                 .with("Interface", datapath.interfaceName())
                 .with("CaptureStats", captureStats(datapath))
                 .withList("MACs", Lists.transform(datapath.macs(), Report::mac))
-                .withOurs("HeldPeers", router.held().stream().map(Report::held).toList());
+                .withOurs("HeldPeers", router.held().stream().map(Report::held).toList())
+                .withOurs("LostPeers", router.lostPeers().entrySet().stream()
+                        .map(peer -> new Fields().with("Name", peer.getKey()).with("Host", peer.getValue())).toList());
         router.podMtu()
                 .ifPresent(pod -> fields.with(
                         "PodMTU", new Fields().with("MTU", pod.mtu()).with("Reason", pod.why())));
@@ -168,6 +171,7 @@ final class Report {
                 .with("Outbound", connection.outbound())
                 .with("State", connection.state().text())
                 .with("Info", connection.info());
+        connection.cause().ifPresent(cause -> line.with("Cause", cause.key()));
         if (connection.attributes().isEmpty()) {
             return line.withNothing("Attrs");
         }

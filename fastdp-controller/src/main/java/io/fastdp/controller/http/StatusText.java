@@ -1,5 +1,7 @@
 package io.fastdp.controller.http;
 
+import io.fastdp.controller.agent.FailureCause;
+import java.util.Optional;
 import com.google.common.collect.Iterators;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionLine;
@@ -58,6 +60,7 @@ final class StatusText {
         line(page, "PeerDiscovery", settings.peerDiscovery() ? "enabled" : "disabled");
         line(page, "Targets", Integer.toString(router.targets().size()));
         line(page, "Connections", connectionCounts(router.connections()));
+        harmless(router.connections()).ifPresent(note -> line(page, "Note", note));
         line(page, "Peers", peerCounts(router.peers()));
         if (!router.held().isEmpty()) {
             line(page, "HeldPeers", heldCount(router.held()));
@@ -92,6 +95,19 @@ final class StatusText {
             line(page, "Policies", policies.policies() + ", " + policies.isolating() + " for pods of this node");
         });
         return page.toString();
+    }
+
+    /** Explains failed connections that a healthy mesh has. They are counted all the same, as Weave Net counts them. */
+    private static Optional<String> harmless(List<ConnectionLine> connections) {
+        List<String> notes = connections.stream()
+                .flatMap(connection -> connection.cause().filter(FailureCause::isHarmless).stream()
+                        .map(cause -> connection.address() + " " + cause.text()))
+                .toList();
+        return notes.stream()
+                .findFirst()
+                .map(first -> notes.size() == 1
+                        ? "1 failed connection is harmless: " + first
+                        : notes.size() + " failed connections are harmless; for example, " + first);
     }
 
     static String ipam(AgentStatus status) {

@@ -64,6 +64,28 @@ class ConnectionCheckTest {
     }
 
     @Test
+    void failuresOfAHealthyMeshBehindNatAreNoFault() {
+        for (String cause : List.of("own_address", "connected", "behind_nat")) {
+            assertThat(refusedBecause(cause).findings()).as(cause).isEmpty();
+        }
+    }
+
+    @Test
+    void relayedNodeIsNotSaidToHaveNoAgent() {
+        assertThat(refusedBecause("relayed").findings()).singleElement().satisfies(finding -> {
+            assertThat(finding.severity()).isEqualTo(Finding.Severity.WARNING);
+            assertThat(finding.what()).contains("runs, but its TCP port is blocked");
+        });
+    }
+
+    private static MadeUpReadings refusedBecause(String cause) {
+        MadeUpReadings node = new MadeUpReadings();
+        node.connections = List.of(MadeUpReadings.connection(
+                "failed", "dial tcp :0->172.17.0.12:6783: connect: connection refused", "null,\"Cause\":\"" + cause + "\""));
+        return node;
+    }
+
+    @Test
     void otherPasswordIsNamedFirst() {
         assertThat(MadeUpReadings.firstAfter(node -> node.connections =
                         failed("read tcp4: EOF (the other host probably has another password), retry: 12:00")))

@@ -1,5 +1,6 @@
 package io.fastdp.controller.http;
 
+import io.fastdp.controller.agent.FailureCause;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Joiner;
@@ -111,6 +112,31 @@ class StatusTextTest {
              TrustedSubnets: 10.0.0.0/8, 172.16.0.0/12
                      PodMTU: 1450 (path to b)
             """.indent(0));
+    }
+
+    @Test
+    void ownAddressIsCountedAsFailedAndCalledHarmless() {
+        ConnectionLine own = failed("192.0.2.9:6783", "cannot connect to ourself, retry: never")
+                .explainedBy(Map.of());
+
+        assertThat(pages.overview(status(List.of(own), List.of())))
+                .doesNotContain("Problem")
+                .contains("""
+                            Connections: 1 (1 failed)
+                                   Note: 1 failed connection is harmless: 192.0.2.9:6783 is an address of this node
+                        """);
+    }
+
+    @Test
+    void onlyFailedDialsAreExplainedByTheTopology() {
+        Map<String, FailureCause> causes = Map.of("192.0.2.9:6783", FailureCause.OWN_ADDRESS);
+        ConnectionLine refused = failed("192.0.2.9:6783", "dial tcp :0->192.0.2.9:6783: connect: connection refused");
+        ConnectionLine answered = failed("192.0.2.9:6783", "no password specified, but peer requested an encrypted connection");
+
+        assertThat(pages.overview(status(List.of(refused.explainedBy(causes)), List.of())))
+                .doesNotContain("Problem");
+        assertThat(pages.overview(status(List.of(answered.explainedBy(causes)), List.of())))
+                .contains("Problem: no connection to 192.0.2.9:6783");
     }
 
     @Test
