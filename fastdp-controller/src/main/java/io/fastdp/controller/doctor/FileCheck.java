@@ -1,5 +1,7 @@
 package io.fastdp.controller.doctor;
 
+import io.fastdp.kubernetes.api.Json;
+import java.util.Map;
 import io.fastdp.controller.doctor.Finding.Severity;
 import io.fastdp.controller.doctor.Readings.HostFiles;
 import java.util.ArrayList;
@@ -18,8 +20,8 @@ final class FileCheck implements Check {
             found.add(Finding.of(
                     // Then it is why no agent runs.
                     seen.agent().isAway() ? AgentCheck.severity(seen) : Severity.ERROR,
-                    "the agent cannot save its state: " + files.unwritable().get() + "; no pod gets an address",
-                    files.unwritable().get().startsWith("Read-only")
+                    "the agent cannot save its state: " + files.unwritable().get() + consequence(seen),
+                    isReadOnly(files)
                             ? "mount it writable; 'dmesg' says so if the kernel made it read-only after an error"
                             : "make room there",
                     "a file beside " + files.state() + "state.json could not be written"));
@@ -41,5 +43,21 @@ final class FileCheck implements Check {
                     "container runtimes take the first by name"));
         }
         return found;
+    }
+
+    private static boolean isReadOnly(HostFiles files) {
+        return files.unwritable().filter(reason -> reason.startsWith("Read-only")).isPresent();
+    }
+
+    /** On a full disk the allocator goes on while the last block of its journal has room, and reports when it stops. */
+    private static String consequence(Readings seen) {
+        Map<String, Object> addresses = seen.agent().addresses();
+        if (seen.hasAgent() && addresses.isEmpty()) {
+            return ""; // it allocates none
+        }
+        boolean stopped = seen.agent().isAway()
+                || isReadOnly(seen.files())
+                || !Json.texts(addresses, "Faults").isEmpty();
+        return stopped ? "; no pod gets an address" : "; allocation of addresses will stop when its journal needs more room";
     }
 }

@@ -17,6 +17,19 @@ class FileCheckTest {
     }
 
     @Test
+    void fullDiskStopsPodsOnlyWhenTheAllocatorSaysSo() {
+        MadeUpReadings node = new MadeUpReadings();
+        node.files = files(Optional.of("No space left on device"), 0, "10-weave.conflist");
+        assertThat(node.first().what()).endsWith("will stop when its journal needs more room");
+
+        node.ipam += ",\"Faults\":[\"cannot write the journal\"]";
+        assertThat(node.first().what()).endsWith("; no pod gets an address");
+
+        node.ipam = "";
+        assertThat(node.first().what()).endsWith("No space left on device");
+    }
+
+    @Test
     void readOnlyDiskIsNamedBeforeTheAgentThatCannotStart() {
         assertThat(MadeUpReadings.firstAfter(node -> {
                     node.withAgent(AgentPages.State.AWAY).vports = Optional.empty();
