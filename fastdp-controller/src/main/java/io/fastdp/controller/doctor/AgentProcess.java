@@ -1,5 +1,6 @@
 package io.fastdp.controller.doctor;
 
+import java.util.regex.MatchResult;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.primitives.Longs;
@@ -39,6 +40,14 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
     /** Of the functions in which the kernel holds what a cgroup has frozen. */
     private static final Pattern FROZEN = Pattern.compile("do_freezer_trap|__refrigerator");
 
+    /** A line of {@code /proc/PID/cgroup}: the controllers, none for version 2, and the path. */
+    private static final Pattern CPU_CGROUP = Pattern.compile("(?m)^\\d+:(|cpu|cpu,cpuacct|cpuacct,cpu):/([ -~]*)$");
+
+    private static final Pattern THROTTLED = Pattern.compile("(?m)^nr_throttled [1-9]");
+
+    /** For so long after its start an agent loads and compiles its classes. */
+    private static final Duration START = Duration.ofMinutes(1);
+
     private static final int TICKS = 100;
     /** In {@code stat}, counted from the state. */
     private static final int STARTED = 19;
@@ -63,6 +72,40 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
             }
         }
         return agents;
+    }
+
+    /** This process, and the agents of whatever network namespace that have just been started. */
+    static List<ProcessHandle> starting() {
+        List<ProcessHandle> starting = new ArrayList<>(List.of(ProcessHandle.current()));
+        try {
+            folders().stream()
+                    .filter(folder -> read(folder).filter(agent -> agent.age.compareTo(START) < 0).isPresent())
+                    .flatMap(folder -> ProcessHandle.of(Long.parseLong(folder.getFileName().toString())).stream())
+                    .filter(agent -> !agent.equals(ProcessHandle.current()))
+                    .forEach(starting::add);
+        } catch (IOException e) {
+            return starting; // other processes are hidden
+        }
+        return starting;
+    }
+
+    /** Whether a quota of its cgroup, or of one above, has ever stopped a process. Both versions of cgroups count that. */
+    static boolean isThrottled(Path folder) {
+        return isThrottled(text(folder.resolve("cgroup")), Path.of("/sys/fs/cgroup"));
+    }
+
+    static boolean isThrottled(String membership, Path cgroups) {
+        for (MatchResult line : CPU_CGROUP.matcher(membership).results().toList()) {
+            Path top = cgroups.resolve(line.group(1));
+            for (Path group = top.resolve(line.group(2)).normalize();
+                    group != null && group.startsWith(top);
+                    group = group.getParent()) {
+                if (THROTTLED.matcher(text(group.resolve("cpu.stat"))).find()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** That of the calling thread's network namespace. Only root sees whose a process is; else there must be one alone. */

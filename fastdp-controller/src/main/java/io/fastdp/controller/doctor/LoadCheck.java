@@ -6,8 +6,6 @@ import java.util.List;
 /** Whether programs wait for a processor, the agent among them: then it answers late, and so does what the doctor reads. */
 final class LoadCheck implements Check {
     private static final double STOLEN = 0.2;
-    /** Of the processors' time: where more is left, the agent waits because of a limit of its own. */
-    private static final double LEFT = 0.3;
 
     @Override
     public List<Finding> of(Readings seen) {
@@ -21,14 +19,14 @@ final class LoadCheck implements Check {
                     "this machine's own host gives its processors to others, so that the agent answers late",
                     "choose a kind of machine whose processors are its own"));
         }
-        if (load.idle() < LEFT) {
+        if (load.isOverload()) {
             return List.of(finding(
                     load,
                     "the processors are overloaded, so that the agent answers late",
                     "find what uses them with 'top', and end or limit it; or give the agent a larger share: a higher request"
                             + " for cpu in the manifest, or CPUWeight= of its service"));
         }
-        return load.isAgentSlow()
+        return load.isAgentSlow() && load.throttled()
                 ? List.of(finding(
                         load,
                         "the agent has used up its share of the processors, so that it answers late",
@@ -41,8 +39,7 @@ final class LoadCheck implements Check {
                 Severity.WARNING,
                 what,
                 toDo,
-                "while we looked the processors had nothing to do for " + percent(load.idle())
-                        + " of the time; the agent ran for " + load.ran().toMillis()
+                "while we looked, " + percent(load.idle()) + " of the processors' time was left; the agent ran for " + load.ran().toMillis()
                         + " ms, and its threads waited for "
                         + load.waited().toMillis() + " ms");
     }

@@ -59,7 +59,7 @@ class AgentCheckTest {
         node.troubles.add("the agent has been at one piece of work for 70 s");
         assertThat(node.first().what()).isEqualTo("the agent hangs: its main thread does not go on");
 
-        node.load = new Load(0, 0, false, Duration.ofMillis(10), Duration.ofSeconds(9));
+        node.load = new Load(0, 0, false, Duration.ofMillis(10), Duration.ofSeconds(9), false);
 
         assertThat(node.findings()).hasSize(1);
         assertThat(node.first().what()).startsWith("the processors are overloaded");
