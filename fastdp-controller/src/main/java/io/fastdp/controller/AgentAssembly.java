@@ -368,6 +368,7 @@ final class AgentAssembly {
     }
 
     private void start(Forwarder forwarder, Host host, Adoption adopted) throws IOException {
+        host.attached().adopt(adopted.attached());
         List<String> targets = adopted.targets(config.mesh());
         forwarder.programmer().adopt(adopted.flows(), adopted.ipsec());
         adopted.vports().ifPresent(queue::post);
