@@ -1,19 +1,12 @@
 package io.fastdp.controller;
 
-import java.util.stream.Collectors;
-import java.util.Set;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.channels.UnsupportedAddressTypeException;
-import java.nio.channels.DatagramChannel;
-import io.fastdp.controller.agent.FailureCause;
-import io.fastdp.mesh.Mesh;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.DatapathStatus;
 import io.fastdp.controller.agent.DatapathStatus.MacStatus;
+import io.fastdp.controller.agent.FailureCause;
 import io.fastdp.controller.agent.HeldPeerStatus;
 import io.fastdp.controller.agent.PeerStatus;
 import io.fastdp.controller.agent.RouterSettings;
@@ -29,12 +22,17 @@ import io.fastdp.controller.forwarding.VxlanPath;
 import io.fastdp.controller.log.OpenProblems;
 import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.ipam.service.AllocatorHost;
+import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshStatus;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
+import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,7 +41,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Puts together what the status pages show, on the thread that asks.
@@ -181,7 +181,8 @@ record StatusView(
     private Map<String, String> lost(Set<PeerName> known) {
         return peers.lastAddresses().entrySet().stream()
                 .filter(peer -> !known.contains(peer.getKey()))
-                .collect(Collectors.toMap(peer -> peer.getKey().toString(), peer -> InetAddresses.toAddrString(peer.getValue())));
+                .collect(Collectors.toMap(
+                        peer -> peer.getKey().toString(), peer -> InetAddresses.toAddrString(peer.getValue())));
     }
 
     private List<HeldPeerStatus> held(ForwardingState state, Map<PeerName, String> nickNames) {

@@ -1,16 +1,16 @@
 package io.fastdp.mesh;
 
-import io.fastdp.mesh.peer.PeerName;
-import java.util.Map;
 import io.fastdp.mesh.connection.MeshTransport;
 import io.fastdp.mesh.connection.Overlay;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.Gossiper;
+import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

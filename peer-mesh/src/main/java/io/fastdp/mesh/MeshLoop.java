@@ -1,6 +1,5 @@
 package io.fastdp.mesh;
 
-import java.net.InetAddress;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.DirectPeer;
 import io.fastdp.mesh.connection.MeshScheduler;
@@ -12,6 +11,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.mesh.topology.DescriptionChange;
 import io.fastdp.mesh.topology.PeerSummary;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

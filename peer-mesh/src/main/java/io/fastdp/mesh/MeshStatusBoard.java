@@ -1,7 +1,5 @@
 package io.fastdp.mesh;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.net.InetAddress;
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ConnectionMaker;
 import io.fastdp.mesh.connection.MeshScheduler;
@@ -12,6 +10,7 @@ import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.topology.Topology;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.RandomAccess;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Collects the state for status pages. The loop publishes small immutable lists when they change; a reader on any
@@ -53,7 +53,8 @@ final class MeshStatusBoard {
         }
         for (MeshLink link : links) {
             connections.add(live(link));
-            lastAddresses.put(link.remote().name(), link.connection().remoteAddress().getAddress());
+            lastAddresses.put(
+                    link.remote().name(), link.connection().remoteAddress().getAddress());
         }
         targets.forEach(target -> connections.add(waiting(target)));
         posted = new Posted(List.copyOf(connections), directPeers);

@@ -24,7 +24,12 @@ import java.util.TreeMap;
  * @param cause of a failure, if the rest of the mesh explains it
  */
 public record ConnectionLine(
-        String address, boolean outbound, State state, String info, Map<String, Object> attributes, Optional<FailureCause> cause) {
+        String address,
+        boolean outbound,
+        State state,
+        String info,
+        Map<String, Object> attributes,
+        Optional<FailureCause> cause) {
 
     private static final int ENCRYPTION_WIDTH = 11;
     private static final int OVERLAY_WIDTH = 6;

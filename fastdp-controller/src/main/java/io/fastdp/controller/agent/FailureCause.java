@@ -1,8 +1,5 @@
 package io.fastdp.controller.agent;
 
-import java.net.Inet4Address;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
 import com.google.common.base.Suppliers;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
@@ -10,6 +7,7 @@ import io.fastdp.mesh.MeshView;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Locale;
@@ -17,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** What the rest of the mesh reveals about an address that this node cannot connect to. */
 public enum FailureCause {
@@ -81,7 +81,8 @@ public enum FailureCause {
                     cause = CONNECTED;
                 } else if (!remote.equals(view.self())) {
                     // An address that works for a peer on this side of the NAT should work here, too.
-                    boolean beyondNat = peer.connectionTo(view.self()).isPresent() ? seesNat.test(peer) : behindNat.get();
+                    boolean beyondNat =
+                            peer.connectionTo(view.self()).isPresent() ? seesNat.test(peer) : behindNat.get();
                     cause = beyondNat && !isPublic(connection.plain()) ? BEHIND_NAT : RELAYED;
                 }
                 causes.merge(address, cause, FailureCause::stronger);

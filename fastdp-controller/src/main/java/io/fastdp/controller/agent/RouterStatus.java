@@ -1,10 +1,10 @@
 package io.fastdp.controller.agent;
 
 import java.util.Collections;
-import java.util.TreeMap;
-import java.util.Map;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The mesh as seen from this peer. Immutable.
@@ -42,7 +42,8 @@ public record RouterStatus(
             0,
             List.of(),
             List.of(),
-            Optional.empty());
+            Optional.empty(),
+            Map.of());
 
     /** Copies the lists. */
     public RouterStatus {
@@ -53,12 +54,6 @@ public record RouterStatus(
         targets = List.copyOf(targets);
         held = List.copyOf(held);
         lostPeers = Collections.unmodifiableMap(new TreeMap<>(lostPeers));
-    }
-
-    /** A router that has lost no peer. */
-    public RouterStatus(RouterSettings settings, List<PeerStatus> peers, List<UnicastRoute> unicastRoutes, List<BroadcastRoute> broadcastRoutes,
-            List<ConnectionLine> connections, long terminationCount, List<String> targets, List<HeldPeerStatus> held, Optional<PodMtu> podMtu) {
-        this(settings, peers, unicastRoutes, broadcastRoutes, connections, terminationCount, targets, held, podMtu, Map.of());
     }
 
     /**

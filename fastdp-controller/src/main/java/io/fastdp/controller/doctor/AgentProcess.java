@@ -1,6 +1,5 @@
 package io.fastdp.controller.doctor;
 
-import java.util.regex.MatchResult;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.primitives.Longs;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
@@ -79,8 +79,11 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
         List<ProcessHandle> starting = new ArrayList<>(List.of(ProcessHandle.current()));
         try {
             folders().stream()
-                    .filter(folder -> read(folder).filter(agent -> agent.age.compareTo(START) < 0).isPresent())
-                    .flatMap(folder -> ProcessHandle.of(Long.parseLong(folder.getFileName().toString())).stream())
+                    .filter(folder -> read(folder)
+                            .filter(agent -> agent.age.compareTo(START) < 0)
+                            .isPresent())
+                    .flatMap(folder ->
+                            ProcessHandle.of(Long.parseLong(folder.getFileName().toString())).stream())
                     .filter(agent -> !agent.equals(ProcessHandle.current()))
                     .forEach(starting::add);
         } catch (IOException e) {

@@ -1,12 +1,12 @@
 package io.fastdp.controller.doctor;
 
 import io.fastdp.controller.agent.FailureCause;
-import java.util.Arrays;
 import io.fastdp.controller.doctor.AgentPages.Connection;
 import io.fastdp.controller.doctor.Finding.Severity;
 import io.fastdp.controller.forwarding.Obstacle;
 import io.fastdp.kubernetes.api.Json;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -212,11 +212,7 @@ final class ConnectionCheck implements Check {
     }
 
     private static Finding failed(Connection connection, String what, String toDo) {
-        return Finding.of(
-                Severity.CRITICAL,
-                what,
-                toDo,
-                evidence(connection));
+        return Finding.of(Severity.CRITICAL, what, toDo, evidence(connection));
     }
 
     private static String evidence(Connection connection) {

@@ -1,11 +1,11 @@
 package io.fastdp.controller.doctor;
 
-import io.fastdp.kubernetes.api.Json;
-import java.util.Map;
 import io.fastdp.controller.doctor.Finding.Severity;
 import io.fastdp.controller.doctor.Readings.HostFiles;
+import io.fastdp.kubernetes.api.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The agent's disk, and the configuration of container runtimes. */
 final class FileCheck implements Check {
@@ -46,7 +46,9 @@ final class FileCheck implements Check {
     }
 
     private static boolean isReadOnly(HostFiles files) {
-        return files.unwritable().filter(reason -> reason.startsWith("Read-only")).isPresent();
+        return files.unwritable()
+                .filter(reason -> reason.startsWith("Read-only"))
+                .isPresent();
     }
 
     /** On a full disk the allocator goes on while the last block of its journal has room, and reports when it stops. */
@@ -58,6 +60,8 @@ final class FileCheck implements Check {
         boolean stopped = seen.agent().isAway()
                 || isReadOnly(seen.files())
                 || !Json.texts(addresses, "Faults").isEmpty();
-        return stopped ? "; no pod gets an address" : "; allocation of addresses will stop when its journal needs more room";
+        return stopped
+                ? "; no pod gets an address"
+                : "; allocation of addresses will stop when its journal needs more room";
     }
 }

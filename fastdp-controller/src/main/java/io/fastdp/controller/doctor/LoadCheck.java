@@ -39,7 +39,8 @@ final class LoadCheck implements Check {
                 Severity.WARNING,
                 what,
                 toDo,
-                "while we looked, " + percent(load.idle()) + " of the processors' time was left; the agent ran for " + load.ran().toMillis()
+                "while we looked, " + percent(load.idle()) + " of the processors' time was left; the agent ran for "
+                        + load.ran().toMillis()
                         + " ms, and its threads waited for "
                         + load.waited().toMillis() + " ms");
     }

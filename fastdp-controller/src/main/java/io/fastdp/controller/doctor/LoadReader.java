@@ -1,9 +1,9 @@
 package io.fastdp.controller.doctor;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import java.util.List;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**

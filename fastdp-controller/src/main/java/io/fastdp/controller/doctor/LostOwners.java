@@ -54,7 +54,8 @@ final class LostOwners {
             return "it may still be running: start its agent if it is not, or run 'fastdp connect "
                     + (last == null ? "HOST" : last) + "' and then 'fastdp doctor'";
         }
-        return "start it again; if it is " + (last == null ? "the node at " + String.join(" or ", candidates) + " and " : "")
+        return "start it again; if it is "
+                + (last == null ? "the node at " + String.join(" or ", candidates) + " and " : "")
                 + "lost for good: 'fastdp rmpeer --gone " + peer + "'";
     }
 

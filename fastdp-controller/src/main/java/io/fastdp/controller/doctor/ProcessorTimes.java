@@ -40,7 +40,8 @@ record ProcessorTimes(long all, long idle, long stolen) {
         long[] times = Arrays.copyOf(
                 Arrays.stream(line.split("\\s+", -1))
                         .skip(1)
-                        .mapToLong(text -> Optional.ofNullable(Longs.tryParse(text)).orElse(0L))
+                        .mapToLong(text ->
+                                Optional.ofNullable(Longs.tryParse(text)).orElse(0L))
                         .toArray(),
                 STEAL + 1);
         return new ProcessorTimes(Arrays.stream(times).sum(), times[IDLE] + times[IOWAIT], times[STEAL]);

@@ -121,8 +121,12 @@ final class Report {
                 .with("CaptureStats", captureStats(datapath))
                 .withList("MACs", Lists.transform(datapath.macs(), Report::mac))
                 .withOurs("HeldPeers", router.held().stream().map(Report::held).toList())
-                .withOurs("LostPeers", router.lostPeers().entrySet().stream()
-                        .map(peer -> new Fields().with("Name", peer.getKey()).with("Host", peer.getValue())).toList());
+                .withOurs(
+                        "LostPeers",
+                        router.lostPeers().entrySet().stream()
+                                .map(peer ->
+                                        new Fields().with("Name", peer.getKey()).with("Host", peer.getValue()))
+                                .toList());
         router.podMtu()
                 .ifPresent(pod -> fields.with(
                         "PodMTU", new Fields().with("MTU", pod.mtu()).with("Reason", pod.why())));

@@ -1,11 +1,10 @@
 package io.fastdp.controller.http;
 
-import io.fastdp.controller.agent.FailureCause;
-import java.util.Optional;
 import com.google.common.collect.Iterators;
 import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.ConnectionLine.State;
+import io.fastdp.controller.agent.FailureCause;
 import io.fastdp.controller.agent.HeldPeerStatus;
 import io.fastdp.controller.agent.PeerStatus;
 import io.fastdp.controller.agent.RouterSettings;
@@ -18,6 +17,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TimeZone;
 
 /** The text pages in the original's layout, which scripts cut apart by columns. Pure. */

@@ -106,7 +106,11 @@ class FailureCauseTest {
                 (peer, its) -> peers.add(new PeerDescription(PeerSummary.placeholder(PeerName.of(peer)), its)));
         Topology topology = Topology.of(PeerName.of(1), peers);
         MeshView view = new MeshView(PeerName.of(1), topology, Routes.of(topology), topology.shortIds(), 1);
-        return Optional.ofNullable(FailureCause.of(Set.of(address), view, 6783, host -> host.getHostAddress().equals(LOCAL))
+        return Optional.ofNullable(FailureCause.of(
+                        Set.of(address),
+                        view,
+                        6783,
+                        host -> host.getHostAddress().equals(LOCAL))
                 .get(address));
     }
 }

@@ -81,7 +81,9 @@ class ConnectionCheckTest {
     private static MadeUpReadings refusedBecause(String cause) {
         MadeUpReadings node = new MadeUpReadings();
         node.connections = List.of(MadeUpReadings.connection(
-                "failed", "dial tcp :0->172.17.0.12:6783: connect: connection refused", "null,\"Cause\":\"" + cause + "\""));
+                "failed",
+                "dial tcp :0->172.17.0.12:6783: connect: connection refused",
+                "null,\"Cause\":\"" + cause + "\""));
         return node;
     }
 

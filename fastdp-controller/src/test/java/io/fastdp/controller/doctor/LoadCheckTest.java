@@ -1,13 +1,13 @@
 package io.fastdp.controller.doctor;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LoadCheckTest {
     private static final Duration SHORT = Duration.ofMillis(90);
@@ -51,14 +51,17 @@ class LoadCheckTest {
 
     @Test
     void quotaIsFoundInEitherVersionOfCgroupsAndAboveTheAgent(@TempDir Path cgroups) throws IOException {
-        Files.writeString(Files.createDirectories(cgroups.resolve("pod/agent")).resolve("cpu.stat"), "nr_throttled 0\n");
+        Files.writeString(
+                Files.createDirectories(cgroups.resolve("pod/agent")).resolve("cpu.stat"), "nr_throttled 0\n");
         assertThat(AgentProcess.isThrottled("0::/pod/agent\n", cgroups)).isFalse();
 
         Files.writeString(cgroups.resolve("pod/cpu.stat"), "nr_periods 90\nnr_throttled 12\n");
-        Files.writeString(Files.createDirectories(cgroups.resolve("cpu,cpuacct")).resolve("cpu.stat"), "nr_throttled 3\n");
+        Files.writeString(
+                Files.createDirectories(cgroups.resolve("cpu,cpuacct")).resolve("cpu.stat"), "nr_throttled 3\n");
 
         assertThat(AgentProcess.isThrottled("0::/pod/agent\n", cgroups)).isTrue();
-        assertThat(AgentProcess.isThrottled("5:memory:/\n4:cpu,cpuacct:/docker/abc\n", cgroups)).isTrue();
+        assertThat(AgentProcess.isThrottled("5:memory:/\n4:cpu,cpuacct:/docker/abc\n", cgroups))
+                .isTrue();
     }
 
     @Test

@@ -72,7 +72,8 @@ final class CapturedReport {
                         router.terminationCount(),
                         router.targets(),
                         router.held(),
-                        router.podMtu()),
+                        router.podMtu(),
+                        Map.of()),
                 status.datapath());
     }
 
@@ -97,7 +98,8 @@ final class CapturedReport {
                                 "00:00:00:00:00:02",
                                 "172.17.0.12:6784",
                                 Duration.ofMinutes(3))),
-                        Optional.of(new RouterStatus.PodMtu(1450, "path to b"))),
+                        Optional.of(new RouterStatus.PodMtu(1450, "path to b")),
+                        Map.of()),
                 status.datapath());
     }
 
@@ -138,7 +140,8 @@ final class CapturedReport {
                 router.get("TerminationCount").longValue(),
                 texts(router.get("Targets")),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
     }
 
     private static PeerStatus peer(JsonNode peer) {

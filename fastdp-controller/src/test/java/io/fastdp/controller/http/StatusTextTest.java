@@ -1,6 +1,5 @@
 package io.fastdp.controller.http;
 
-import io.fastdp.controller.agent.FailureCause;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Joiner;
@@ -8,6 +7,7 @@ import io.fastdp.controller.agent.AgentStatus;
 import io.fastdp.controller.agent.ConnectionLine;
 import io.fastdp.controller.agent.ConnectionLine.State;
 import io.fastdp.controller.agent.DatapathStatus;
+import io.fastdp.controller.agent.FailureCause;
 import io.fastdp.controller.agent.HeldPeerStatus;
 import io.fastdp.controller.agent.PeerStatus;
 import io.fastdp.controller.agent.RouterSettings;
@@ -131,7 +131,8 @@ class StatusTextTest {
     void onlyFailedDialsAreExplainedByTheTopology() {
         Map<String, FailureCause> causes = Map.of("192.0.2.9:6783", FailureCause.OWN_ADDRESS);
         ConnectionLine refused = failed("192.0.2.9:6783", "dial tcp :0->192.0.2.9:6783: connect: connection refused");
-        ConnectionLine answered = failed("192.0.2.9:6783", "no password specified, but peer requested an encrypted connection");
+        ConnectionLine answered =
+                failed("192.0.2.9:6783", "no password specified, but peer requested an encrypted connection");
 
         assertThat(pages.overview(status(List.of(refused.explainedBy(causes)), List.of())))
                 .doesNotContain("Problem");
@@ -254,7 +255,8 @@ class StatusTextTest {
                 0,
                 List.of(),
                 held,
-                Optional.of(new RouterStatus.PodMtu(1450, "path to b")));
+                Optional.of(new RouterStatus.PodMtu(1450, "path to b")),
+                Map.of());
         return new AgentStatus("0.1", true, VersionCheck.DISABLED, router, DatapathStatus.NONE);
     }
 

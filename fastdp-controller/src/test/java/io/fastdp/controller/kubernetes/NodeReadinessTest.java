@@ -94,7 +94,8 @@ class NodeReadinessTest {
                 0,
                 List.of(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                Map.of());
         return new AgentStatus("1", true, VersionCheck.DISABLED, router, DatapathStatus.NONE).with(ipam);
     }
 

@@ -162,7 +162,8 @@ public final class ConnectionMaker {
             boolean attempting = target.state() == Target.State.ATTEMPTING;
             if (attempting || target.state() == Target.State.WAITING) {
                 Optional<Duration> retryAt = target.isNever() ? Optional.empty() : Optional.of(target.due());
-                result.add(new Pending(address, attempting, target.error(), retryAt));
+                // The check whether an own address has moved is not shown, so that its line stays the same.
+                result.add(new Pending(address, attempting && !target.isNever(), target.error(), retryAt));
             }
         });
         return result;

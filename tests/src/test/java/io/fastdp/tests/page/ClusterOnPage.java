@@ -152,7 +152,8 @@ public final class ClusterOnPage implements QuietAgent {
                         ? List.of()
                         : List.of(new HeldPeerStatus(
                                 name(AWAY), nickName(AWAY), name(AWAY), "10.0.0.88:6784", Duration.ofSeconds(200))),
-                Optional.of(new RouterStatus.PodMtu(1410, "underlay of 1500")));
+                Optional.of(new RouterStatus.PodMtu(1410, "underlay of 1500")),
+                Map.of());
         return new AgentStatus(
                         "0.1.0",
                         true,
