@@ -65,7 +65,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} has neither openvswitch nor VXLAN devices; all its frames go by sleeve, which is slower"
-          description: "'modprobe openvswitch'; if there is none, install linux-modules-extra or kernel-modules-core; if /etc/modprobe.d forbids it, remove that line"
+          description: "'modprobe openvswitch'; if there is none, install the package with this kernel's modules; if /etc/modprobe.d forbids it, remove that line"
 
       - alert: FastdpOverloaded
         expr: |

@@ -1,5 +1,6 @@
 package io.fastdp.controller.doctor;
 
+import io.fastdp.controller.hostpath.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.controller.doctor.Readings.HostFiles;
@@ -109,7 +110,7 @@ final class FileReader {
                 }
             }
         }
-        return new HostFiles(state, unwritable, free, plugins, ours, bare);
+        return new HostFiles(state, unwritable, free, plugins, ours, bare, Distribution.of(root));
     }
 
     /** Only writing shows that there are neither blocks nor file nodes left, or that a quota is used up. */

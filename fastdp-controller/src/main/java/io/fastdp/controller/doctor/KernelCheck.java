@@ -91,9 +91,9 @@ final class KernelCheck implements Check {
                 .filter(text -> text.contains(NO_DATAPATH) && !text.contains("--no-fastdp"))
                 .findFirst()
                 .map(text -> text.contains("no openvswitch")
-                        ? missing("openvswitch", "", text)
+                        ? missing(seen, "openvswitch", "", text)
                         : text.contains("has no VXLAN")
-                                ? missing("vport-vxlan", "; then restart the agent", text)
+                                ? missing(seen, "vport-vxlan", "; then restart the agent", text)
                                 : Finding.of(
                                         Severity.WARNING,
                                         "this node has no datapath; all frames go by sleeve, which is slower",
@@ -101,13 +101,13 @@ final class KernelCheck implements Check {
                                         text));
     }
 
-    private static Finding missing(String module, String then, String evidence) {
+    private static Finding missing(Readings seen, String module, String then, String evidence) {
         return Finding.of(
                         Severity.WARNING,
                         "the kernel module " + module + " is missing; all frames go by sleeve, which is slower",
                         "'modprobe " + module
-                                + "'; if there is none, install linux-modules-extra or kernel-modules-core;"
-                                + " if /etc/modprobe.d forbids it, remove that line" + then,
+                                + "'; if there is none, " + seen.files().distribution().installKernelModules()
+                                + "; if /etc/modprobe.d forbids it, remove that line" + then,
                         evidence)
                 .repairedBy("modprobe", module);
     }

@@ -1,5 +1,9 @@
 package io.fastdp.controller.doctor;
 
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.doctor.AgentPages.State;
@@ -83,5 +87,15 @@ class KernelCheckTest {
     @Test
     void fullNeighbourTableIsNamedFirst() {
         assertThat(MadeUpReadings.firstAfter(node -> node.neighbours = 1020)).contains("the neighbour table is full");
+    }
+
+    @Test
+    void missingModuleIsFoundInAPackageOfThisDistribution(@TempDir Path root) throws IOException {
+        Files.writeString(Files.createDirectories(root.resolve("etc")).resolve("os-release"), "ID=fedora\n");
+        MadeUpReadings node = new MadeUpReadings();
+        node.files = new FileReader(root).read(root + "/weave", List.of(), new Look(part -> {}));
+        node.connections = List.of(MadeUpReadings.bySleeve("this node has no openvswitch", false));
+
+        assertThat(node.first().toDo()).contains("dnf install kernel-modules-core").doesNotContain("linux-modules");
     }
 }
