@@ -1,5 +1,6 @@
 package io.fastdp.controller.agent;
 
+import io.fastdp.controller.forwarding.FailureCause;
 import io.fastdp.controller.forwarding.NeighbourConnection;
 import io.fastdp.controller.forwarding.NeighbourConnection.Carrier;
 import io.fastdp.controller.forwarding.NeighbourPaths;

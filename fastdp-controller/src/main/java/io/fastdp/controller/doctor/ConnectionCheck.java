@@ -1,8 +1,8 @@
 package io.fastdp.controller.doctor;
 
-import io.fastdp.controller.agent.FailureCause;
 import io.fastdp.controller.doctor.AgentPages.Connection;
 import io.fastdp.controller.doctor.Finding.Severity;
+import io.fastdp.controller.forwarding.FailureCause;
 import io.fastdp.controller.forwarding.Obstacle;
 import io.fastdp.kubernetes.api.Json;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.fastdp.controller.doctor;
 
-import io.fastdp.controller.hostpath.Distribution;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.controller.doctor.Readings.HostFiles;
+import io.fastdp.controller.hostpath.Distribution;
 import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;

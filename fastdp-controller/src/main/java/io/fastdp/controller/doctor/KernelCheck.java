@@ -106,7 +106,8 @@ final class KernelCheck implements Check {
                         Severity.WARNING,
                         "the kernel module " + module + " is missing; all frames go by sleeve, which is slower",
                         "'modprobe " + module
-                                + "'; if there is none, " + seen.files().distribution().installKernelModules()
+                                + "'; if there is none, "
+                                + seen.files().distribution().installKernelModules()
                                 + "; if /etc/modprobe.d forbids it, remove that line" + then,
                         evidence)
                 .repairedBy("modprobe", module);

@@ -1,9 +1,5 @@
 package io.fastdp.controller.doctor;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.doctor.AgentPages.State;
@@ -11,9 +7,13 @@ import io.fastdp.controller.hostpath.HostFault;
 import io.fastdp.controller.hostpath.RouteSurvey.Cut;
 import io.fastdp.controller.hostpath.RouteSurvey.Effect;
 import io.fastdp.controller.rules.RulesSurvey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class KernelCheckTest {
     @Test
@@ -96,6 +96,8 @@ class KernelCheckTest {
         node.files = new FileReader(root).read(root + "/weave", List.of(), new Look(part -> {}));
         node.connections = List.of(MadeUpReadings.bySleeve("this node has no openvswitch", false));
 
-        assertThat(node.first().toDo()).contains("dnf install kernel-modules-core").doesNotContain("linux-modules");
+        assertThat(node.first().toDo())
+                .contains("dnf install kernel-modules-core")
+                .doesNotContain("linux-modules");
     }
 }

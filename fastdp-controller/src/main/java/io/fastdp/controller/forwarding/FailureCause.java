@@ -1,4 +1,4 @@
-package io.fastdp.controller.agent;
+package io.fastdp.controller.forwarding;
 
 import com.google.common.base.Suppliers;
 import com.google.common.net.HostAndPort;

@@ -1,4 +1,4 @@
-package io.fastdp.controller.agent;
+package io.fastdp.controller.forwarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
