@@ -256,22 +256,9 @@ public final class DockerHost implements Closeable {
         }
     }
 
-    /** Starts the containers that Docker has given up on because the plugin was away; one after the other, so that calls find a thread. */
     private void restart() throws IOException {
-        if (!options.plugin()) {
-            return;
-        }
-        for (Map<String, Object> listed : docker.list("/containers/json?all=1")) {
-            String path = "/containers/" + Json.text(listed, "Id");
-            Optional<Container> waiting = Json.text(listed, "State").equals("running")
-                    ? Optional.empty()
-                    : docker.object(path + "/json").map(Container::new).filter(Container::awaitsPlugin);
-            if (waiting.isPresent()) {
-                LOG.info(
-                        "Starting container {}, which Docker could not start without its network",
-                        waiting.get().name());
-                attempt(() -> docker.post(path + "/start"));
-            }
+        if (options.plugin()) {
+            new FailedStarts(docker).retry();
         }
     }
 

@@ -21,6 +21,7 @@ class DockerRestartE2eIT {
             host.run("fixed", "--network lab --restart always --ip " + FIXED);
             host.run("free", "--network lab --restart unless-stopped");
             host.run("asks", "--restart always -e WEAVE_CIDR=net:default");
+            host.docker("run -d --stop-timeout 0 --restart always --name side --network container:free box sleep 3600");
             host.run("once", "--network lab");
             awaitAll(host);
 
@@ -48,7 +49,7 @@ class DockerRestartE2eIT {
             }
 
             assertThat(host.docker("ps --format {{.Names}}").lines())
-                    .containsExactlyInAnyOrder("fixed", "free", "asks");
+                    .containsExactlyInAnyOrder("fixed", "free", "asks", "side");
             Await.until(
                     "three addresses",
                     Lab.COMMAND_LIMIT,
@@ -80,6 +81,7 @@ class DockerRestartE2eIT {
         for (String name : List.of("fixed", "asks")) {
             host.await("timeout 3 docker exec free wget -qO- http://" + name + ".weave.local", "hello");
         }
+        host.await("timeout 3 docker exec side wget -qO- http://fixed.weave.local", "hello");
         host.awaitName("fixed", FIXED);
         host.awaitName("free", host.address("free"));
         host.awaitName("asks", host.address("asks"));
