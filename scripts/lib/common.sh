@@ -20,7 +20,7 @@ need() {
     [ -n "$missing" ] || return 0
     # shellcheck disable=SC2086
     set -- $missing
-    command -v apt-get >/dev/null 2>&1 || die "please install: $*"
+    command -v apt-get >/dev/null 2>&1 || die "please install what your distribution has for these Debian packages: $*"
     [ "$(id -u)" = 0 ] || die "please install first (as root): apt-get install --no-install-recommends $*"
     echo "installing Debian packages: $*" >&2
     install_packages "$@" || die "apt-get could not install: $*"

@@ -407,6 +407,30 @@ class BootstrapTest {
         assertThat(lines).containsSequence("problem: no Java found", "    fix: " + fix);
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "ID=ubuntu;ID_LIKE=debian | 6.8.0-31-generic | apt-get install linux-modules-extra-6.8.0-31-generic",
+                "ID_LIKE=\"ubuntu debian\";ID=linuxmint | 6.8.0-31-generic | apt-get install linux-modules-extra-",
+                "ID=debian | 6.1.0-18-amd64 | apt-get install --reinstall linux-image-6.1.0-18-amd64",
+                "ID=fedora | 6.8.5-301.fc40.x86_64 | dnf install kernel-modules-core-6.8.5-301.fc40.x86_64",
+                "ID=\"rocky\";ID_LIKE=\"rhel centos\" | 4.18.0-553.el8_10.x86_64 | dnf install kernel-modules-4.18.0",
+                "ID=\"opensuse-leap\" | 6.4.0-150600.21-default | zypper install kernel-default",
+                "ID=nixos | 6.6.30 | install the package of your distribution"
+            })
+    void theKernelModulesOfTheDistributionAreNamed(String osRelease, String kernel, String fix) throws Exception {
+        file("etc/os-release", osRelease.replace(';', '\n') + "\n");
+        file("proc/sys/kernel/osrelease", kernel + "\n");
+        Files.delete(root.resolve("sys/module/openvswitch/refcnt"));
+        Files.delete(root.resolve("sys/module/openvswitch"));
+        Path programs = Files.createDirectory(directory.resolve("programs"));
+        program(programs.resolve("modprobe"), "exit 1");
+        environment.put("PATH", programs + ":" + System.getenv("PATH"));
+
+        assertThat(bootstrap("--dry-run").lines()).anyMatch(line -> line.startsWith("    fix: " + fix));
+    }
+
     private static void program(Path file, String line) throws IOException {
         Files.writeString(file, "#!/bin/sh\n" + line + "\n");
         assertThat(file.toFile().setExecutable(true)).isTrue();

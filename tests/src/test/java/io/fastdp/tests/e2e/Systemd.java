@@ -29,9 +29,10 @@ final class Systemd {
             }
             holder() { pgrep --ns $$ --nslist net -x fastdp-docker; }
             case $* in
-                is-active*fastdp-docker) holder >/dev/null; exit ;;
-                enable*fastdp-docker) exec /opt/fastdp/bin/fastdp-docker ;;
-                disable*fastdp-docker) kill $(holder); exit ;;
+                is-*fastdp-docker) holder >/dev/null; exit ;;
+                enable*fastdp-docker | start*fastdp-docker) exec /opt/fastdp/bin/fastdp-docker ;;
+                disable*--now*fastdp-docker) kill $(holder); exit ;;
+                *fastdp-docker) exit ;;
             esac
             case $1 in
                 is-active) runs ;;
