@@ -81,6 +81,11 @@ public final class Attachments {
         this.later = later;
     }
 
+    /** The identifier under which an address is kept from containers. This host may still {@linkplain #expose take} it. */
+    public static String reservationOf(Inet4Address address) {
+        return "docker-reserved:" + address.getHostAddress();
+    }
+
     /** The name of the bridge. */
     public String bridge() {
         return bridge;
@@ -135,7 +140,8 @@ public final class Attachments {
      */
     public Attempt<List<Cidr>> expose(List<WantedAddress> wanted, boolean masquerade) {
         Attempt<List<Cidr>> attempt = new Attempt<>();
-        return attempt.endWith(assign(attempt, EXPOSED, wanted)
+        return attempt.endWith(inTurn(
+                        wanted, each -> unreserve(each).thenCompose(done -> assign(attempt, each, EXPOSED)))
                 .thenCompose(addresses -> inTurn(
                         addresses,
                         address -> ports.expose(address, masquerade).thenApply(added -> {
@@ -144,6 +150,15 @@ public final class Attachments {
                             }
                             return address;
                         }))));
+    }
+
+    private CompletionStage<?> unreserve(WantedAddress wanted) {
+        return wanted instanceof WantedAddress.Fixed fixed && allocator.isPresent()
+                ? allocator
+                        .get()
+                        .ask(n -> new AllocatorEvent.Delete(
+                                n, reservationOf(fixed.address().address())))
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Does the same to each, one after the other. */

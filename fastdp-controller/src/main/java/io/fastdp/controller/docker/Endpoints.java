@@ -15,8 +15,10 @@ import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -38,9 +40,6 @@ final class Endpoints {
     /** Begins the identifier of an endpoint's address; Docker's calls do not name the container. */
     private static final String HOLDER = "docker:";
 
-    /** The same for an address that a network keeps from containers. */
-    private static final String RESERVED = "docker-reserved:";
-
     /** Less than {@code fastdp-docker} waits for the agent. */
     private static final Duration PATIENCE = Duration.ofSeconds(6);
 
@@ -51,6 +50,7 @@ final class Endpoints {
 
     private final Attachments network;
     private final Plugging plugging;
+    private final Reservations reservations;
 
     /** The holders of addresses that were given lately, and when. */
     private final Cache<Inet4Address, String> fresh =
@@ -62,6 +62,7 @@ final class Endpoints {
     Endpoints(Attachments network, Plugging plugging) {
         this.network = network;
         this.plugging = plugging;
+        this.reservations = new Reservations(network.addresses());
     }
 
     AddressControl allocator() throws IOException {
@@ -71,11 +72,29 @@ final class Endpoints {
 
     /** A free address of a range. */
     Inet4Address assign(Cidr range) throws IOException {
-        return assign(new WantedAddress.Free(Optional.of(range)));
+        List<Inet4Address> skipped = new ArrayList<>();
+        try {
+            while (true) {
+                Inet4Address address = assign(new WantedAddress.Free(Optional.of(range)));
+                if (!reservations.contains(address)) {
+                    return address;
+                }
+                skipped.add(address);
+            }
+        } finally {
+            for (Inet4Address each : skipped) {
+                freeAddress(each);
+                reservations.claim(each);
+            }
+        }
     }
 
     /** One particular address, which a container that ended without an agent may still have. */
     synchronized Inet4Address claim(Cidr address) throws IOException {
+        if (reservations.contains(address.address())) {
+            throw new IOException(address.address().getHostAddress()
+                    + " is the gateway or an auxiliary address of a network: choose another --ip");
+        }
         Optional<String> holder = holderOf(address.address()).filter(each -> each.startsWith(HOLDER));
         if (holder.isPresent()
                 && fresh.getIfPresent(address.address()) == null
@@ -93,21 +112,34 @@ final class Endpoints {
         return address;
     }
 
-    /** Keeps an address from containers. All hosts of a network ask, and one of them gets it. */
+    /** Keeps an address of a new network from containers. */
     void reserve(Cidr address) {
-        try {
-            await(network.assign(RESERVED + address.address().getHostAddress(), new WantedAddress.Fixed(address, false))
-                    .answer());
-        } catch (IOException e) {
-            LOG.info("{} is not reserved on this node: {}", address, e.getMessage());
+        reservations.add(address);
+    }
+
+    /** Reconciles the reserved addresses with the networks that Docker has. */
+    void readNetworks(DockerApi docker) throws IOException {
+        if (network.addresses().isPresent()) {
+            Set<Inet4Address> held = new HashSet<>();
+            await(allocator().allAddresses())
+                    .forEach((holder, addresses) -> addresses.stream()
+                            .map(Cidr::address)
+                            .filter(each -> holder.equals(Attachments.reservationOf(each)))
+                            .forEach(held::add));
+            reservations.reconcile(docker.list("/networks"), held);
         }
     }
 
-    /** Weave Net's plugin filed addresses under their own text. */
+    /** Releases the address of a container, or a reserved one. */
     void release(Inet4Address address) throws IOException {
-        Optional<String> holder = holderOf(address)
-                .filter(each ->
-                        each.startsWith(HOLDER) || each.startsWith(RESERVED) || each.equals(address.getHostAddress()));
+        freeAddress(address);
+        reservations.release(address);
+    }
+
+    /** Weave Net's plugin filed addresses under their own text. */
+    private void freeAddress(Inet4Address address) throws IOException {
+        Optional<String> holder =
+                holderOf(address).filter(each -> each.startsWith(HOLDER) || each.equals(address.getHostAddress()));
         fresh.invalidate(address);
         if (holder.isPresent()) {
             await(allocator().ask(n -> new AllocatorEvent.Free(n, holder.get(), address)));

@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Answers Docker's calls of its network driver and address driver. Keeps nothing of networks: a pool's id tells its subnet and
+ * Answers Docker's calls of its network driver and address driver. A pool's id tells its subnet and
  * range, as with Weave Net's plugin. Thread-safe; blocks for a few seconds at most.
  */
 final class PluginCalls {
@@ -145,9 +145,8 @@ final class PluginCalls {
         String given = Json.text(call, "Address");
         Inet4Address address;
         if (Json.text(Json.object(call, "Options"), "RequestAddressType").equals(GATEWAY)) {
-            address = given.isEmpty()
-                    ? subnet.address()
-                    : Cidr.parseAddress(given); // the same on all hosts, and not used
+            address = given.isEmpty() ? subnet.address() : Cidr.parseAddress(given);
+            endpoints.reserve(new Cidr(address, subnet.prefixLength()));
         } else if (given.isEmpty()) {
             address = endpoints.assign(Cidr.parse(pool.group(2)));
         } else if (creating.getIfPresent(pool.group()) != null) {
@@ -162,7 +161,9 @@ final class PluginCalls {
     /** Networks of the driver {@code weave} have their addresses from a store that all hosts share. */
     private void network(String driver, Map<String, Object> call) throws IOException {
         defaultUntil.set(System.nanoTime());
-        creating.invalidateAll();
+        for (Map<String, Object> pool : Json.objects(call, "IPv4Data")) {
+            creating.asMap().keySet().removeIf(id -> id.startsWith("weave-" + Json.text(pool, "Pool") + "-"));
+        }
         if (driver.equals("weave")) {
             return;
         }
