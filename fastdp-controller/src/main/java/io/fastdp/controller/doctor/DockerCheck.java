@@ -1,8 +1,10 @@
 package io.fastdp.controller.doctor;
 
+import com.google.common.net.HostAndPort;
 import io.fastdp.controller.docker.DockerApi;
 import io.fastdp.controller.docker.DockerHost;
 import io.fastdp.controller.doctor.Finding.Severity;
+import io.fastdp.controller.hostpath.PacketFilter;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.Json;
 import java.io.IOException;
@@ -16,11 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** What keeps Docker from the network and its names. */
 final class DockerCheck implements Check {
-    private static final String SETTINGS = "etc/docker/daemon.json";
     private static final String PLUGINS = "run/docker/plugins";
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -29,12 +29,12 @@ final class DockerCheck implements Check {
      *
      * @param dead sockets of the plugin at which nothing listens
      * @param lacksSocket whether the agent waits for calls of the plugin, and nothing holds its socket
-     * @param unasked the address of the agent's name server, if Docker's settings do not name it first
+     * @param names why containers do not get the agent's names
      * @param overlaps networks of other drivers within the agent's range, as {@code NAME (SUBNET)}
      */
-    record Seen(List<String> dead, boolean lacksSocket, Optional<String> unasked, List<String> overlaps) {
+    record Seen(List<String> dead, boolean lacksSocket, List<Finding> names, List<String> overlaps) {
         /** Of a host without Docker. */
-        static final Seen NOTHING = new Seen(List.of(), false, Optional.empty(), List.of());
+        static final Seen NOTHING = new Seen(List.of(), false, List.of(), List.of());
     }
 
     /**
@@ -53,19 +53,27 @@ final class DockerCheck implements Check {
         Path api = root.resolve("run/docker.sock");
         // By systemd's socket a connection would start a Docker that is stopped.
         if (report.isEmpty() || !Files.exists(api.resolveSibling("docker.pid")) || !listens(api)) {
-            return new Seen(dead, false, Optional.empty(), List.of());
+            return new Seen(dead, false, List.of(), List.of());
         }
         boolean isPlugin = Files.exists(root.resolve(DockerHost.CALLS.toString().substring(1)));
         String server = Json.text(Json.object(report, "DNS"), "Address");
         String range = Json.text(Json.object(report, "IPAM"), "Range");
-        boolean isUnasked = server.endsWith(":53")
-                && !server.startsWith("0.0.0.0")
-                && !server.equals(firstServer(root.resolve(SETTINGS)) + ":53");
+        DockerApi docker = new DockerApi(api, PATIENCE);
+        List<Map<String, Object>> networks = isPlugin || !server.isEmpty() ? docker.list("/networks") : List.of();
         return new Seen(
                 dead,
                 isPlugin && !Files.exists(sockets.get(0)),
-                Optional.of(server.replace(":53", "")).filter(any -> isUnasked),
-                isPlugin && !range.isEmpty() ? overlaps(new DockerApi(api, PATIENCE), Cidr.parse(range)) : List.of());
+                server.isEmpty()
+                        ? List.of()
+                        : new DockerNames(
+                                        HostAndPort.fromParts(
+                                                server.replaceFirst(":\\d+$", ""),
+                                                Integer.parseInt(server.replaceFirst(".*:", ""))),
+                                        servers(root.resolve(DockerNames.SETTINGS)),
+                                        networks,
+                                        docker.list("/containers/json"))
+                                .findings(PacketFilter.read(false)),
+                isPlugin && !range.isEmpty() ? overlaps(networks, Cidr.parse(range)) : List.of());
     }
 
     private static boolean listens(Path socket) {
@@ -76,15 +84,13 @@ final class DockerCheck implements Check {
         }
     }
 
-    private static String firstServer(Path settings) throws IOException {
+    private static List<String> servers(Path settings) throws IOException {
         String text = Files.exists(settings) ? Files.readString(settings) : "";
-        List<String> servers =
-                text.isBlank() ? List.of() : Json.texts(Json.read(text.getBytes(StandardCharsets.UTF_8)), "dns");
-        return servers.isEmpty() ? "" : servers.get(0);
+        return text.isBlank() ? List.of() : Json.texts(Json.read(text.getBytes(StandardCharsets.UTF_8)), "dns");
     }
 
-    private static List<String> overlaps(DockerApi docker, Cidr range) throws IOException {
-        return docker.list("/networks").stream()
+    private static List<String> overlaps(List<Map<String, Object>> networks, Cidr range) {
+        return networks.stream()
                 .filter(network -> !DockerHost.DRIVERS.contains(Json.text(network, "Driver")))
                 .flatMap(network -> Json.objects(Json.object(network, "IPAM"), "Config").stream()
                         .map(pool -> Json.text(pool, "Subnet"))
@@ -109,12 +115,7 @@ final class DockerCheck implements Check {
             found.add(Finding.of(
                     Severity.ERROR, "Docker does not find the network plugin: fastdp-docker does not run", start));
         }
-        docker.unasked()
-                .ifPresent(address -> found.add(Finding.of(
-                        Severity.WARNING,
-                        "Docker does not ask the agent for names, so that containers find none of other hosts",
-                        "write \"dns\": [\"" + address + "\", THE HOST'S SERVER] into /" + SETTINGS
-                                + " and restart Docker, or use 'docker run $(fastdp dns-args)'")));
+        found.addAll(docker.names());
         docker.overlaps()
                 .forEach(network -> found.add(Finding.of(
                         Severity.ERROR,

@@ -9,6 +9,7 @@ import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -124,6 +125,28 @@ class IptablesPlanTest {
                 -i docker0 -d 172.18.0.1/32 -p udp -m udp --dport 6784 -j DROP
                 -i docker0 -p udp -m udp --dport 53 -j ACCEPT
                 -i docker0 -p tcp -m tcp --dport 53 -j ACCEPT""");
+    }
+
+    private static HostRules withDns(String device, String address) {
+        List<DnsAccess> dns = List.of(new DnsAccess(device, new InetSocketAddress(address, 53)));
+        return HostRules.of(
+                WantedRules.PLAIN, new HostRulesKeeper.Facts(List.of(), List.of(), false, Optional.empty(), dns));
+    }
+
+    @Test
+    void rulesForTheNameServerFollowBridgesAndAddressAndDropNothing() throws IOException {
+        converge(withDns("br-0123456789ab", "0.0.0.0"));
+
+        converge(withDns("docker_gwbridge", "172.18.0.1"));
+
+        assertThat(chain("filter", "INPUT").lines().filter(line -> !line.contains(HostRules.GUARD)))
+                .map(line -> line.replaceFirst(" -m comment --comment \".*\"", ""))
+                .containsExactly(
+                        "-i docker_gwbridge -d 172.18.0.1/32 -p udp -m udp --dport 53 -j ACCEPT",
+                        "-i docker_gwbridge -d 172.18.0.1/32 -p tcp -m tcp --dport 53 -j ACCEPT");
+        assertThat(chain("filter", "FORWARD")).doesNotContain("DROP");
+        tables.restore(IptablesPlan.towardsNothing(KNOWN, tables.read()).input());
+        assertThat(chain("filter", "INPUT")).isEmpty();
     }
 
     @Test
