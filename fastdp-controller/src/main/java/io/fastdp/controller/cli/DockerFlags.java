@@ -4,6 +4,7 @@ import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NameOptions;
 import io.fastdp.controller.names.DomainNames;
+import io.fastdp.ipam.address.Cidr;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +38,7 @@ final class DockerFlags {
                 : Optional.empty();
     }
 
-    static Optional<NameOptions> names(FlagValues values) throws FlagException {
+    static Optional<NameOptions> names(FlagValues values, String bridge, Optional<Cidr> range) throws FlagException {
         if (values.on(LaunchFlag.NO_DNS)
                 || (docker(values).isEmpty() && OF_NAMES.stream().noneMatch(values::isGiven))) {
             return Optional.empty();
@@ -65,6 +66,8 @@ final class DockerFlags {
                 domain,
                 listen,
                 values.nonBlank(LaunchFlag.DOCKER_BRIDGE).orElse("docker0"),
+                bridge,
+                range,
                 values.number(LaunchFlag.DNS_TTL),
                 timeout,
                 Path.of(values.nonBlank(LaunchFlag.RESOLV_CONF).orElse("/etc/resolv.conf"))));

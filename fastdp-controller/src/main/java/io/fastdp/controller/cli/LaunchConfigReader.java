@@ -62,7 +62,7 @@ final class LaunchConfigReader {
                 datapath(),
                 listeners(),
                 ipam(),
-                DockerFlags.names(values),
+                DockerFlags.names(values, datapath().bridge(), ipam().range()),
                 DockerFlags.docker(values),
                 log,
                 values.shown(),

@@ -56,15 +56,12 @@ record Container(Map<String, Object> fields) {
                 .toList();
     }
 
-    /** Its name, host name and service, and its aliases at an endpoint; those that DNS can carry. */
+    /** Its name and host name, and its aliases at an endpoint; those that DNS can carry. */
     Set<String> names(Map<String, Object> endpoint, String domain) {
         Map<String, Object> config = Json.object(fields, "Config");
         String host = Json.text(config, "Hostname");
         String whole = host + "." + Json.text(config, "Domainname");
-        Stream<String> own = Stream.of(
-                name(),
-                DomainNames.isIn(whole, domain) ? whole : host,
-                Json.text(Json.object(config, "Labels"), "com.docker.compose.service"));
+        Stream<String> own = Stream.of(name(), DomainNames.isIn(whole, domain) ? whole : host);
         return Stream.concat(own, Json.texts(endpoint, "Aliases").stream())
                 .map(name -> DomainNames.qualified(name, domain))
                 .filter(DomainNames::isValid)

@@ -29,7 +29,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +41,6 @@ final class Containers {
     /** A container that is restarted within this time keeps its addresses. */
     private static final Duration KEPT = Duration.ofSeconds(30);
 
-    private static final Pattern ID = Pattern.compile("[0-9a-f]{64}");
     private static final Logger LOG = LoggerFactory.getLogger(Containers.class);
 
     private final DockerApi docker;
@@ -100,7 +98,7 @@ final class Containers {
                 .map(each -> Json.text(each, "Id"))
                 .collect(Collectors.toSet());
         Set.copyOf(running.keySet()).stream().filter(id -> !live.contains(id)).forEach(this::ended);
-        removeNames(each -> ID.matcher(each.container()).matches() && !live.contains(each.container()));
+        removeNames(each -> each.isOfDocker() && !live.contains(each.container()));
         network.addresses().ifPresent(addresses -> {
             var unused = addresses
                     .allAddresses()

@@ -5,6 +5,7 @@ import java.net.Inet4Address;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.regex.Pattern;
 
 /**
  * One peer's word on one name and address. Immutable.
@@ -24,6 +25,8 @@ public record NameEntry(
             .thenComparing(each -> octets(each.container), Arrays::compareUnsigned)
             .thenComparing(each -> each.address.getAddress(), Arrays::compareUnsigned);
 
+    private static final Pattern DOCKER_ID = Pattern.compile("[0-9a-f]{64}");
+
     private static byte[] octets(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
@@ -31,6 +34,11 @@ public record NameEntry(
     /** Whether it is answered. */
     public boolean isLive() {
         return tombstone == 0;
+    }
+
+    /** Whether it belongs to a container of Docker, judging by the id. */
+    public boolean isOfDocker() {
+        return DOCKER_ID.matcher(container).matches();
     }
 
     /** The same for all versions of it. */

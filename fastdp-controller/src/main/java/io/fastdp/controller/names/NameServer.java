@@ -15,15 +15,11 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.dns.DnsResponseCode;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,42 +30,45 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("FutureReturnValueIgnored") // a client that has left needs no answer
 final class NameServer implements AutoCloseable {
     private static final int MOST_CLIENTS = 256;
-    private static final int LONGEST = 0xffff;
 
     /** RFC 7766: a server may end a connection at any time. */
     private static final Duration CLIENT_LIFE = Duration.ofSeconds(30);
 
     private static final Logger LOG = LoggerFactory.getLogger(NameServer.class);
 
-    private final Resolver resolver;
-    private final Upstream upstream;
-    private final boolean isEverywhere;
+    private final Responder responder;
     private final List<Channel> sockets = new ArrayList<>();
 
     /** Confined to the event loop. */
     private int clients;
 
-    private NameServer(Resolver resolver, Upstream upstream, boolean isEverywhere) {
-        this.isEverywhere = isEverywhere;
-        this.resolver = resolver;
-        this.upstream = upstream;
+    /** Another socket is bound to the port. */
+    static final class PortInUseException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        PortInUseException(Throwable cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    private NameServer(Responder responder) {
+        this.responder = responder;
     }
 
     /**
      * Listens; not to be called on the loop.
      *
-     * @param isEverywhere whether it is one of a server on each address of this host
+     * @param beforeBind runs when the sockets are ready, directly before they are bound
      */
-    static NameServer open(
-            EventLoopGroup loop, InetSocketAddress address, boolean isEverywhere, Resolver resolver, Upstream upstream)
+    static NameServer open(EventLoopGroup loop, InetSocketAddress address, Responder responder, Runnable beforeBind)
             throws IOException {
-        NameServer server = new NameServer(resolver, upstream, isEverywhere);
-        server.await(new Bootstrap()
+        NameServer server = new NameServer(responder);
+        server.sockets.add(server.await(new Bootstrap()
                 .group(loop)
                 .channel(NioDatagramChannel.class)
                 .handler(server.new Packets())
-                .bind(address));
-        server.await(new ServerBootstrap()
+                .register()));
+        server.sockets.add(server.await(new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
@@ -79,16 +78,23 @@ final class NameServer implements AutoCloseable {
                         server.accept(client);
                     }
                 })
-                .bind(address));
+                .register()));
+        beforeBind.run();
+        for (Channel socket : server.sockets) {
+            server.await(socket.bind(address));
+        }
         return server;
     }
 
-    private void await(ChannelFuture bound) throws IOException {
-        if (!bound.awaitUninterruptibly().isSuccess()) {
-            close();
-            throw new IOException(bound.cause().getMessage(), bound.cause());
+    private Channel await(ChannelFuture step) throws IOException {
+        if (step.awaitUninterruptibly().isSuccess()) {
+            return step.channel();
         }
-        sockets.add(bound.channel());
+        close();
+        // The JDK has one exception for all failures of bind(), and no errno.
+        throw String.valueOf(step.cause().getMessage()).contains("in use")
+                ? new PortInUseException(step.cause())
+                : new IOException(step.cause().getMessage(), step.cause());
     }
 
     private void accept(Channel client) {
@@ -106,23 +112,10 @@ final class NameServer implements AutoCloseable {
         client.pipeline().addLast(new Messages());
     }
 
-    /** A server on all addresses of a host must not be an open resolver for the Internet. */
-    private boolean isServed(InetSocketAddress client) {
-        InetAddress from = client.getAddress();
-        return !isEverywhere || from.isLoopbackAddress() || from.isSiteLocalAddress() || from.isLinkLocalAddress();
-    }
-
     private void answer(ByteBuf message, InetSocketAddress client, boolean byTcp, Consumer<ByteBuf> reply) {
-        byte[] query = ByteBufUtil.getBytes(message);
-        Question.read(query).ifPresent(question -> {
-            int size = byTcp ? LONGEST : question.udpSize();
-            Optional<byte[]> own = isServed(client)
-                    ? resolver.answer(question, size)
-                    : Optional.of(question.answer(DnsResponseCode.REFUSED, List.of(), size));
-            (own.isPresent() ? CompletableFuture.completedFuture(own) : upstream.ask(query, byTcp))
-                    .thenAccept(got -> reply.accept(Unpooled.wrappedBuffer(
-                            got.orElseGet(() -> question.answer(DnsResponseCode.SERVFAIL, List.of(), size)))));
-        });
+        responder
+                .respond(ByteBufUtil.getBytes(message), client.getAddress(), byTcp)
+                .ifPresent(answer -> answer.thenAccept(octets -> reply.accept(Unpooled.wrappedBuffer(octets))));
     }
 
     /** Queries by UDP. */

@@ -16,7 +16,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -50,6 +52,10 @@ public final class NameTable implements Gossiper {
     private final Predicate<PeerName> isInMesh;
     private final Map<PeerName, Origin> origins = new HashMap<>();
     private final SetMultimap<String, NameEntry> byName = HashMultimap.create();
+
+    /** The keys of {@link #byName}, in which those below one name are adjacent. */
+    private final NavigableSet<String> bySuffix = new TreeSet<>(NameTable::compareFromTheEnd);
+
     private final SetMultimap<Inet4Address, NameEntry> byAddress = HashMultimap.create();
     private Consumer<GossipData> broadcast = data -> {};
     private int size;
@@ -61,6 +67,9 @@ public final class NameTable implements Gossiper {
         private boolean wasInMesh;
         private Instant seen;
 
+        /** Whether the peer may have restarted without knowing these entries: it was away, or an older version has arrived. */
+        private boolean mayBeBehind;
+
         Origin(Instant now) {
             seen = now;
         }
@@ -70,6 +79,21 @@ public final class NameTable implements Gossiper {
         this.self = self;
         this.clock = clock;
         this.isInMesh = peer -> peer.equals(self) || isInMesh.test(peer);
+    }
+
+    private static int compareFromTheEnd(String one, String other) {
+        for (int i = 1; i <= Math.min(one.length(), other.length()); i++) {
+            int order = Character.compare(one.charAt(one.length() - i), other.charAt(other.length() - i));
+            if (order != 0) {
+                return order;
+            }
+        }
+        return Integer.compare(one.length(), other.length());
+    }
+
+    /** Takes over the entries that this node had before a restart. */
+    synchronized void restore(List<NameEntry> saved) {
+        saved.stream().filter(each -> !isExpired(each)).forEach(this::put);
     }
 
     /** From now on changes of this node's names go there. */
@@ -97,7 +121,6 @@ public final class NameTable implements Gossiper {
     private void tell(List<NameEntry> changed) {
         if (!changed.isEmpty()) {
             changed.forEach(this::put);
-            ownChanges++;
             broadcast.accept(new Told(changed, clock));
         }
     }
@@ -107,18 +130,41 @@ public final class NameTable implements Gossiper {
         return origin(self).entries.values().stream().filter(NameEntry::isLive).toList();
     }
 
-    /** Grows whenever {@link #own} changes. */
+    /** The entries of this node, also removed ones. */
+    List<NameEntry> ownWithTombstones() {
+        return of(self::equals);
+    }
+
+    /** Whether entries of another peer are answered. */
+    synchronized boolean hasPeersNames() {
+        return origins.entrySet().stream()
+                .anyMatch(each -> !each.getKey().equals(self)
+                        && each.getValue().wasInMesh
+                        && !each.getValue().entries.isEmpty());
+    }
+
+    /** Grows whenever {@link #ownWithTombstones} changes. */
     synchronized long ownChanges() {
         return ownChanges;
     }
 
     /** The addresses of a name, in no order. */
-    public synchronized List<Inet4Address> addresses(String hostname) {
+    public List<Inet4Address> addresses(String hostname) {
+        return entries(hostname).stream().map(NameEntry::address).distinct().toList();
+    }
+
+    /** The entries that are answered for a name, in no order. */
+    synchronized List<NameEntry> entries(String hostname) {
         return byName.get(DomainNames.folded(hostname)).stream()
                 .filter(this::isAnswered)
-                .map(NameEntry::address)
-                .distinct()
                 .toList();
+    }
+
+    /** Whether a live entry has a name below this one. */
+    synchronized boolean hasNamesBelow(String hostname) {
+        String suffix = "." + DomainNames.folded(hostname);
+        String next = bySuffix.ceiling(suffix);
+        return next != null && next.endsWith(suffix);
     }
 
     synchronized Optional<String> nameOf(Inet4Address address) {
@@ -169,8 +215,25 @@ public final class NameTable implements Gossiper {
             } else if (Duration.between(origin.seen, now).abs().compareTo(GRACE) > 0) {
                 List.copyOf(origin.entries.values()).forEach(this::drop);
                 origins.remove(peer);
+            } else {
+                origin.mayBeBehind = true;
             }
         }
+    }
+
+    /**
+     * The entries of peers that may have restarted with an old or missing file, once for each such occasion. A peer corrects its entries
+     * when it receives them, which periodic gossip alone would delay by half a minute.
+     */
+    synchronized Optional<GossipData> takeReminders() {
+        List<NameEntry> entries = new ArrayList<>();
+        origins.forEach((peer, origin) -> {
+            if (origin.mayBeBehind && isInMesh.test(peer)) {
+                origin.mayBeBehind = false;
+                entries.addAll(origin.entries.values());
+            }
+        });
+        return data(entries);
     }
 
     /** Forgets old removals. */
@@ -194,8 +257,11 @@ public final class NameTable implements Gossiper {
         drop(entry);
         origin(entry.origin()).entries.put(entry.key(), entry);
         size++;
+        ownChanges += entry.origin().equals(self) ? 1 : 0;
         if (entry.isLive()) {
-            byName.put(DomainNames.folded(entry.hostname()), entry);
+            String name = DomainNames.folded(entry.hostname());
+            byName.put(name, entry);
+            bySuffix.add(name);
             byAddress.put(entry.address(), entry);
         }
     }
@@ -204,7 +270,11 @@ public final class NameTable implements Gossiper {
         NameEntry known = origin(entry.origin()).entries.remove(entry.key());
         if (known != null) {
             size--;
-            byName.remove(DomainNames.folded(known.hostname()), known);
+            String name = DomainNames.folded(known.hostname());
+            byName.remove(name, known);
+            if (!byName.containsKey(name)) {
+                bySuffix.remove(name);
+            }
             byAddress.remove(known.address(), known);
         }
     }
@@ -244,6 +314,9 @@ public final class NameTable implements Gossiper {
             NameEntry known = origins.containsKey(entry.origin())
                     ? origin(entry.origin()).entries.get(entry.key())
                     : null;
+            if (known != null && known.supersedes(entry) && !entry.origin().equals(self)) {
+                origin(entry.origin()).mayBeBehind = true;
+            }
             if (known == null ? isFull() || isExpired(entry) : !entry.supersedes(known)) {
                 continue;
             }

@@ -15,6 +15,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A DNS query, and the answers that can be made for it. Immutable.
@@ -22,15 +23,18 @@ import java.util.Optional;
  * @param header the query's id and flags
  * @param section the question as it came, which answers repeat
  * @param udpSize the largest answer that the client takes by UDP
- * @param edns whether the query has an OPT record, which the answer then has, too
+ * @param ednsVersion present if the query has an OPT record, which the answer then has, too
  */
-record Question(int header, Optional<DnsQuestion> asked, Octets section, int udpSize, boolean edns) {
+record Question(int header, Optional<DnsQuestion> asked, Octets section, int udpSize, OptionalInt ednsVersion) {
     /** RFC 1035: octets of a header, and of an answer by UDP without EDNS. */
-    private static final int HEADER = 12;
+    static final int HEADER = 12;
 
     private static final int PLAIN_SIZE = 512;
     private static final int LARGEST_SIZE = 4096;
     private static final int OPT_LENGTH = 11;
+
+    private static final int ANSWER_COUNT = 6;
+    private static final int AUTHORITY_COUNT = 8;
 
     private static final int RESPONSE = 0x8000;
     private static final int OPCODE = 0x7800;
@@ -38,6 +42,7 @@ record Question(int header, Optional<DnsQuestion> asked, Octets section, int udp
     private static final int TRUNCATED = 0x0200;
     private static final int RECURSION_DESIRED = 0x0100;
     private static final int RECURSION_AVAILABLE = 0x0080;
+    private static final int CODE = 0x000f;
 
     /** Empty for what is no query. One that is not understood asks nothing, and is left to other servers. */
     static Optional<Question> read(byte[] octets) {
@@ -46,7 +51,8 @@ record Question(int header, Optional<DnsQuestion> asked, Octets section, int udp
             return Optional.empty();
         }
         int header = in.readInt();
-        Question other = new Question(header, Optional.empty(), Octets.of(new byte[0]), PLAIN_SIZE, false);
+        Question other =
+                new Question(header, Optional.empty(), Octets.of(new byte[0]), PLAIN_SIZE, OptionalInt.empty());
         if ((header & OPCODE) != 0 || in.readUnsignedShort() != 1) {
             return Optional.of(other);
         }
@@ -66,21 +72,48 @@ record Question(int header, Optional<DnsQuestion> asked, Octets section, int udp
                             asked,
                             section,
                             Math.max(PLAIN_SIZE, Math.min(LARGEST_SIZE, record.dnsClass())),
-                            true));
+                            OptionalInt.of((int) (record.timeToLive() >>> 16) & 0xff)));
                 }
             }
-            return Optional.of(new Question(header, asked, section, PLAIN_SIZE, false));
+            return Optional.of(new Question(header, asked, section, PLAIN_SIZE, OptionalInt.empty()));
         } catch (Exception e) { // all that the library says of its failures
             return Optional.of(other);
         }
     }
 
-    /** An answer with as many of the records as fit; it says if some did not. */
-    byte[] answer(DnsResponseCode code, List<DnsRecord> records, int size) {
+    /** The response code in the header of a reply. */
+    static DnsResponseCode code(byte[] reply) {
+        return DnsResponseCode.valueOf(reply[3] & CODE);
+    }
+
+    /** The same reply for a client that gets no recursion. */
+    static byte[] withoutRecursion(byte[] reply) {
+        byte[] changed = reply.clone();
+        changed[3] = (byte) (changed[3] & ~RECURSION_AVAILABLE);
+        return changed;
+    }
+
+    /** An authoritative answer with as many of the records as fit; it says if some did not. */
+    byte[] answer(List<DnsRecord> records, int size) {
+        return encode(DnsResponseCode.NOERROR, AUTHORITATIVE, records, ANSWER_COUNT, size);
+    }
+
+    /** NXDOMAIN, or NOERROR for a name without such records, with the SOA record by which resolvers cache that (RFC 2308). */
+    byte[] negative(DnsResponseCode code, DnsRecord soa, int size) {
+        return encode(code, AUTHORITATIVE, List.of(soa), AUTHORITY_COUNT, size);
+    }
+
+    /** A reply that says nothing about the name. */
+    byte[] error(DnsResponseCode code) {
+        return encode(code, 0, List.of(), ANSWER_COUNT, PLAIN_SIZE);
+    }
+
+    /** @param countAt the place in the header that counts the records of their section */
+    private byte[] encode(DnsResponseCode code, int moreFlags, List<DnsRecord> records, int countAt, int size) {
+        boolean edns = ednsVersion.isPresent();
         ByteBuf out = Unpooled.buffer().writeZero(HEADER).writeBytes(section.toArray());
         int written = 0;
         try {
-
             for (DnsRecord record : records) {
                 int before = out.writerIndex();
                 DnsRecordEncoder.DEFAULT.encodeRecord(record, out);
@@ -91,20 +124,22 @@ record Question(int header, Optional<DnsQuestion> asked, Octets section, int udp
                 written++;
             }
             if (edns) {
+                // RFC 6891: the first octet of the TTL holds the upper bits of the code, the second our version, 0.
+                long ttl = (long) (code.intValue() >>> 4) << 24;
                 DnsRecordEncoder.DEFAULT.encodeRecord(
-                        new DefaultDnsRawRecord("", DnsRecordType.OPT, LARGEST_SIZE, 0, Unpooled.EMPTY_BUFFER), out);
+                        new DefaultDnsRawRecord("", DnsRecordType.OPT, LARGEST_SIZE, ttl, Unpooled.EMPTY_BUFFER), out);
             }
         } catch (Exception e) {
             throw new IllegalStateException("an answer cannot be encoded", e);
         }
         int flags = RESPONSE
                 | RECURSION_AVAILABLE
-                | code.intValue()
-                | (code.equals(DnsResponseCode.NOERROR) || code.equals(DnsResponseCode.NXDOMAIN) ? AUTHORITATIVE : 0)
+                | (code.intValue() & CODE)
+                | moreFlags
                 | (written < records.size() ? TRUNCATED : 0);
         out.setInt(0, (header & (0xffff_0000 | OPCODE | RECURSION_DESIRED)) | flags)
                 .setShort(4, asked.isPresent() ? 1 : 0)
-                .setShort(6, written)
+                .setShort(countAt, written)
                 .setShort(10, edns ? 1 : 0);
         return ByteBufUtil.getBytes(out);
     }

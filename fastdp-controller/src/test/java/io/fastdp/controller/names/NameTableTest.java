@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Lists;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.ProtocolException;
@@ -114,16 +115,98 @@ class NameTableTest {
         assertThat(two.all()).isEmpty();
     }
 
+    private NameTable restarted(Path folder) {
+        new SavedNames(folder + "/").save(new SavedNames.Content(one.ownWithTombstones(), true));
+        NameTable next = table(1);
+        next.restore(new SavedNames(folder + "/").read(PeerName.of(1)).entries());
+        return next;
+    }
+
     @Test
-    void fileOfVersionOneOpensAndIsWrittenAlike(@TempDir Path folder) throws IOException {
+    void peersTakeTheFirstChangesOfARestartedAgent(@TempDir Path folder) throws ProtocolException {
+        one.add(WEB, "c1", ADDRESS);
+        one.add("db.weave.local.", "c2", ADDRESS);
+        one.remove(any -> true);
+        one.add("db.weave.local.", "c2", ADDRESS);
+        gossip(one, two);
+        one = restarted(folder);
+
+        one.add(WEB, "c1", ADDRESS);
+        one.remove(each -> each.container().equals("c2"));
+        gossip(one, two);
+
+        assertThat(two.addresses(WEB)).containsExactly(ADDRESS);
+        assertThat(two.addresses("db.weave.local.")).isEmpty();
+    }
+
+    @Test
+    void versionThatAPeerReportsIsSaved() throws ProtocolException {
+        one.add(WEB, "c1", ADDRESS);
+        long before = one.ownChanges();
+
+        one.onGossip(NameCodec.encode(List.of(one.own().get(0).with(4, 0)), now.getEpochSecond())
+                .get(0));
+
+        assertThat(one.ownChanges()).isGreaterThan(before);
+        assertThat(one.ownWithTombstones()).extracting(NameEntry::version).containsExactly(4L);
+    }
+
+    @Test
+    void peerThatReturnsWithoutItsFileIsRemindedOnce() throws ProtocolException {
+        one.add(WEB, "c1", ADDRESS);
+        gossip(one, two);
+        mesh.remove(PeerName.of(1));
+        two.forgetPeers();
+        assertThat(two.takeReminders()).isEmpty();
+        one = table(1);
+        mesh.add(PeerName.of(1));
+
+        one.onGossip(two.takeReminders().orElseThrow().encode().get(0));
+        gossip(one, two);
+
+        assertThat(two.addresses(WEB)).isEmpty();
+        assertThat(two.takeReminders()).isEmpty();
+    }
+
+    @Test
+    void peerThatSendsAnOldVersionIsReminded() throws ProtocolException {
+        one.add(WEB, "c1", ADDRESS);
+        one.remove(any -> true);
+        gossip(one, two);
+        one = table(1);
+        one.add(WEB, "c1", ADDRESS);
+        gossip(one, two);
+
+        one.onGossip(two.takeReminders().orElseThrow().encode().get(0));
+        gossip(one, two);
+
+        assertThat(two.addresses(WEB)).containsExactly(ADDRESS);
+    }
+
+    @Test
+    void fileOfFormatOneOpens(@TempDir Path folder) throws IOException {
         String saved =
                 "{\"version\":1,\"names\":[{\"name\":\"web.weave.local.\",\"container\":\"c1\",\"address\":\"10.32.0.1\"}]}";
-        new StateFile(folder.resolve("oldnames")).write(saved.getBytes(StandardCharsets.UTF_8));
+        new StateFile(folder.resolve("names")).write(saved.getBytes(StandardCharsets.UTF_8));
 
-        new SavedNames(folder + "/old").restore(one);
-        new SavedNames(folder + "/new").save(one.own());
-        new SavedNames(folder + "/new").restore(two);
+        assertThat(new SavedNames(folder + "/").read(PeerName.of(1)).entries())
+                .containsExactly(new NameEntry(WEB, PeerName.of(1), "c1", ADDRESS, 0, 0));
+    }
 
-        assertThat(two.own()).containsExactly(new NameEntry(WEB, PeerName.of(2), "c1", ADDRESS, 0, 0));
+    @Test
+    void readerOfFormatOneFindsOnlyLiveNames(@TempDir Path folder) throws IOException {
+        one.add("db.weave.local.", "c2", ADDRESS);
+        one.remove(any -> true);
+        one.add(WEB, "c1", ADDRESS);
+
+        restarted(folder);
+
+        byte[] saved = new StateFile(folder.resolve("names")).read().orElseThrow();
+        assertThat(Json.objects(Json.read(saved), "names"))
+                .singleElement()
+                .satisfies(each -> assertThat(each)
+                        .containsEntry("name", WEB)
+                        .containsEntry("container", "c1")
+                        .containsEntry("address", "10.32.0.1"));
     }
 }

@@ -3,19 +3,15 @@ package io.fastdp.controller.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.config.NameOptions;
+import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.netty.handler.codec.dns.DnsResponseCode;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class QuestionTest {
@@ -28,10 +24,7 @@ class QuestionTest {
     void changedQueriesAreAnsweredWithTheirIdOrLeftToOthers() {
         NameTable table = new NameTable(PeerName.of(1), InstantSource.system(), any -> true);
         table.add("web.weave.local.", "c1", Cidr.parseAddress("10.32.0.1"));
-        Resolver resolver = new Resolver(
-                table,
-                new NameOptions("weave.local.", Optional.empty(), "docker0", 1, Duration.ZERO, Path.of("/")),
-                Set::of);
+        Resolver resolver = new Resolver(table, Queries.options(""), new KnownTwins(() -> EndpointTable.EMPTY));
         Random random = new Random(1);
         int answered = 0;
         for (int round = Integer.getInteger("fastdp.fuzz.iterations", 5000); round > 0; round--) {
@@ -39,8 +32,8 @@ class QuestionTest {
             changed[random.nextInt(changed.length)] = (byte) random.nextInt();
             Optional<Question> question = Question.read(changed);
             if (question.isPresent()) {
-                byte[] answer = resolver.answer(question.get(), 512)
-                        .orElseGet(() -> question.get().answer(DnsResponseCode.SERVFAIL, List.of(), 512));
+                byte[] answer = resolver.answer(question.get(), 512, Asker.LOCAL)
+                        .orElseGet(() -> question.get().error(DnsResponseCode.SERVFAIL));
                 assertThat(answer).startsWith(changed[0], changed[1]);
                 answered++;
             }

@@ -38,6 +38,21 @@ final class AddressCodec {
         return header(AF_UNSPEC, 0, 0, link);
     }
 
+    static AttributeWriter listIn(int namespaceId) {
+        return list(LinkIndex.NONE).u32(IFA_TARGET_NETNSID, namespaceId);
+    }
+
+    /** Whether the address is of another namespace. Kernels that ignore the requested one send those of the socket's own. */
+    static boolean isOfOtherNamespace(ByteBuffer payload) {
+        AttributeReader attributes = new FixedPart(payload, IFADDRMSG, "ifaddrmsg").attributes();
+        while (attributes.next()) {
+            if (attributes.type() == IFA_TARGET_NETNSID) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static AttributeWriter header(int family, int prefixLength, int flags, LinkIndex link) {
         return new AttributeWriter()
                 .putU8(family)

@@ -20,16 +20,44 @@ public final class Addresses {
         this.socket = socket;
     }
 
+    /** IPv4 and IPv6 addresses of all links. */
+    public List<InterfaceAddress> list() throws NetlinkException {
+        return socket.dump(query("list addresses"), AddressCodec.list(LinkIndex.NONE));
+    }
+
     /** IPv4 and IPv6 addresses of one link. */
     public List<InterfaceAddress> of(LinkIndex link) throws NetlinkException {
-        var query = new TableSocket.Query<>(
-                "list addresses of link " + link,
-                RTM_GETADDR,
-                RTM_NEWADDR,
-                payload -> Optional.of(AddressCodec.read(payload)));
-        return socket.dump(query, AddressCodec.list(link)).stream()
+        return socket.dump(query("list addresses of link " + link), AddressCodec.list(link)).stream()
                 .filter(address -> address.link().equals(link))
                 .toList();
+    }
+
+    private static TableSocket.Query<InterfaceAddress> query(String operation) {
+        return new TableSocket.Query<>(
+                operation, RTM_GETADDR, RTM_NEWADDR, payload -> Optional.of(AddressCodec.read(payload)));
+    }
+
+    /**
+     * IPv4 and IPv6 addresses of all links in another network namespace. Empty if the namespace is gone, and on kernels before 4.20.
+     *
+     * @param namespaceId as in {@link LinkDetails#peerNamespaceId}
+     */
+    public List<InterfaceAddress> inNamespace(int namespaceId) throws NetlinkException {
+        var query = new TableSocket.Query<InterfaceAddress>(
+                "list addresses in network namespace " + namespaceId,
+                RTM_GETADDR,
+                RTM_NEWADDR,
+                payload -> Optional.of(payload)
+                        .filter(AddressCodec::isOfOtherNamespace)
+                        .map(AddressCodec::read));
+        try {
+            return socket.dump(query, AddressCodec.listIn(namespaceId));
+        } catch (NetlinkException e) {
+            if (e.is(Errno.EINVAL)) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     /**

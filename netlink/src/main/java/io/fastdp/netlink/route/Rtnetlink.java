@@ -64,6 +64,7 @@ final class Rtnetlink {
     static final int IFA_LOCAL = 2;
     static final int IFA_BROADCAST = 4;
     static final int IFA_FLAGS = 8;
+    static final int IFA_TARGET_NETNSID = 10;
 
     static final int RTA_DST = 1;
     static final int RTA_SRC = 2;

@@ -84,6 +84,77 @@ class DockerE2eIT {
     }
 
     @Test
+    void eachProjectFindsItsOwnService() {
+        for (DockerNode host : List.of(one, two)) {
+            host.docker(CREATE + "--subnet 10.36.1.0/24 shop");
+        }
+        two.docker(CREATE + "--subnet 10.36.2.0/24 blog");
+        two.run("shop-store", "--network shop --network-alias store --network-alias store.prod");
+        two.run("one-off", "--network shop --label com.docker.compose.service=store");
+        two.run("blog-store", "--network blog --network-alias store");
+        String own = two.address("shop-store");
+        String other = two.address("blog-store");
+        one.awaitName("store", own, other);
+
+        for (String name : List.of("store.weave.local", "store", "store.prod")) {
+            assertThat(one.docker("run --rm --network shop box nslookup -type=a " + name))
+                    .as("the first query of a container")
+                    .contains(own)
+                    .doesNotContain(other);
+        }
+        assertThat(one.shell("fastdp dns-lookup store").output().lines()).containsExactlyInAnyOrder(own, other);
+    }
+
+    @Test
+    void namesPassAFirewallButNeighboursGetNoRecursion() {
+        one.awaitName("client", one.address("client"));
+        String query = "docker exec client nslookup -type=a client.weave.local";
+        one.shell("iptables -A INPUT ! -i docker_gwbridge -j ACCEPT; iptables -P INPUT DROP")
+                .orFail();
+        try {
+            one.await(query, one.address("client"));
+            one.shell("iptables -I INPUT -i docker_gwbridge -j DROP").orFail();
+            assertThat(one.shell("fastdp doctor").output()).contains("firewall", "docker_gwbridge");
+        } finally {
+            one.shell("iptables -P INPUT ACCEPT; iptables -D INPUT -i docker_gwbridge -j DROP");
+        }
+
+        Node neighbour = lab.node(3);
+        neighbour
+                .run("ip", "route", "add", DockerNode.BRIDGE, "via", one.node().address())
+                .orFail();
+        assertThat(neighbour.run("dig", "@" + DockerNode.BRIDGE, "example.org").output())
+                .contains("REFUSED");
+    }
+
+    @Test
+    void noHostHandsOutTheGateway() {
+        String network = CREATE + "--subnet 10.35.0.0/29 --ip-range 10.35.0.0/30 --gateway 10.35.0.1 small";
+        one.docker(network);
+        Await.until(
+                "the reservation",
+                Lab.COMMAND_LIMIT,
+                one::logs,
+                () -> one.agent().addresses().contains("docker-reserved:10.35.0.1"));
+        two.docker(network);
+        one.docker("network rm small");
+        Await.until(
+                "the end of the reservation",
+                Lab.COMMAND_LIMIT,
+                one::logs,
+                () -> !one.agent().addresses().contains("10.35.0.1"));
+
+        assertThat(two.shell("docker run --rm --network small --ip 10.35.0.1 box sleep 0")
+                        .errors())
+                .contains("is the gateway");
+        two.run("only", "--network small");
+        assertThat(two.address("only")).isEqualTo("10.35.0.2");
+        assertThat(two.shell("docker run --rm --network small box sleep 0").succeeded())
+                .as("a second container in a range of two addresses")
+                .isFalse();
+    }
+
+    @Test
     void addressesFollowTheOptionsOfNetworksAndContainers() {
         for (DockerNode host : List.of(one, two)) {
             host.docker(
@@ -100,7 +171,11 @@ class DockerE2eIT {
         assertThat(one.docker("exec both ip address"))
                 .contains("10.32.9.9/16", "02:00:00:00:09:09")
                 .containsPattern("10\\.33\\.7\\.\\d+/16");
-        assertThat(one.agent().addresses()).contains("docker-reserved:10.33.7.9");
+        Await.until(
+                "the reservation",
+                Lab.COMMAND_LIMIT,
+                one::logs,
+                () -> (one.agent().addresses() + two.agent().addresses()).contains("docker-reserved:10.33.7.9"));
         one.await("docker exec client ping -c1 -W1 10.32.9.9", "1 packets received");
         assertThat(two.shell("docker run --rm --network lab --ip 10.32.9.9 box sleep 0")
                         .errors())

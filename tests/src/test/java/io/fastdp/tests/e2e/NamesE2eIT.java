@@ -3,8 +3,11 @@ package io.fastdp.tests.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +49,8 @@ class NamesE2eIT {
             assertThat(dig(node, "+bufsize=4096 +ignore web")).contains("flags: qr aa rd ra;", "ANSWER: 60", "EDNS");
             assertThat(dig(node, "+noedns +ignore web.weave.local")).contains("flags: qr aa tc rd ra;", "ANSWER: 15");
             assertThat(dig(node, "web.weave.local AAAA")).contains("NOERROR", "ANSWER: 0");
-            assertThat(dig(node, "nosuch.weave.local")).contains("NXDOMAIN");
+            assertThat(dig(node, "nosuch.weave.local")).contains("NXDOMAIN", "AUTHORITY: 1", "SOA");
+            assertThat(dig(node, "+edns=1 +noednsnegotiation web")).contains("BADVERS", "version: 0");
             assertThat(dig(node, "+short -x 10.32.0.7")).isEqualTo("Web.weave.local.\n");
             for (String how : List.of("+tcp", "+bufsize=4096 +ignore")) {
                 assertThat(dig(node, how + " far.example"))
@@ -74,6 +78,32 @@ class NamesE2eIT {
                     .isEqualTo("printer      192.0.2.7       weave:extern 00:00:00:00:00:01");
             assertThat(node.fastdp("dns-add", "192.0.2.7", "-h", "a.example").errors())
                     .contains("is not in the domain");
+        }
+    }
+
+    @Test
+    void portOfAnotherProgramStaysFreeWhileThatRestarts() throws IOException {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            node.run("ip", "address", "add", "192.0.2.1/32", "dev", "lo").orFail();
+            Callable<DatagramSocket> other = () -> new DatagramSocket(new InetSocketAddress("192.0.2.1", 53));
+            try (DatagramSocket first = lab.inside(node.name(), other)) {
+                node.launch(List.of(), ON, LISTEN, "--resolv-conf=/dev/null").awaitReady();
+                assertThat(node.fastdp("status").output())
+                        .contains(first.getLocalPort() + ": another program had this port first");
+            }
+
+            // A new address shows that the agent has examined its sockets again.
+            for (String address : List.of("192.0.2.2", "192.0.2.3")) {
+                node.run("ip", "address", "add", address + "/32", "dev", "lo").orFail();
+                Await.until(
+                        "a socket at " + address,
+                        Lab.COMMAND_LIMIT,
+                        () -> node.fastdp("status").output(),
+                        () -> node.run("ss", "-lun").output().contains(address));
+            }
+
+            assertThat(node.run("ss", "-lunt").output()).doesNotContainPattern("192\\.0\\.2\\.1]?:53\\b");
         }
     }
 
