@@ -50,7 +50,7 @@ public final class DockerHost implements Closeable {
 
     private static final String EVENTS = "/events?filters="
             + URLEncoder.encode(
-                    "{\"type\":[\"container\",\"network\"],\"event\":[\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}",
+                    "{\"type\":[\"container\",\"network\"],\"event\":[\"create\",\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}",
                     StandardCharsets.UTF_8);
 
     private static final int THREADS = 32;
@@ -94,7 +94,7 @@ public final class DockerHost implements Closeable {
     /**
      * Begins, whether Docker runs or not.
      *
-     * @param started runs when Docker answers, which may have changed the packet filter at its start
+     * @param started runs when Docker has started or its networks have changed, so that the packet filter may need repair
      * @throws IOException the socket for calls cannot be opened
      */
     public static DockerHost start(
@@ -156,6 +156,7 @@ public final class DockerHost implements Closeable {
                 started.run();
                 daemon = daemonStart();
                 await(containers::readAll);
+                await(this::readNetworks);
                 LOG.info("Following Docker at {}", options.api());
                 away = Optional.empty();
                 calls.execute(() -> attempt(this::restart));
@@ -197,14 +198,23 @@ public final class DockerHost implements Closeable {
         }
     }
 
+    private void readNetworks() {
+        attempt(() -> endpoints.readNetworks(docker));
+    }
+
     private void handle(Map<String, Object> event) throws IOException {
         Map<String, Object> actor = Json.object(event, "Actor");
         boolean ofNetwork = Json.text(event, "Type").equals("network");
         String id = ofNetwork ? Json.text(Json.object(actor, "Attributes"), "container") : Json.text(actor, "ID");
-        if (!id.matches("[0-9a-f]+")) {
+        String action = Json.text(event, "Action");
+        if (ofNetwork && (action.equals("create") || action.equals("destroy"))) {
+            started.run();
+            readNetworks();
+        }
+        if (action.equals("create") || !id.matches("[0-9a-f]+")) {
             return;
         }
-        switch (Json.text(event, "Action")) {
+        switch (action) {
             case "die" -> containers.ended(id);
             case "disconnect" -> containers.disconnected(id, Json.text(actor, "ID"));
             case "destroy" -> {
