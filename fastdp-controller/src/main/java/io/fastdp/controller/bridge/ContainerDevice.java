@@ -1,7 +1,10 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -9,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,14 +21,16 @@ import java.util.stream.Collectors;
 /**
  * Where a container's interface is. Immutable.
  *
- * @param owner the pod, or the identifier under which its addresses are filed; blank if that was not noted
+ * @param identifier under which its addresses are assigned; blank if that was not saved
+ * @param pod as the container runtime named it
  * @param port the other end, on the bridge
  * @param namespace a file that stands for the container's network namespace
  * @param device name in the container
  * @param isRunning up, as the other end is
  */
 public record ContainerDevice(
-        String owner,
+        String identifier,
+        Optional<PodRef> pod,
         String port,
         Path namespace,
         String device,
@@ -32,7 +38,7 @@ public record ContainerDevice(
         boolean isRunning,
         Set<InetAddress> addresses) {
 
-    /** All of a bridge whose namespaces can be found. Blocks on the kernel; changes nothing. */
+    /** All of a bridge whose namespaces can be found, ordered by device name. Blocks on the kernel; changes nothing. */
     public static List<ContainerDevice> search(RouteNetlink route, String bridge) throws IOException {
         Optional<Link> master = route.links().get(bridge);
         if (master.isEmpty()) {
@@ -43,6 +49,31 @@ public record ContainerDevice(
         var unusedHidden = search.visitNamespaces(
                 search.ports(master.get()),
                 (namespace, ports) -> found.addAll(namespace.call(() -> inside(Path.of(namespace.toString()), ports))));
+        found.sort(Comparator.comparing(ContainerDevice::device));
+        return found;
+    }
+
+    /**
+     * Those that are in a namespace.
+     *
+     * @throws NetlinkException if the namespace cannot be opened
+     */
+    public static List<ContainerDevice> inNamespace(NamespaceRef reference, List<ContainerDevice> all)
+            throws NetlinkException {
+        List<ContainerDevice> found = new ArrayList<>();
+        try (NetworkNamespace wanted = reference.open()) {
+            for (ContainerDevice each : all) {
+                try (NetworkNamespace namespace = NetworkNamespace.ofPath(each.namespace())) {
+                    if (namespace.isSameAs(wanted)) {
+                        found.add(each);
+                    }
+                } catch (NetlinkException e) {
+                    if (!e.is(Errno.ENOENT, Errno.ESRCH)) {
+                        throw e; // else its container has just gone
+                    }
+                }
+            }
+        }
         return found;
     }
 
@@ -57,10 +88,8 @@ public record ContainerDevice(
                     Set<IpPrefix> addresses = InnerEnd.addresses(inside, inner.get());
                     Attachment noted = Attachment.seen(port, inner.get().mac(), addresses);
                     found.add(new ContainerDevice(
-                            noted.pod()
-                                    .map(Object::toString)
-                                    .or(noted::identifier)
-                                    .orElse(""),
+                            noted.identifier().orElse(""),
+                            noted.pod(),
                             port.name(),
                             namespace,
                             inner.get().name(),

@@ -71,7 +71,16 @@ final class AgentClient {
      * @throws IOException with a line for the operator if no agent answers in time
      */
     Reply get(String target, Duration within) throws IOException {
-        String request = "GET " + target + " HTTP/1.0\r\nHost: agent\r\n\r\n";
+        return get(target, "", within);
+    }
+
+    /** The same of a page that is JSON only on request. */
+    Reply getJson(String target, Duration within) throws IOException {
+        return get(target, "Accept: application/json\r\n", within);
+    }
+
+    private Reply get(String target, String headers, Duration within) throws IOException {
+        String request = "GET " + target + " HTTP/1.0\r\nHost: agent\r\n" + headers + "\r\n";
         return reply(hold(new Conversation(new Patience(Optional.of(within), within, () -> {})), request));
     }
 

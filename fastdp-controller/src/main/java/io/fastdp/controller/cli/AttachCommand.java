@@ -18,8 +18,8 @@ import java.util.Set;
  * {@code fastdp attach} and {@code fastdp expose}: one request, which the agent does whole or not at all. Stateless.
  */
 final class AttachCommand extends PlugCommand {
-    AttachCommand(AgentClient agent, Console console) {
-        super(agent, console);
+    AttachCommand(AgentClient agent, ContainerNames names, Console console) {
+        super(agent, names, console);
     }
 
     int run(List<String> arguments) throws UsageException, IOException {
@@ -27,7 +27,7 @@ final class AttachCommand extends PlugCommand {
                 // The original's switch asks for what is so anyway.
                 Arguments.parse(
                         arguments,
-                        Set.of("--ifname", "--id", "--timeout", "--add-host"),
+                        Set.of("--ifname", "--id", "--weave-bridge", "--timeout", "--add-host"),
                         Set.of("--without-dns", "--no-multicast-route", "--rewrite-hosts"),
                         AttachUsage.ATTACH);
         if (read.has("--rewrite-hosts") || read.option("--add-host").isPresent()) {
@@ -35,7 +35,7 @@ final class AttachCommand extends PlugCommand {
         }
         Optional<Duration> limit = Patience.limit(read.option("--timeout"));
         return guarded(() -> {
-            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.ATTACH);
+            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.ATTACH, names);
             return attach(target, wanted(read.words().subList(0, read.words().size() - 1)), limit);
         });
     }

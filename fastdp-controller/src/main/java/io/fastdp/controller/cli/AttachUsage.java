@@ -3,14 +3,15 @@ package io.fastdp.controller.cli;
 /** How {@code attach}, {@code detach} and their likes for this host are called. */
 final class AttachUsage {
     static final String ATTACH = """
-            usage: fastdp attach [ADDRESS ...] NAMESPACE [--ifname ethwe] [--id CONTAINER]
+            usage: fastdp attach [ADDRESS ...] CONTAINER [--ifname ethwe] [--id ID] [--weave-bridge weave]
                                      [--no-multicast-route] [--timeout TIME]
-                   NAMESPACE: a process id, a path, or a name of 'ip netns list'
+                   CONTAINER: a process id, a path, a name of 'ip netns list', a Docker container's name or id,
+                   or the pod name or DNS name of a container of this node
                    ADDRESS: ADDRESS/LENGTH, or net:SUBNET for a free one of it; by default a free one of the default subnet\
             """;
     static final String DETACH = """
-            usage: fastdp detach [ADDRESS ...] NAMESPACE [--ifname ethwe] [--id CONTAINER]
-                   NAMESPACE: as it was given to attach; without an address: all that attach got for it
+            usage: fastdp detach [ADDRESS ...] CONTAINER [--ifname ethwe] [--id ID] [--weave-bridge weave]
+                   CONTAINER: as it was given to attach; without an address: all that attach got for it
                    ADDRESS: ADDRESS/LENGTH, or net:SUBNET for those of it\
             """;
 

@@ -1,5 +1,6 @@
 package io.fastdp.controller.cli;
 
+import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Longs;
 import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.bridge.Privilege;
@@ -8,6 +9,8 @@ import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.log.LineText;
+import io.fastdp.controller.lookup.Directory;
+import io.fastdp.controller.lookup.Match;
 import io.fastdp.controller.trace.Capture;
 import io.fastdp.controller.trace.Capture.Limits;
 import io.fastdp.controller.trace.Capture.Summary;
@@ -16,11 +19,14 @@ import io.fastdp.kubernetes.api.Json;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Inet6Address;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,9 +53,11 @@ final class CaptureCommand {
     private static final long TO_FINISH = 3;
 
     private final AgentClient agent;
+    private final ContainerNames names;
     private final Console console;
 
-    CaptureCommand(AgentClient agent, Console console) {
+    CaptureCommand(AgentClient agent, ContainerNames names, Console console) {
+        this.names = names;
         this.agent = agent;
         this.console = console;
     }
@@ -81,9 +89,9 @@ final class CaptureCommand {
                 LaunchFlag.DB_PREFIX.defaultValue());
         try (Capture capture = Capture.open(
                 new TracedAgent(agent),
+                names.ofNetwork(),
                 usual,
-                ends.names().get(0),
-                ends.names().stream().skip(1).findFirst(),
+                ends.names(),
                 ends.protocol(),
                 ends.port(),
                 Capture.WHOLE)) {
@@ -107,12 +115,11 @@ final class CaptureCommand {
     private int elsewhere(String node, Ends ends, Limits limits, Optional<String> named) throws IOException {
         console.err()
                 .println("fastdp: " + node + " captures for " + limits.time().toSeconds() + " s at most");
-        OtherNodes.Reply reply = new OtherNodes(agent)
-                .askOne(
-                        CaptureWitness.KIND,
-                        CaptureWitness.arguments(ends.names(), ends.protocol(), ends.port(), limits),
-                        node,
-                        limits.time().plusSeconds(TO_FINISH));
+        OtherNodes.Reply reply = ask(node, ends, limits);
+        Ends addresses = reply.refusal().isPresent() ? resolved(ends) : ends;
+        if (!addresses.equals(ends)) {
+            reply = ask(node, addresses, limits);
+        }
         if (reply.refusal().isPresent()) {
             return console.failed(
                     reply.refusal().get() + "\non " + node + ": fastdp capture " + String.join(" ", ends.words()));
@@ -124,6 +131,30 @@ final class CaptureCommand {
             return new Summary(
                     Json.number(captured, "packets"), file.length, 0, LineText.singleLine(Json.text(captured, "end")));
         });
+    }
+
+    private OtherNodes.Reply ask(String node, Ends ends, Limits limits) throws IOException {
+        return new OtherNodes(agent)
+                .askOne(
+                        CaptureWitness.KIND,
+                        CaptureWitness.arguments(ends.names(), ends.protocol(), ends.port(), limits),
+                        node,
+                        limits.time().plusSeconds(TO_FINISH));
+    }
+
+    /** Replaces names by addresses, since the node that captures knows only the names of its own containers. */
+    private Ends resolved(Ends ends) throws IOException {
+        Directory directory = names.ofNetwork();
+        List<String> words = new ArrayList<>();
+        for (String name : ends.names()) {
+            Optional<Match> match =
+                    InetAddresses.isInetAddress(name) ? Optional.empty() : directory.findOne(name, List.of());
+            words.add(match.flatMap(
+                            it -> it.addresses().stream().min(Comparator.comparing(Inet6Address.class::isInstance)))
+                    .map(InetAddresses::toAddrString)
+                    .orElse(name));
+        }
+        return new Ends(words, ends.protocol(), ends.port());
     }
 
     /** Fills a file. */

@@ -14,14 +14,15 @@ import java.util.Set;
 
 /** {@code fastdp detach}: unplugs each address first and gives it back then. Stateless. */
 final class DetachCommand extends PlugCommand {
-    DetachCommand(AgentClient agent, Console console) {
-        super(agent, console);
+    DetachCommand(AgentClient agent, ContainerNames names, Console console) {
+        super(agent, names, console);
     }
 
     int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of("--ifname", "--id"), Set.of(), AttachUsage.DETACH);
+        Arguments read =
+                Arguments.parse(arguments, Set.of("--ifname", "--id", "--weave-bridge"), Set.of(), AttachUsage.DETACH);
         return guarded(() -> {
-            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.DETACH);
+            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.DETACH, names);
             return detach(target, read.words().subList(0, read.words().size() - 1));
         });
     }

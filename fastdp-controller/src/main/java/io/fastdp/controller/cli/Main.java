@@ -128,10 +128,10 @@ public final class Main {
             case "report" -> agent().report(arguments);
             case "connect" -> agent().connect(arguments);
             case "forget" -> agent().forget(arguments);
-            case "attach" -> new AttachCommand(client(), console).run(arguments);
-            case "detach" -> new DetachCommand(client(), console).run(arguments);
-            case "expose" -> new AttachCommand(client(), console).expose(arguments);
-            case "hide" -> new DetachCommand(client(), console).hide(arguments);
+            case "attach" -> new AttachCommand(client(), names(), console).run(arguments);
+            case "detach" -> new DetachCommand(client(), names(), console).run(arguments);
+            case "expose" -> new AttachCommand(client(), names(), console).expose(arguments);
+            case "hide" -> new DetachCommand(client(), names(), console).hide(arguments);
             case "attach-bridge" -> new JoinCommand(client(), console).attach(arguments, environment);
             case "detach-bridge" -> new JoinCommand(client(), console).detach(arguments, environment);
             case "dns-add", "dns-remove", "dns-lookup", "dns-args" ->
@@ -139,15 +139,15 @@ public final class Main {
             case "env", "config" -> withoutProxy();
             case "ip" -> new IpCommand(addresses(), console).run(arguments);
             case "policy" -> new PolicyCommand(this::client, System.in, console).run(arguments);
-            case "ps" -> new PsCommand(addresses(), PluggedIn.ofHost(), console).run(arguments);
+            case "ps" -> new PsCommand(addresses(), PluggedIn.ofHost(), names().ofNode(), console).run(arguments);
             case "prime" -> new RingCommands(addresses(), console).prime(arguments);
             case "rmpeer" -> new RingCommands(addresses(), console).removePeers(arguments);
             case "version", "--version" -> agent().version(arguments);
             case "doctor" ->
                 new DoctorCommand(environment, agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
             case "verify" -> new VerifyCommand(agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
-            case "capture" -> new CaptureCommand(client(), console).run(arguments);
-            case "trace" -> new TraceCommand(client(), console).run(arguments);
+            case "capture" -> new CaptureCommand(client(), names(), console).run(arguments);
+            case "trace" -> new TraceCommand(client(), names(), console).run(arguments);
             case "datapath" -> new DatapathCommand(NetlinkKernel.host(), console).run(arguments);
             case "setup", "setup-cni" -> new SetupCniCommand(plugin(), environment, console).run(arguments);
             case "kube-init" -> kubeInit(arguments);
@@ -230,6 +230,10 @@ public final class Main {
 
     private AgentCommands agent() throws IOException {
         return new AgentCommands(client(), console);
+    }
+
+    private ContainerNames names() throws IOException {
+        return new ContainerNames(client(), environment);
     }
 
     private AddressClient addresses() throws IOException {

@@ -3,7 +3,6 @@ package io.fastdp.controller.cli;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
-import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.docker.DockerApi;
 import io.fastdp.controller.names.DomainNames;
 import io.fastdp.kubernetes.api.Json;
@@ -94,9 +93,8 @@ final class NameCommands {
 
     /** What Docker calls it, where there is one that knows it. */
     private String id(String container) throws IOException {
-        Optional<Path> socket = DockerOptions.socket(
-                        environment.getOrDefault("DOCKER_HOST", LaunchFlag.DOCKER_API.defaultValue()))
-                .filter(Files::exists);
+        Optional<Path> socket =
+                new ContainerNames(agent, environment).dockerSocket().filter(Files::exists);
         return socket.isEmpty()
                 ? container
                 : new DockerApi(socket.get())

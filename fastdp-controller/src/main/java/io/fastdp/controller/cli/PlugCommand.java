@@ -8,10 +8,12 @@ import java.io.IOException;
 abstract class PlugCommand {
     final AgentClient agent;
     final AddressClient addresses;
+    final ContainerNames names;
     final Console console;
     final Answers answers;
 
-    PlugCommand(AgentClient agent, Console console) {
+    PlugCommand(AgentClient agent, ContainerNames names, Console console) {
+        this.names = names;
         this.agent = agent;
         this.addresses = new AddressClient(agent, console);
         this.console = console;

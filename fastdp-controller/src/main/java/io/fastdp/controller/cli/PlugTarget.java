@@ -70,8 +70,14 @@ sealed interface PlugTarget {
      * @param interfaceName of the interface inside
      * @param container id given by the user, if any
      * @param multicast whether it gets a route to all groups
+     * @param saved the identifier that the interface has already
      */
-    record Inside(NamespaceRef namespace, String interfaceName, Optional<String> container, boolean multicast)
+    record Inside(
+            NamespaceRef namespace,
+            String interfaceName,
+            Optional<String> container,
+            boolean multicast,
+            Optional<String> saved)
             implements PlugTarget {
         private static final Path NAMED = Path.of("/run/netns");
 
@@ -80,18 +86,24 @@ sealed interface PlugTarget {
          *
          * @throws UsageException with that text if there is no such word
          * @throws IllegalArgumentException with one line if it names no namespace, or the id is none
+         * @throws IOException with one line if it names several containers, or one that does not run here
          */
-        static PlugTarget of(Arguments read, String usage) throws UsageException {
+        static PlugTarget of(Arguments read, String usage, ContainerNames names) throws UsageException, IOException {
             List<String> words = read.words();
             String last = words.isEmpty() ? "" : words.get(words.size() - 1);
             if (last.isEmpty() || (words.size() == 1 && isAddress(last))) {
                 throw new UsageException(usage);
             }
+            String interfaceName = read.option("--ifname").orElse(InterfaceRequest.DEFAULT_INTERFACE);
+            Optional<String> id = read.option("--id").map(IpCommand::checked);
+            NamedContainer found =
+                    NamedContainer.find(last, read.option("--weave-bridge").orElse("weave"), names.ofNode());
             return new Inside(
-                    NamespaceRef.parse(last),
-                    read.option("--ifname").orElse(InterfaceRequest.DEFAULT_INTERFACE),
-                    read.option("--id").map(IpCommand::checked),
-                    !read.has("--no-multicast-route"));
+                    found.namespace(),
+                    interfaceName,
+                    id.or(found::id),
+                    !read.has("--no-multicast-route"),
+                    Optional.ofNullable(found.identifiers().get(interfaceName)).filter(any -> id.isEmpty()));
         }
 
         private static boolean isAddress(String text) {
@@ -107,7 +119,8 @@ sealed interface PlugTarget {
         @Override
         public String identifier() {
             String name = container.orElseGet(this::namespaceName);
-            return interfaceName.equals(InterfaceRequest.DEFAULT_INTERFACE) ? name : name + ":" + interfaceName;
+            return saved.orElse(
+                    interfaceName.equals(InterfaceRequest.DEFAULT_INTERFACE) ? name : name + ":" + interfaceName);
         }
 
         /** Other paths have their slashes escaped, which the API would take for its own. */

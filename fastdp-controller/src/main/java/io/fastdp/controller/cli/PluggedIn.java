@@ -1,6 +1,7 @@
 package io.fastdp.controller.cli;
 
 import io.fastdp.controller.bridge.Attacher;
+import io.fastdp.controller.bridge.PodRef;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
@@ -22,8 +23,16 @@ interface PluggedIn {
      * @param mac of the end that has the addresses
      * @param addresses without the link-local ones
      * @param isBridge whether it is the bridge
+     * @param identifier under which its addresses are assigned; blank if that was not saved
+     * @param pod as the container runtime named it
      */
-    record Port(String device, MacAddress mac, Set<InetAddress> addresses, boolean isBridge) {}
+    record Port(
+            String device,
+            MacAddress mac,
+            Set<InetAddress> addresses,
+            boolean isBridge,
+            String identifier,
+            Optional<PodRef> pod) {}
 
     /**
      * Finds them in the kernel.
@@ -39,13 +48,19 @@ interface PluggedIn {
                 List<Port> ports = new ArrayList<>();
                 new Attacher(route, bridge)
                         .list()
-                        .forEach(at -> ports.add(new Port(at.hostLink(), at.mac(), at.addresses(), false)));
+                        .forEach(at -> ports.add(new Port(
+                                at.hostLink(),
+                                at.mac(),
+                                at.addresses(),
+                                false,
+                                at.identifier().orElse(""),
+                                at.pod())));
                 Optional<Link> link = route.links().get(bridge);
                 if (link.isPresent()) {
                     Set<InetAddress> own = route.addresses().of(link.get().index()).stream()
                             .map(address -> address.prefix().address())
                             .collect(Collectors.toUnmodifiableSet());
-                    ports.add(new Port(bridge, link.get().mac(), own, true));
+                    ports.add(new Port(bridge, link.get().mac(), own, true, "", Optional.empty()));
                 }
                 return ports;
             }

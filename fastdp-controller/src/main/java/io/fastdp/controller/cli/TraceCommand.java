@@ -22,16 +22,19 @@ final class TraceCommand {
     static final String USAGE = """
             usage: fastdp trace SOURCE DESTINATION [tcp|udp PORT] [--json]
                    shows each step of the way of a packet, and sends one that no program minds to prove it;
-                   SOURCE is on this node; each end a pod (NAMESPACE/NAME, or NAME), an address or a network namespace;
+                   SOURCE is on this node; each end is a pod (NAMESPACE/NAME, or NAME), a Docker container's name or id,
+                   a DNS name, an address or a network namespace;
                    without a port: ping; exit status: 0 it arrives and is answered, 1 not, 2 could not look\
             """;
 
     private static final int BLIND = 2;
 
     private final AgentClient agent;
+    private final ContainerNames names;
     private final Console console;
 
-    TraceCommand(AgentClient agent, Console console) {
+    TraceCommand(AgentClient agent, ContainerNames names, Console console) {
+        this.names = names;
         this.agent = agent;
         this.console = console;
     }
@@ -51,7 +54,7 @@ final class TraceCommand {
                     read.option("--weave-bridge").orElse("weave"),
                     read.option("--datapath").orElse("datapath"),
                     LaunchFlag.DB_PREFIX.defaultValue());
-            Tracer tracer = new Tracer(new TracedAgent(agent), usual, new SecureRandom());
+            Tracer tracer = new Tracer(new TracedAgent(agent), names.ofNetwork(), usual, new SecureRandom());
             Trace trace = tracer.trace(
                     ends.names().get(0),
                     ends.names().get(1),

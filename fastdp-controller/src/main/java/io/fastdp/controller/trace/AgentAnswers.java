@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.doctor.NodeTraffic;
 import io.fastdp.controller.log.LineText;
 import io.fastdp.controller.trace.Facts.Agent;
@@ -16,6 +17,7 @@ import io.fastdp.controller.trace.FilterProgram.IpHeader;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URLEncoder;
@@ -81,24 +83,13 @@ final class AgentAnswers {
         return name.isEmpty() ? "this node" : LineText.singleLine(name);
     }
 
-    /** Where a pod of any node is, if the agent knows of pods. */
-    Optional<Located> locate(String pod, String other) throws CannotTraceException {
-        Optional<Map<String, Object>> answer = explain(other, pod, "icmp", false);
-        Map<String, Object> end =
-                answer.map(found -> Json.object(found, "destination")).orElse(Map.of());
-        String address = Json.text(end, "address");
-        return InetAddresses.isInetAddress(address)
-                ? Optional.of(
-                        new Located(Json.text(end, "pod"), Json.text(end, "node"), InetAddresses.forString(address)))
-                : Optional.empty();
+    /** The range of the containers' IPv6 addresses, if they get any. */
+    Optional<Ipv6Range> twins() {
+        Map<String, Object> ipv6 = Json.object(report, "IPv6");
+        return Optional.of(Json.text(ipv6, "Range"))
+                .filter(text -> !text.isEmpty())
+                .map(text -> new Ipv6Range(IpPrefix.parse(text), Boolean.TRUE.equals(ipv6.get("Only")), false));
     }
-
-    /**
-     * A pod as the API server tells.
-     *
-     * @param node that it runs on
-     */
-    record Located(String pod, String node, InetAddress address) {}
 
     private Optional<Map<String, Object>> explain(String source, String destination, String port, boolean byService)
             throws CannotTraceException {

@@ -4,7 +4,8 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.ContainerDevice;
 import io.fastdp.controller.bridge.DeviceNames;
 import io.fastdp.controller.bridge.HostParts;
-import io.fastdp.controller.trace.FactReader.End;
+import io.fastdp.controller.lookup.Directory;
+import io.fastdp.controller.trace.EndFinder.End;
 import io.fastdp.controller.trace.FilterProgram.IpHeader;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
@@ -76,8 +77,7 @@ public final class Capture implements Closeable {
     /**
      * Begins to listen. Needs {@code CAP_NET_RAW} and {@code CAP_SYS_ADMIN}.
      *
-     * @param pod name, address or network namespace of one on this node
-     * @param other the same of the other end, which may be anywhere; absent: all that the pod sends and receives
+     * @param ends a container of this node, named as for {@link Tracer#trace}, and optionally the other end, which may be anywhere
      * @param protocol number of IANA; 0 for all
      * @param port at any end; 0 for all
      * @param snapLength octets of each packet that are kept, at most {@link #WHOLE}
@@ -85,22 +85,24 @@ public final class Capture implements Closeable {
      */
     public static Capture open(
             Tracer.Agent agent,
+            Directory directory,
             HostParts usual,
-            String pod,
-            Optional<String> other,
+            List<String> ends,
             int protocol,
             int port,
             int snapLength)
             throws IOException {
-        try (FactReader reader = new FactReader(agent, usual)) {
-            End end = reader.source(pod, other.orElse(""));
+        String pod = ends.get(0);
+        Optional<String> other = ends.stream().skip(1).findFirst();
+        try (FactReader reader = new FactReader(agent, directory, usual)) {
+            End end = reader.ends().source(pod, other.orElse(""));
             Optional<InetAddress> far = other.isPresent()
-                    ? Optional.of(reader.destination(other.get(), end).address())
+                    ? Optional.of(reader.ends().destination(other.get(), end).address())
                     : Optional.empty();
             boolean isOneAddress = far.isPresent() || end.pod().isEmpty() || InetAddresses.isInetAddress(pod);
             List<InetAddress> own = isOneAddress
                     ? List.of(end.address())
-                    : List.copyOf(end.pod().get().addresses());
+                    : reader.ends().addressesOf(end.pod().get());
             CaptureFilter filter = new CaptureFilter(own, far, protocol, port);
             Capture capture = new Capture(reader, end, snapLength);
             try {

@@ -1,18 +1,21 @@
 package io.fastdp.controller.trace;
 
 import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.lookup.Directory;
 import io.fastdp.controller.questions.Answerer;
 import io.fastdp.controller.trace.Capture.Limits;
 import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Captures packets of this node's pods for another node, the beginnings of some hundred. Stateless; blocks for some seconds. */
 public final class CaptureWitness implements Answerer {
@@ -28,15 +31,23 @@ public final class CaptureWitness implements Answerer {
 
     private final HostParts parts;
     private final String program;
+    private final Optional<Path> docker;
 
     /**
      * Does nothing yet.
      *
      * @param program that is named in the file
+     * @param docker its socket, if the agent follows it
      */
-    public CaptureWitness(HostParts parts, String program) {
+    public CaptureWitness(HostParts parts, String program, Optional<Path> docker) {
+        this.docker = docker;
         this.parts = parts;
         this.program = program;
+    }
+
+    /** One that knows no names of Docker. */
+    public CaptureWitness(HostParts parts, String program) {
+        this(parts, program, Optional.empty());
     }
 
     /** What to ask. */
@@ -76,9 +87,10 @@ public final class CaptureWitness implements Answerer {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Capture capture = Capture.open(
                 Tracer.Agent.NONE,
+                Directory.local(docker),
                 parts,
-                Json.text(arguments, "pod"),
-                other,
+                Stream.concat(Stream.of(Json.text(arguments, "pod")), other.stream())
+                        .toList(),
                 Json.number(arguments, "protocol"),
                 Json.number(arguments, "port"),
                 SNAP)) {

@@ -80,11 +80,15 @@ final class HostReader implements Closeable {
         return hop(route, destination);
     }
 
-    /** The next hop of a pod. */
-    static Optional<Hop> hop(ContainerDevice pod, InetAddress destination) throws IOException {
+    /** The next hop of a pod. With several interfaces it depends on the source address; absent: the pod chooses that. */
+    static Optional<Hop> hop(ContainerDevice pod, Optional<InetAddress> source, InetAddress destination)
+            throws IOException {
         try (NetworkNamespace namespace = NetworkNamespace.ofPath(pod.namespace());
                 RouteNetlink inside = RouteNetlink.open(namespace.kernel())) {
-            return hop(inside, destination);
+            return hop(
+                    inside,
+                    destination,
+                    inside.routes().ask(new RouteQuestion(destination, source, Optional.empty(), 0)));
         }
     }
 

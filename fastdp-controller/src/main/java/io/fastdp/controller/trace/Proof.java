@@ -140,7 +140,7 @@ record Proof(List<Sighting> sightings, Optional<String> unsent) {
             try (NetworkNamespace namespace =
                     NetworkNamespace.ofPath(source.get().namespace())) {
                 return namespace.call(() -> {
-                    probe.send();
+                    probe.sendBound();
                     return Optional.empty();
                 });
             }

@@ -91,11 +91,17 @@ public final class TracePage {
                     case NODE -> trace.facts().host().name();
                     case PEER -> trace.far().map(FarHalf::node).orElse("");
                     case DESTINATION ->
-                        trace.far()
-                                .map(FarHalf::name)
-                                .orElse(trace.facts().target().name());
+                        isNamed(trace.facts().target())
+                                ? trace.facts().target().name()
+                                : trace.far()
+                                        .map(FarHalf::name)
+                                        .orElse(trace.facts().target().name());
                 })
                 .orElse("");
+    }
+
+    private static boolean isNamed(Facts.Target target) {
+        return !InetAddresses.isInetAddress(target.name());
     }
 
     private String connection() {

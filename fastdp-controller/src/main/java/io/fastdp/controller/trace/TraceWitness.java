@@ -6,6 +6,8 @@ import io.fastdp.controller.bridge.HostParts;
 import io.fastdp.controller.doctor.NodeTraffic;
 import io.fastdp.controller.hostpath.PacketFilter;
 import io.fastdp.controller.log.LineText;
+import io.fastdp.controller.lookup.Directory;
+import io.fastdp.controller.lookup.LocalInterface;
 import io.fastdp.controller.questions.Answerer;
 import io.fastdp.controller.trace.Facts.Agent;
 import io.fastdp.controller.trace.Facts.Hop;
@@ -20,6 +22,7 @@ import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,15 +42,23 @@ public final class TraceWitness implements Answerer {
 
     private final HostParts parts;
     private final int meshPort;
+    private final Optional<Path> docker;
 
     /**
      * Does nothing yet.
      *
      * @param meshPort TCP port of the mesh
+     * @param docker its socket, if the agent follows it
      */
-    public TraceWitness(HostParts parts, int meshPort) {
+    public TraceWitness(HostParts parts, int meshPort, Optional<Path> docker) {
+        this.docker = docker;
         this.parts = parts;
         this.meshPort = meshPort;
+    }
+
+    /** One that knows no names of Docker. */
+    public TraceWitness(HostParts parts, int meshPort) {
+        this(parts, meshPort, Optional.empty());
     }
 
     /** What the node of the source asks. */
@@ -92,7 +103,9 @@ public final class TraceWitness implements Answerer {
             if (pod.isPresent()) {
                 watch.open(Site.DESTINATION, pod);
             }
-            Optional<Hop> back = pod.isPresent() ? HostReader.hop(pod.get(), probe.source()) : Optional.empty();
+            Optional<Hop> back = pod.isPresent()
+                    ? HostReader.hop(pod.get(), Optional.of(probe.destination()), probe.source())
+                    : Optional.empty();
             Optional<String> blocked = Optional.of(LineText.singleLine(Json.text(arguments, "blocked")))
                     .filter(text -> !text.isEmpty());
             PacketFilter rules = PacketFilter.read(probe.isIpv6());
@@ -102,7 +115,9 @@ public final class TraceWitness implements Answerer {
                     new Source(LineText.singleLine(Json.text(arguments, "from")), Optional.empty(), Optional.empty()),
                     new Target(
                             new InetSocketAddress(probe.destination(), probe.port()),
-                            pod.map(FactReader::name).orElse(InetAddresses.toAddrString(probe.destination())),
+                            pod.map(LocalInterface::of)
+                                    .map(Directory.local(docker)::name)
+                                    .orElse(InetAddresses.toAddrString(probe.destination())),
                             "",
                             "",
                             List.of(),

@@ -2,7 +2,8 @@ package io.fastdp.controller.trace;
 
 import com.google.common.base.Stopwatch;
 import io.fastdp.controller.bridge.HostParts;
-import io.fastdp.controller.trace.FactReader.End;
+import io.fastdp.controller.lookup.Directory;
+import io.fastdp.controller.trace.EndFinder.End;
 import io.fastdp.controller.trace.Facts.Owner;
 import io.fastdp.controller.trace.Facts.PathToPeer;
 import io.fastdp.controller.trace.StepCounters.Span;
@@ -33,6 +34,7 @@ public final class Tracer {
     private static final int REPEATS = 2;
 
     private final Agent agent;
+    private final Directory directory;
     private final HostParts usual;
     private final RandomGenerator chance;
 
@@ -42,7 +44,8 @@ public final class Tracer {
      * @param usual names of devices, if the agent does not tell others
      * @param chance for the packet's mark
      */
-    public Tracer(Agent agent, HostParts usual, RandomGenerator chance) {
+    public Tracer(Agent agent, Directory directory, HostParts usual, RandomGenerator chance) {
+        this.directory = directory;
         this.agent = agent;
         this.usual = usual;
         this.chance = chance;
@@ -99,7 +102,7 @@ public final class Tracer {
     /**
      * Traces a connection. Needs {@code CAP_NET_RAW} and {@code CAP_SYS_ADMIN}.
      *
-     * @param source pod, address or network namespace; so is {@code destination}
+     * @param source a name that the directory knows, an address or a network namespace; so is {@code destination}
      * @param protocol number of IANA: TCP, UDP or ICMP
      * @param port 0 for ICMP
      * @throws CannotTraceException an end is unclear, or not here
@@ -110,9 +113,9 @@ public final class Tracer {
 
     private Trace trace(String source, String destination, int protocol, int port, int repeats) throws IOException {
         Stopwatch reading = Stopwatch.createStarted();
-        try (FactReader reader = new FactReader(agent, usual)) {
-            End from = reader.source(source, destination);
-            End to = reader.destination(destination, from);
+        try (FactReader reader = new FactReader(agent, directory, usual)) {
+            End from = reader.ends().source(source, destination);
+            End to = reader.ends().destination(destination, from);
             Question question = new Question(from.address(), to.address(), protocol, port);
             Facts facts = reader.read(question, from, to, Optional.empty());
             ProbePacket probe = probe(question);

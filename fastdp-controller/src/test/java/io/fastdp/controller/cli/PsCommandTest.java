@@ -3,12 +3,15 @@ package io.fastdp.controller.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.controller.bridge.PodRef;
 import io.fastdp.controller.cli.PluggedIn.Port;
 import io.fastdp.controller.cli.terminal.UsageException;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -102,12 +105,39 @@ class PsCommandTest {
                 .hasMessage("there is no option --x; it is used like this\n" + PsCommand.USAGE);
     }
 
+    @Test
+    void podsAreFoundAndShownByName() throws Exception {
+        agent.on("GET /ip", 200, OWNED);
+        Port pod = new Port(
+                "vethweplb07565b",
+                MacAddress.parse("0a:58:0a:20:00:02"),
+                Set.of(Cidr.parseAddress("10.32.0.2")),
+                false,
+                "",
+                Optional.of(new PodRef("shop", "web-0", "2c3d")));
+
+        ps(bridge -> List.of(pod), "web-0");
+        ps(bridge -> List.of(pod), "--names", "shop/web-0", "10.32.0.9");
+
+        assertThat(agent.out()).isEqualTo("""
+            b07565b06c53 0a:58:0a:20:00:02 10.32.0.2/12
+            shop/web-0 0a:58:0a:20:00:02 10.32.0.2/12
+            gone - 10.32.0.9/12
+            """);
+    }
+
     private int ps(PluggedIn pluggedIn, String... arguments) throws UsageException, IOException {
         AddressClient client = new AddressClient(new AgentClient(agent.address()), agent.console());
-        return new PsCommand(client, pluggedIn, agent.console()).run(List.of(arguments));
+        return new PsCommand(
+                        client,
+                        pluggedIn,
+                        new ContainerNames(new AgentClient(agent.address()), Map.of("DOCKER_HOST", "none")).ofNode(),
+                        agent.console())
+                .run(List.of(arguments));
     }
 
     private static Port port(String device, String mac, String address, boolean bridge) {
-        return new Port(device, MacAddress.parse(mac), Set.of(Cidr.parseAddress(address)), bridge);
+        return new Port(
+                device, MacAddress.parse(mac), Set.of(Cidr.parseAddress(address)), bridge, "", Optional.empty());
     }
 }

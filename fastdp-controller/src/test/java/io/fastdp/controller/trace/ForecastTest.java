@@ -85,6 +85,7 @@ class ForecastTest {
     private static ContainerDevice pod(String name, String port, InetAddress address, int number) {
         return new ContainerDevice(
                 name,
+                Optional.empty(),
                 port,
                 Path.of("/run/netns", port),
                 "eth0",
@@ -215,7 +216,8 @@ class ForecastTest {
 
     @Test
     void podThatIsDownIsNotReached() {
-        db = new ContainerDevice(db.owner(), db.port(), db.namespace(), db.device(), db.mac(), false, db.addresses());
+        db = new ContainerDevice(
+                db.identifier(), db.pod(), db.port(), db.namespace(), db.device(), db.mac(), false, db.addresses());
         first = Optional.of(new Hop("eth0", true, NEAR, Optional.of(db.mac()), Optional.empty()));
 
         assertThat(end()).isEqualTo("vethwepldb is down, or eth0 in the pod is");

@@ -12,6 +12,7 @@ import io.fastdp.controller.trace.StepCounters.Span;
 import io.fastdp.netlink.MacAddress;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +68,7 @@ class StepCountersTest {
 
     private static StepCounters ofPod(String port, Place end, long packets) {
         ContainerDevice pod = new ContainerDevice(
-                "", port, Path.of("/run/netns", port), end.device(), MacAddress.ZERO, true, Set.of());
+                "", Optional.empty(), port, Path.of("/run/netns", port), end.device(), MacAddress.ZERO, true, Set.of());
         return new StepCounters(
                 Map.of(Meter.of(end), packets),
                 Map.of(end.site(), pod),

@@ -68,10 +68,26 @@ public record ProbePacket(
      * @throws NetlinkException with the kernel's reason, such as {@code ENETUNREACH} or {@code EPERM} (the filter)
      */
     public void send() throws NetlinkException {
+        send(false);
+    }
+
+    /**
+     * The same from a socket that is bound to the source address, so that routing rules for that address apply.
+     *
+     * @throws NetlinkException also {@code EADDRNOTAVAIL} if the namespace does not have the address
+     */
+    public void sendBound() throws NetlinkException {
+        send(true);
+    }
+
+    private void send(boolean bound) throws NetlinkException {
         String operation = "send a packet to " + destination.getHostAddress();
         int fd = LibC.socket(isIpv6() ? LibC.AF_INET6 : LibC.AF_INET, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, IPPROTO_RAW);
         LibC.checked("open raw socket", fd);
         try {
+            if (bound) {
+                LibC.checked(operation, LibC.bind(fd, InetSocketName.of(source, 0)));
+            }
             byte[] octets = octets();
             ByteBuffer data = LibC.allocate(octets.length).put(0, octets);
             LibC.checked(operation, LibC.sendto(fd, data, 0, InetSocketName.of(destination, 0)));

@@ -95,7 +95,7 @@ class ArchitectureTest {
                         ofAgent(
                                 "config log threads endpoints forwarding state rules bridge kernel overlay mtu addressing names docker"))
                 .layer("diagnosis")
-                .definedBy(ofAgent("questions hostpath doctor trace verify recorder bundle"))
+                .definedBy(ofAgent("questions hostpath lookup doctor trace verify recorder bundle"))
                 .whereLayer("node")
                 .mayNotAccessAnyLayer()
                 .whereLayer("diagnosis")

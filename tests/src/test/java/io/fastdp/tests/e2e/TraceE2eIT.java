@@ -3,6 +3,7 @@ package io.fastdp.tests.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.bridge.HostParts;
+import io.fastdp.controller.lookup.Directory;
 import io.fastdp.controller.trace.Trace;
 import io.fastdp.controller.trace.TracePage;
 import io.fastdp.controller.trace.Tracer;
@@ -131,7 +132,8 @@ class TraceE2eIT {
                     return new Tracer.Answer(Optional.of("it is not asked"), Map.of());
                 }
             };
-            Tracer tracer = new Tracer(agent, new HostParts("weave", "datapath", ""), new Random());
+            Tracer tracer = new Tracer(
+                    agent, Directory.local(Optional.empty()), new HostParts("weave", "datapath", ""), new Random());
 
             Trace trace = node.inside(() -> tracer.trace("left", right.address(), ProbePacket.ICMP, 0));
 
