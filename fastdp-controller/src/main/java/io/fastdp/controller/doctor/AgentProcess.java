@@ -30,9 +30,11 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
     private static final Path PROCESSES = Path.of("/proc");
     private static final Path OWN_NETWORK = Path.of("/proc/thread-self/ns/net");
     private static final Path UPTIME = PROCESSES.resolve("uptime");
-    /** Java, or the shell that starts it. */
-    private static final Pattern AGENT =
-            Pattern.compile("(?s)(?:.*\0io\\.fastdp\\.[^\0]*|[^\0]*sh\0[^\0]*fastdp)\0(?:.*\0)?(?:kube-)?launch\0.*");
+    /** The beginning of the command line of Java, or of the shell that starts it. */
+    private static final String PROGRAM = "(?s)(?:.*\0io\\.fastdp\\.[^\0]*|[^\0]*sh\0[^\0]*fastdp)\0";
+
+    private static final Pattern AGENT = Pattern.compile(PROGRAM + "(?:.*\0)?(?:kube-)?launch\0.*");
+    private static final Pattern ANY_COMMAND = Pattern.compile(PROGRAM + ".*");
 
     /** As the kernel has it, which keeps 15 characters. */
     private static final String ANSWERS = "fastdp-http";
@@ -63,10 +65,14 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
 
     /** The folders of all agents' processes, of whatever network namespace. */
     public static List<Path> folders() throws IOException {
+        return folders(AGENT);
+    }
+
+    private static List<Path> folders(Pattern commandLine) throws IOException {
         List<Path> agents = new ArrayList<>();
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
             for (Path process : processes) {
-                if (AGENT.matcher(text(process.resolve("cmdline"))).matches()) {
+                if (commandLine.matcher(text(process.resolve("cmdline"))).matches()) {
                     agents.add(process);
                 }
             }
@@ -74,11 +80,11 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
         return agents;
     }
 
-    /** This process, and the agents of whatever network namespace that have just been started. */
+    /** This process, and the agents and commands of fastdp, in whatever network namespace, that have just been started. */
     static List<ProcessHandle> starting() {
         List<ProcessHandle> starting = new ArrayList<>(List.of(ProcessHandle.current()));
         try {
-            folders().stream()
+            folders(ANY_COMMAND).stream()
                     .filter(folder -> read(folder)
                             .filter(agent -> agent.age.compareTo(START) < 0)
                             .isPresent())

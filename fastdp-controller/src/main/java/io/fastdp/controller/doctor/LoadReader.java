@@ -13,6 +13,9 @@ import java.util.Optional;
 final class LoadReader {
     private static final Duration REST = Duration.ofMillis(500);
 
+    /** An overload must show in each of so many measurements. */
+    private static final int RESTS = 2;
+
     private final Optional<Path> process;
     private final Optional<AgentProcess> before;
     private final ProcessorTimes processors;
@@ -44,7 +47,10 @@ final class LoadReader {
                 after.map(agent -> agent.ranSince(before.get())).orElse(Duration.ZERO),
                 after.map(agent -> agent.waitedSince(before.get())).orElse(Duration.ZERO),
                 process.filter(AgentProcess::isThrottled).isPresent());
-        return load.isOverload() ? load.withIdle(idleWithoutStarts()) : load;
+        for (int rest = 0; rest < RESTS && load.isOverload(); rest++) {
+            load = load.withIdle(idleWithoutStarts());
+        }
+        return load;
     }
 
     /**
