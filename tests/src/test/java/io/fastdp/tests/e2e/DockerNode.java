@@ -25,7 +25,7 @@ final class DockerNode {
             echo booted
             while :; do sleep 3600 & wait; done
             """;
-    private static final String IMAGE = """
+    static final String IMAGE = """
             mkdir -p image/bin image/www && cp "$(command -v busybox)" image/bin/ && echo hello >image/www/index.html
             for each in sh sleep ping nslookup wget httpd ip nc; do ln -s busybox image/bin/$each; done
             tar -C image -c . | docker import - box

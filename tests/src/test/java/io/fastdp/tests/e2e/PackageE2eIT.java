@@ -73,7 +73,7 @@ class PackageE2eIT {
         return node.run("bash", "-c", script).orFail().output().lines().toList();
     }
 
-    private static String file() throws IOException {
+    static String file() throws IOException {
         Path packages = Environment.installation().resolveSibling("target/package");
         try (Stream<Path> files = Files.list(packages)) {
             return files.map(Path::toString)
