@@ -19,6 +19,7 @@ import io.fastdp.controller.doctor.FindingsAnswerer;
 import io.fastdp.controller.http.DoctorPages;
 import io.fastdp.controller.http.HttpApi;
 import io.fastdp.controller.log.LogOutput;
+import io.fastdp.controller.lookup.LookupAnswerer;
 import io.fastdp.controller.names.StandbyForwarder;
 import io.fastdp.controller.questions.Answerer;
 import io.fastdp.controller.questions.Questions;
@@ -261,14 +262,19 @@ public final class Controller {
         TestRun tests =
                 parts.add(new TestRun(agent.attachments(), () -> outside(board.status()), questions::isReached));
         questions.answer(TestRun.KIND, Answerer.Access.MEMBERS, tests);
+        Optional<Path> docker = config.docker().map(DockerOptions::api);
+        questions.answer(
+                LookupAnswerer.KIND,
+                Answerer.Access.MEMBERS,
+                new LookupAnswerer(parts(config).bridge(), docker));
         questions.answer(
                 TraceWitness.KIND,
                 Answerer.Access.MEMBERS,
-                new TraceWitness(parts(config), config.mesh().port()));
+                new TraceWitness(parts(config), config.mesh().port(), docker));
         questions.answer(
                 CaptureWitness.KIND,
                 Answerer.Access.WITH_PASSWORD,
-                new CaptureWitness(parts(config), "fastdp " + ProgramVersion.text()));
+                new CaptureWitness(parts(config), "fastdp " + ProgramVersion.text(), docker));
         questions.answer(
                 BundleAnswerer.KIND,
                 Answerer.Access.WITH_PASSWORD,
