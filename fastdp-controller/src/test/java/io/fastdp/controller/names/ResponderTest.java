@@ -192,9 +192,9 @@ class ResponderTest {
     @Test
     void restartedAgentWaitsForTheNamesOfPeers() throws Exception {
         isLoading = true;
+        assertThat(ask("example.org", A)).isEqualTo("NXDomain");
 
         CompletableFuture<byte[]> reply = send(Queries.of("web.weave.local", A));
-        assertThat(ask("example.org", A)).isEqualTo("NXDomain");
         add("web", "c1", "10.32.0.1");
 
         assertThat(Queries.text(reply.get())).isEqualTo("NoError 10.32.0.1");
