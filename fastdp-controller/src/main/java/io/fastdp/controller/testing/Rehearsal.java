@@ -227,10 +227,14 @@ public final class Rehearsal {
     /** A pod of the first sends, and the second comes to know of it. */
     private boolean awaitEndpoint() {
         MacAddress pod = MacAddress.parse("0a:58:0a:20:00:02");
+        MadeUpNode first = actors.get(0).node();
         MadeUpNode second = actors.get(1).node();
         long deadline = System.nanoTime() + PATIENCE_NANOS;
-        actors.get(0).node().podSends(pod);
+        first.podSends(pod);
         while (!second.hasFlow(pod.toString()) && System.nanoTime() < deadline) {
+            // A late second dial may have replaced the connection, and the new one needs its heartbeats.
+            first.deliverTo(second);
+            second.deliverTo(first);
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         return second.hasFlow(pod.toString());
