@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Also serves the agent's metrics on the port of Weave Net's policy controller, where monitoring may expect them. That
- * controller exits if the port is taken, so it has precedence. Confined to one thread.
+ * controller exits if the port is taken, so it has precedence. A port that any other program had first is not retried, since the
+ * agent would take it while that program restarts. Confined to one thread.
  */
 final class ControllerPort implements Closeable {
     static final int PORT = 6781;
@@ -30,6 +31,7 @@ final class ControllerPort implements Closeable {
     private Optional<Closeable> served = Optional.empty();
     private final Retry retry = new Retry(Duration.ofSeconds(30), Duration.ofMinutes(5));
     private String trouble = "";
+    private boolean wasTaken;
 
     ControllerPort(PolicyHost host, LongSupplier nanoClock) {
         this.host = host;
@@ -38,12 +40,13 @@ final class ControllerPort implements Closeable {
     }
 
     /**
-     * Opens the port, as soon as it is free, or closes it.
+     * Opens or closes the port.
      *
      * @param isInCharge whether this agent enforces policies
      * @param isIdle whether the cluster has no policies
+     * @param hadController whether Weave Net's policy controller has run on this node
      */
-    void look(boolean isInCharge, boolean isIdle) {
+    void look(boolean isInCharge, boolean isIdle, boolean hadController) {
         if (!isInCharge && !isIdle) {
             close();
             trouble = "";
@@ -52,6 +55,7 @@ final class ControllerPort implements Closeable {
         }
         long now = nanoClock.getAsLong();
         if (served.isPresent()
+                || (wasTaken && !hadController)
                 || (!isInCharge && now - begun < COURTESY)
                 || (!trouble.isEmpty() && (!isInCharge || !retry.isDue(now)))) {
             return;
@@ -61,6 +65,7 @@ final class ControllerPort implements Closeable {
             served = Optional.of(host.serveMetrics(PORT));
             trouble = "";
         } catch (IOException e) {
+            wasTaken = true;
             String why = String.valueOf(e.getMessage());
             if (!trouble.equals(why)) {
                 trouble = why;

@@ -323,6 +323,7 @@ final class Enforcer implements Admissions.Judge, Closeable {
             return Phase.WAITING;
         }
         if (takeover.other().isPresent()) {
+            knowsController = Optional.of(true);
             state.compile(); // discards the list of changes
             if (takeover.lead(Takeover.Lead.TO_OTHER)) {
                 withdraw();
@@ -375,6 +376,11 @@ final class Enforcer implements Admissions.Judge, Closeable {
     /** Whether this agent enforces policies, rather than another controller. */
     boolean isInCharge() {
         return phase == Phase.ENFORCING;
+    }
+
+    /** Whether another controller has run on this node, as its pod or its chains showed. */
+    boolean hadController() {
+        return knowsController.orElse(false);
     }
 
     /** Whether the cluster has no policies. */

@@ -94,7 +94,7 @@ final class PolicyLoop implements Runnable {
             lookDue = now + LOOK;
             enforcer.look();
             blocked.look(enforcer.isInCharge(), enforcer::whyBlocked);
-            port.look(enforcer.isInCharge(), enforcer.isIdle());
+            port.look(enforcer.isInCharge(), enforcer.isIdle(), enforcer.hadController());
         }
         if (now - countDue >= 0) {
             countDue = now + COUNT;
