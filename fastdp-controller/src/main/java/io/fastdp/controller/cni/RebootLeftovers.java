@@ -2,6 +2,7 @@ package io.fastdp.controller.cni;
 
 import io.fastdp.controller.bridge.Attachment;
 import io.fastdp.controller.bridge.Attachments;
+import io.fastdp.controller.state.BootId;
 import io.fastdp.controller.threads.Threads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -23,7 +24,6 @@ public final class RebootLeftovers implements Closeable {
     /** After this time a runtime has restarted its containers. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final Logger LOG = LoggerFactory.getLogger(RebootLeftovers.class);
 
     private final Attachments network;
@@ -50,16 +50,16 @@ public final class RebootLeftovers implements Closeable {
 
     static RebootLeftovers start(Attachments network, String dbPrefix, Duration patience) {
         Path note = Path.of(dbPrefix + "boot-id");
-        String boot = "";
+        String boot = BootId.read();
         String before = "";
         try {
-            boot = Files.readString(BOOT_ID).strip();
+
             before = Files.exists(note) ? Files.readString(note).strip() : "";
         } catch (IOException e) {
             LOG.debug("Whether this host was started anew is not known: {}", e.toString());
         }
         RebootLeftovers leftovers = new RebootLeftovers(network, note, boot, patience);
-        if (before.isEmpty()) {
+        if (before.isEmpty() || boot.isEmpty()) {
             leftovers.takeNote();
         } else if (!before.equals(boot)) {
             leftovers.thread.start();
