@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * table still chooses the interface of a new connection. Confined to one thread, which is inside the namespace.
  */
 final class MultiHoming {
-    /** Shortly before the main table, so that rules of other programs come first. */
-    private static final int PRIORITY = 32_000;
+    /** Just before the main table, so that rules of other programs come first. */
+    private static final int PRIORITY = 32_765;
 
     /** An interface's table is this plus its index. */
     private static final int FIRST_TABLE = 1_000_000;
