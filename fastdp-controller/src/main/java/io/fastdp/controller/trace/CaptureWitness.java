@@ -45,11 +45,6 @@ public final class CaptureWitness implements Answerer {
         this.program = program;
     }
 
-    /** One that knows no names of Docker. */
-    public CaptureWitness(HostParts parts, String program) {
-        this(parts, program, Optional.empty());
-    }
-
     /** What to ask. */
     public static Map<String, Object> arguments(List<String> ends, int protocol, int port, Limits limits) {
         Map<String, Object> fields = new LinkedHashMap<>();

@@ -56,11 +56,6 @@ public final class TraceWitness implements Answerer {
         this.meshPort = meshPort;
     }
 
-    /** One that knows no names of Docker. */
-    public TraceWitness(HostParts parts, int meshPort) {
-        this(parts, meshPort, Optional.empty());
-    }
-
     /** What the node of the source asks. */
     static Map<String, Object> arguments(Facts facts, ProbePacket probe, Duration patience) {
         Map<String, Object> fields = new LinkedHashMap<>();

@@ -7,10 +7,12 @@ import io.fastdp.kubernetes.api.Json;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TraceWitnessTest {
-    private final TraceWitness witness = new TraceWitness(new HostParts("weave", "datapath", "/weave"), 6783);
+    private final TraceWitness witness =
+            new TraceWitness(new HostParts("weave", "datapath", "/weave"), 6783, Optional.empty());
     private final Map<String, Object> question = new HashMap<>(Map.of(
             "source", "10.32.0.1",
             "destination", "10.32.0.2",
