@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /**
  * The container that an argument of {@code attach} or {@code detach} names. Immutable.
  *
- * @param id Docker's, if the container is one of Docker
+ * @param id that Docker or a container runtime gave it; absent if the namespace itself was named
  * @param identifiers of its existing interfaces, by their names; none if the namespace itself was named
  */
 record NamedContainer(NamespaceRef namespace, Optional<String> id, Map<String, String> identifiers) {
@@ -57,6 +57,15 @@ record NamedContainer(NamespaceRef namespace, Optional<String> id, Map<String, S
                     + directory.notes());
         }
         return ofNamespace(text);
+    }
+
+    /**
+     * The identifier that an interface has. For a new one it is absent, unless another interface has the container's plain id,
+     * as {@code eth0} of a pod does: the same identifier would get the same address.
+     */
+    Optional<String> identifier(String interfaceName) {
+        return Optional.ofNullable(identifiers.get(interfaceName))
+                .or(() -> id.filter(identifiers::containsValue).map(plain -> plain + ":" + interfaceName));
     }
 
     private static boolean isNamespace(String text) {

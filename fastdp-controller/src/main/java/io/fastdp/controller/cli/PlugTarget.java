@@ -70,7 +70,7 @@ sealed interface PlugTarget {
      * @param interfaceName of the interface inside
      * @param container id given by the user, if any
      * @param multicast whether it gets a route to all groups
-     * @param saved the identifier that the interface has already
+     * @param saved the identifier, if the interfaces that the container has decide it
      */
     record Inside(
             NamespaceRef namespace,
@@ -103,7 +103,7 @@ sealed interface PlugTarget {
                     interfaceName,
                     id.or(found::id),
                     !read.has("--no-multicast-route"),
-                    Optional.ofNullable(found.identifiers().get(interfaceName)).filter(any -> id.isEmpty()));
+                    found.identifier(interfaceName).filter(any -> id.isEmpty()));
         }
 
         private static boolean isAddress(String text) {

@@ -72,18 +72,17 @@ class ContainerNamesE2eIT {
                     .startsWith("shop/web-0 (" + web.address() + ") to shop/db-0 (" + db.address() + ")");
             assertThat(node.fastdp("trace", "db-0", "shop/web-0").errors()).contains("db-0 runs on node02");
 
-            String second = node.fastdp("attach", "net:10.36.5.0/24", "shop/web-0", "--ifname", "net1")
-                    .orFail()
-                    .output()
-                    .strip();
+            String second =
+                    node.fastdp("attach", "shop/web-0").orFail().output().strip();
+            assertThat(second).isNotEqualTo(web.address());
             for (String source : List.of("web-0", second)) {
                 assertThat(node.fastdp("trace", source, "db-0", "--json").output())
                         .containsPattern("\"agrees\": ?true");
             }
-            assertThat(node.fastdp("detach", "web-0", "--ifname", "net1")
-                            .orFail()
-                            .output())
-                    .contains(second);
+            assertThat(node.fastdp("detach", "shop/web-0").orFail().output()).contains(second);
+            assertThat(cluster.agent().addresses())
+                    .contains(web.address() + "/")
+                    .doesNotContain(second + "/");
         }
     }
 }
