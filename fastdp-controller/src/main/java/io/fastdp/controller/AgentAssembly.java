@@ -205,6 +205,7 @@ final class AgentAssembly {
             keeper.forget();
             programmer.later(FAREWELL, "farewell", () -> ending.accept(Controller.Ending.WANTED));
         });
+        ReservationRelease.install(running.questions(), running.attachments());
         start(forwarder, host, adopted);
         keepUp(forwarder, host, ports);
         return running;

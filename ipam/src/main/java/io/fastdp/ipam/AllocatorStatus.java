@@ -1,7 +1,9 @@
 package io.fastdp.ipam;
 
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Span;
 import io.fastdp.mesh.peer.PeerName;
+import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +45,13 @@ public record AllocatorStatus(
         return works ? Optional.empty() : Optional.of(summary);
     }
 
+    /** The range of the ring that contains an address; empty without a ring, or outside the universe. */
+    public Optional<Entry> entryOf(Inet4Address address) {
+        return entries.stream()
+                .filter(entry -> entry.span().contains(Span.of(new Cidr(address, 32))))
+                .findFirst();
+    }
+
     /**
      * The election.
      *
@@ -62,7 +71,13 @@ public record AllocatorStatus(
      * @param known whether the mesh reaches the owner; we do reach ourselves
      * @param version the version of the entry, raised by each change
      */
-    public record Entry(String token, long size, PeerName peer, String nickName, boolean known, long version) {}
+    public record Entry(String token, long size, PeerName peer, String nickName, boolean known, long version) {
+        /** Its addresses. */
+        public Span span() {
+            long first = Span.of(Cidr.parse(token + "/32")).start();
+            return new Span(first, first + size);
+        }
+    }
 
     /**
      * A claim that waits.

@@ -39,6 +39,7 @@ public final class Attachments {
     private final Executor later;
     private final Optional<Ipv6Range> ipv6;
     private volatile Admission admission = port -> CompletableFuture.completedFuture(null);
+    private volatile Function<Inet4Address, CompletionStage<?>> releaseReservation = CompletableFuture::completedFuture;
 
     /** Lets a new container begin. */
     public interface Admission {
@@ -81,7 +82,7 @@ public final class Attachments {
         this.later = later;
     }
 
-    /** The identifier under which an address is kept from containers. This host may still {@linkplain #expose take} it. */
+    /** The identifier under which an address is kept from containers. Any host may still {@linkplain #expose expose} it. */
     public static String reservationOf(Inet4Address address) {
         return "docker-reserved:" + address.getHostAddress();
     }
@@ -114,6 +115,11 @@ public final class Attachments {
     /** From now on new containers wait for this. */
     public void admitBy(Admission next) {
         admission = next;
+    }
+
+    /** Sets how the {@linkplain #reservationOf reservation} of an address ends before the address is exposed. */
+    public void releaseReservationsBy(Function<Inet4Address, CompletionStage<?>> release) {
+        releaseReservation = release;
     }
 
     /** Attaches a container. */
@@ -153,11 +159,8 @@ public final class Attachments {
     }
 
     private CompletionStage<?> unreserve(WantedAddress wanted) {
-        return wanted instanceof WantedAddress.Fixed fixed && allocator.isPresent()
-                ? allocator
-                        .get()
-                        .ask(n -> new AllocatorEvent.Delete(
-                                n, reservationOf(fixed.address().address())))
+        return wanted instanceof WantedAddress.Fixed fixed
+                ? releaseReservation.apply(fixed.address().address())
                 : CompletableFuture.completedFuture(null);
     }
 

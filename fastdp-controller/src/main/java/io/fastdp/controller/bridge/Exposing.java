@@ -127,10 +127,7 @@ public final class Exposing implements AutoCloseable {
     public static List<Cidr> owned(AllocatorStatus status, PeerName self) {
         List<Span> spans = status.entries().stream()
                 .filter(entry -> entry.peer().equals(self))
-                .map(entry -> {
-                    Span first = Span.of(Cidr.parse(entry.token() + "/32"));
-                    return new Span(first.start(), first.start() + entry.size());
-                })
+                .map(AllocatorStatus.Entry::span)
                 .toList();
         return Spans.join(spans).stream().flatMap(span -> span.cidrs().stream()).toList();
     }

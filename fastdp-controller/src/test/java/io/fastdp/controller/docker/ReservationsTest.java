@@ -3,7 +3,6 @@ package io.fastdp.controller.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.bridge.FakeBridge;
-import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.ipam.address.Cidr;
 import java.util.List;
 import java.util.Map;
@@ -62,15 +61,5 @@ class ReservationsTest {
 
         reservations.release(GATEWAY.address());
         assertThat(bridge.held).isEmpty();
-    }
-
-    @Test
-    void hostMayTakeTheGateway() {
-        reservations.add(GATEWAY);
-
-        assertThat(bridge.attachments()
-                        .expose(List.of(new WantedAddress.Fixed(GATEWAY, true)), true)
-                        .answer())
-                .isCompletedWithValue(List.of(GATEWAY));
     }
 }

@@ -128,6 +128,25 @@ class DockerE2eIT {
     }
 
     @Test
+    void anyHostMayExposeTheGateway() {
+        for (DockerNode gateway : List.of(one, two)) {
+            one.docker(CREATE + "--subnet 10.37.0.0/24 --gateway 10.37.0.1 routed");
+            Await.until(
+                    "the reservation",
+                    Lab.COMMAND_LIMIT,
+                    one::logs,
+                    () -> one.agent().addresses().contains("docker-reserved:10.37.0.1"));
+
+            gateway.node().fastdp("expose", "10.37.0.1/24").orFail();
+
+            assertThat(gateway.agent().addresses()).contains("10.37.0.1/24");
+            assertThat(one.agent().addresses()).doesNotContain("docker-reserved:10.37.0.1");
+            gateway.node().fastdp("hide", "10.37.0.1/24").orFail();
+            one.docker("network rm routed");
+        }
+    }
+
+    @Test
     void noHostHandsOutTheGateway() {
         String network = CREATE + "--subnet 10.35.0.0/29 --ip-range 10.35.0.0/30 --gateway 10.35.0.1 small";
         one.docker(network);
