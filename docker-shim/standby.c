@@ -41,6 +41,7 @@ static void start_forwarder(void)
     pid_t child = fork();
     if (child == 0) {
         setpgid(0, 0);
+        prctl(PR_SET_NAME, "fastdp-standby");
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         close_inherited();
         forwarder_run(&settings);

@@ -109,15 +109,10 @@ public final class Controller {
     }
 
     /**
-     * Runs the agent in the foreground.
+     * Runs the agent in the foreground, with a companion beside it.
      *
      * @return exit status of a run that failed; one that is ended by SIGTERM or SIGINT ends the process itself, with 0
      */
-    public static int run(LaunchConfig config) {
-        return run(config, Companion.NONE);
-    }
-
-    /** The same, with something beside it. */
     public static int run(LaunchConfig config, Companion companion) {
         return new Controller(config, NetlinkKernel.host(), companion, () -> {}).run();
     }

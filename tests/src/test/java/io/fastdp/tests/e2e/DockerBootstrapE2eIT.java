@@ -3,6 +3,7 @@ package io.fastdp.tests.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +39,27 @@ class DockerBootstrapE2eIT {
                     .contains("stopped the service fastdp-docker");
             assertThat(host.shell("ls /run/docker/plugins /etc/systemd/system").output())
                     .doesNotContain("fastdp");
+        }
+    }
+
+    @Test
+    void weaveLaunchReplacesThePluginOfAnotherVersion() throws IOException {
+        try (Lab lab = Lab.open()) {
+            DockerNode host = new DockerNode(lab.node(1), List.of(lab.node(1)));
+            host.agent().awaitReady();
+            host.killAgent();
+            Path plugin = Environment.installation().resolve("bin/fastdp-docker");
+            host.shell("kill $(pidof fastdp-docker); while pidof fastdp-docker; do sleep 0.1; done; cp " + plugin
+                            + " /run/; /run/fastdp-docker")
+                    .orFail();
+
+            host.shell("weave launch " + String.join(" ", Agent.flags(host.node())))
+                    .orFail();
+
+            assertThat(host.shell("for each in $(pidof fastdp-docker); do readlink /proc/$each/exe || :; done")
+                            .output()
+                            .lines())
+                    .containsOnly(plugin.toString());
         }
     }
 }

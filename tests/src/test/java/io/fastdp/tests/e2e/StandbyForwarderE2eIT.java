@@ -58,7 +58,7 @@ class StandbyForwarderE2eIT {
             host.await("docker exec alpine lookup www.example", OUTSIDE);
 
             host.killAgent();
-            host.await(OWNER, "fastdp-docker");
+            host.await(OWNER, "fastdp-standby");
 
             assertThat(host.docker("exec alpine lookup www.example")).isEqualTo(OUTSIDE);
             assertThat(host.shell(DIG + "+tcp www.example").output()).contains(OUTSIDE);
@@ -69,7 +69,7 @@ class StandbyForwarderE2eIT {
 
             host.startAgent();
             host.await("docker exec alpine lookup printer.weave.local", INSIDE);
-            assertThat(host.shell(OWNER).output()).contains("java").doesNotContain("fastdp-docker");
+            assertThat(host.shell(OWNER).output()).contains("java").doesNotContain("fastdp-standby");
 
             anAgentWithoutNameServerFreesThePort(host);
         }
@@ -100,7 +100,7 @@ class StandbyForwarderE2eIT {
 
     private static void anAgentWithoutNameServerFreesThePort(DockerNode host) {
         host.killAgent();
-        host.await(OWNER, "fastdp-docker");
+        host.await(OWNER, "fastdp-standby");
 
         host.shell("fastdp launch " + String.join(" ", Agent.flags(host.node())) + " --no-dns >/dev/null 2>&1 &")
                 .orFail();

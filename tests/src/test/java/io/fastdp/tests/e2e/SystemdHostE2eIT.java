@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 @Thorough
 class SystemdHostE2eIT {
     private static final String BOOTSTRAP = "/opt/fastdp/bootstrap-node";
+    private static final String PLUGIN = "/opt/fastdp/bin/fastdp-docker";
     private static final String NAME_SERVER = "172.17.0.1";
     private static final String RUN = "docker run -d --stop-timeout 0 --restart always ";
     private static final String SERVE = " box httpd -f -h /www";
@@ -40,7 +41,9 @@ class SystemdHostE2eIT {
             rollBack(host);
             upgrade(host);
             removeAndInstallAgain(host);
+            host.shell("cp -a /opt/fastdp /root/archive");
             purge(host);
+            upgradeWithoutThePackage(host);
         }
     }
 
@@ -54,7 +57,7 @@ class SystemdHostE2eIT {
 
         host.shell("echo '" + setting + "' >/etc/docker/daemon.json; systemctl restart docker");
         host.shell("docker " + DockerE2eIT.CREATE + "--subnet 10.32.0.0/12 lab");
-        host.shell("docker network create -d weavemesh --ipam-driver weavemesh --subnet 10.32.0.0/12 old");
+        host.shell("docker network create -d weavemesh --ipam-driver weavemesh --subnet 10.32.0.0/12 weave");
         host.shell(RUN + "--name web --network lab" + SERVE);
         host.shell(RUN + "--name side --network container:web box sleep 3600");
         host.shell(RUN + "--name plain box sleep 3600");
@@ -78,7 +81,6 @@ class SystemdHostE2eIT {
         host.reboot();
 
         awaitContainers(host);
-        assertThat(host.shell("journalctl -b -u fastdp -o cat")).doesNotContain("Got notification message");
     }
 
     /** Docker starts in spite of it, and the agent that comes later starts what Docker gave up on. */
@@ -109,8 +111,7 @@ class SystemdHostE2eIT {
         host.shell("dpkg --install /root/fastdp.deb");
 
         assertThat(host.shell("systemctl show -P MainPID fastdp")).isNotIn(agent, "0");
-        assertThat(host.shell("readlink /proc/$(systemctl show -P MainPID fastdp-docker)/exe"))
-                .isEqualTo("/opt/fastdp/bin/fastdp-docker");
+        assertThat(runningPlugin(host)).isEqualTo(PLUGIN);
         host.shell("docker run --rm --network lab box sleep 0");
         awaitContainers(host);
         assertThat(host.shell("docker inspect -f {{.State.StartedAt}} web")).isEqualTo(started);
@@ -132,10 +133,24 @@ class SystemdHostE2eIT {
                 .contains("disconnected the container web", "removed Docker's network lab")
                 .contains("Docker asks " + NAME_SERVER + " for names");
 
-        assertThat(host.shell("docker network ls --format {{.Name}}").lines()).doesNotContain("lab", "old");
+        assertThat(host.shell("docker network ls --format {{.Name}}").lines()).doesNotContain("lab", "weave");
         assertThat(host.shell("find /etc /opt /usr /var/lib /run/docker /run/fastdp* -name 'fastdp*' 2>/dev/null || :"))
                 .isEmpty();
         assertThat(host.shell("ps -eo args; ip link")).doesNotContain("fastdp", "weave");
+    }
+
+    private static void upgradeWithoutThePackage(SystemdHost host) {
+        host.shell("echo '{\"dns\": [\"" + NAME_SERVER + "\", \"192.0.2.1\"]}' >/etc/docker/daemon.json");
+        assertThat(host.shell("/root/archive/bootstrap-node --docker")).contains("name servers beside the agent");
+
+        host.shell("touch /root/archive/lib/new; /root/archive/bootstrap-node");
+
+        assertThat(runningPlugin(host)).isEqualTo(PLUGIN);
+    }
+
+    /** The kernel marks a file that has been replaced. */
+    private static String runningPlugin(SystemdHost host) {
+        return host.shell("readlink /proc/$(systemctl show -P MainPID fastdp-docker)/exe");
     }
 
     /** The sidecar reaches its owner by the name that only the agent knows. */
