@@ -8,6 +8,7 @@ import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.lookup.Directory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,11 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * {@code fastdp attach} and {@code fastdp expose}: one request, which the agent does whole or not at all. Stateless.
+ * {@code fastdp attach} and {@code fastdp expose}: one request, which the agent does whole or not at all. Used for one command line.
  */
 final class AttachCommand extends PlugCommand {
-    AttachCommand(AgentClient agent, ContainerNames names, Console console) {
-        super(agent, names, console);
+    AttachCommand(AgentClient agent, Directory directory, Console console) {
+        super(agent, directory, console);
     }
 
     int run(List<String> arguments) throws UsageException, IOException {
@@ -35,7 +36,7 @@ final class AttachCommand extends PlugCommand {
         }
         Optional<Duration> limit = Patience.limit(read.option("--timeout"));
         return guarded(() -> {
-            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.ATTACH, names);
+            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.ATTACH, directory);
             return attach(target, wanted(read.words().subList(0, read.words().size() - 1)), limit);
         });
     }

@@ -5,6 +5,7 @@ import io.fastdp.controller.cli.AgentClient.Reply;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
+import io.fastdp.controller.lookup.Directory;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,17 +13,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** {@code fastdp detach}: unplugs each address first and gives it back then. Stateless. */
+/** {@code fastdp detach}: unplugs each address first and gives it back then. Used for one command line. */
 final class DetachCommand extends PlugCommand {
-    DetachCommand(AgentClient agent, ContainerNames names, Console console) {
-        super(agent, names, console);
+    DetachCommand(AgentClient agent, Directory directory, Console console) {
+        super(agent, directory, console);
     }
 
     int run(List<String> arguments) throws UsageException, IOException {
         Arguments read =
                 Arguments.parse(arguments, Set.of("--ifname", "--id", "--weave-bridge"), Set.of(), AttachUsage.DETACH);
         return guarded(() -> {
-            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.DETACH, names);
+            PlugTarget target = PlugTarget.Inside.of(read, AttachUsage.DETACH, directory);
             return detach(target, read.words().subList(0, read.words().size() - 1));
         });
     }

@@ -128,10 +128,10 @@ public final class Main {
             case "report" -> agent().report(arguments);
             case "connect" -> agent().connect(arguments);
             case "forget" -> agent().forget(arguments);
-            case "attach" -> new AttachCommand(client(), names(), console).run(arguments);
-            case "detach" -> new DetachCommand(client(), names(), console).run(arguments);
-            case "expose" -> new AttachCommand(client(), names(), console).expose(arguments);
-            case "hide" -> new DetachCommand(client(), names(), console).hide(arguments);
+            case "attach" -> new AttachCommand(client(), names().ofNode(), console).run(arguments);
+            case "detach" -> new DetachCommand(client(), names().ofNode(), console).run(arguments);
+            case "expose" -> new AttachCommand(client(), names().ofNode(), console).expose(arguments);
+            case "hide" -> new DetachCommand(client(), names().ofNode(), console).hide(arguments);
             case "attach-bridge" -> new JoinCommand(client(), console).attach(arguments, environment);
             case "detach-bridge" -> new JoinCommand(client(), console).detach(arguments, environment);
             case "dns-add", "dns-remove", "dns-lookup", "dns-args" ->

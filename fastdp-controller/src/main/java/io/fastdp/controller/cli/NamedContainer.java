@@ -51,7 +51,7 @@ record NamedContainer(NamespaceRef namespace, Optional<String> id, Map<String, S
         if (ofDocker.isPresent()) {
             return of(ofDocker.get(), devices);
         }
-        if (directory.docker().failure().isPresent() || text.contains("/")) {
+        if (text.contains("/")) {
             throw new IOException("\"" + text
                     + "\" is no container or pod of this node, no absolute path, and no name of 'ip netns list'"
                     + directory.notes());

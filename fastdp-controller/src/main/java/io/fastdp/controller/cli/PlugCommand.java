@@ -2,18 +2,19 @@ package io.fastdp.controller.cli;
 
 import io.fastdp.controller.cli.terminal.Console;
 import io.fastdp.controller.cli.terminal.UsageException;
+import io.fastdp.controller.lookup.Directory;
 import java.io.IOException;
 
-/** What {@code fastdp attach} and {@code fastdp detach} have in common. Stateless. */
+/** What {@code fastdp attach} and {@code fastdp detach} have in common. Used for one command line. */
 abstract class PlugCommand {
     final AgentClient agent;
     final AddressClient addresses;
-    final ContainerNames names;
+    final Directory directory;
     final Console console;
     final Answers answers;
 
-    PlugCommand(AgentClient agent, ContainerNames names, Console console) {
-        this.names = names;
+    PlugCommand(AgentClient agent, Directory directory, Console console) {
+        this.directory = directory;
         this.agent = agent;
         this.addresses = new AddressClient(agent, console);
         this.console = console;
@@ -28,7 +29,13 @@ abstract class PlugCommand {
     /** Says in one line what is wrong with the words, or that the wait for an address was too long. */
     int guarded(Work work) throws UsageException, IOException {
         try {
-            return work.run();
+            int status = work.run();
+            directory
+                    .docker()
+                    .failure()
+                    .filter(any -> status != Console.OK)
+                    .ifPresent(why -> console.err().println("fastdp: " + why));
+            return status;
         } catch (IllegalArgumentException e) {
             return console.failed(String.valueOf(e.getMessage()));
         } catch (NoAnswerException e) {

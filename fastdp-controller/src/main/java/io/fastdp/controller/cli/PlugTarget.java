@@ -7,6 +7,7 @@ import io.fastdp.controller.bridge.WantedAddress;
 import io.fastdp.controller.cli.AgentClient.Reply;
 import io.fastdp.controller.cli.terminal.Arguments;
 import io.fastdp.controller.cli.terminal.UsageException;
+import io.fastdp.controller.lookup.Directory;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -88,7 +89,7 @@ sealed interface PlugTarget {
          * @throws IllegalArgumentException with one line if it names no namespace, or the id is none
          * @throws IOException with one line if it names several containers, or one that does not run here
          */
-        static PlugTarget of(Arguments read, String usage, ContainerNames names) throws UsageException, IOException {
+        static PlugTarget of(Arguments read, String usage, Directory directory) throws UsageException, IOException {
             List<String> words = read.words();
             String last = words.isEmpty() ? "" : words.get(words.size() - 1);
             if (last.isEmpty() || (words.size() == 1 && isAddress(last))) {
@@ -97,7 +98,7 @@ sealed interface PlugTarget {
             String interfaceName = read.option("--ifname").orElse(InterfaceRequest.DEFAULT_INTERFACE);
             Optional<String> id = read.option("--id").map(IpCommand::checked);
             NamedContainer found =
-                    NamedContainer.find(last, read.option("--weave-bridge").orElse("weave"), names.ofNode());
+                    NamedContainer.find(last, read.option("--weave-bridge").orElse("weave"), directory);
             return new Inside(
                     found.namespace(),
                     interfaceName,

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * {@code fastdp ps}: who has which addresses, as the agent recorded it, and with which MAC, as the kernel has it; then what is
- * plugged in and not recorded. Stateless.
+ * plugged in and not recorded. Used for one command line.
  */
 final class PsCommand {
     static final String USAGE = """

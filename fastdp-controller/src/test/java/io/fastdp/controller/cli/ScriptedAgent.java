@@ -69,7 +69,9 @@ final class ScriptedAgent implements AutoCloseable {
 
     /** Runs a command line against it; answers the exit status. */
     int run(String line) {
-        return new Main(Map.of("WEAVE_HTTP_ADDR", "127.0.0.1:" + server.getLocalPort()), console())
+        return new Main(
+                        Map.of("WEAVE_HTTP_ADDR", "127.0.0.1:" + server.getLocalPort(), "DOCKER_HOST", "none"),
+                        console())
                 .run(List.of(line.split(" ")));
     }
 

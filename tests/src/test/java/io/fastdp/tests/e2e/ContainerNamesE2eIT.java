@@ -43,6 +43,9 @@ class ContainerNamesE2eIT {
             assertThat(output(one, "detach $(docker ps -qf name=plain)")).contains(address);
             assertThat(one.agent().addresses()).doesNotContain(address + "/");
             assertThat(one.shell("fastdp attach there").errors()).contains("there runs on another node");
+            one.run("asking", "-e WEAVE_CIDR=10.32.9.9/12");
+            one.await("fastdp ps --names asking", "10.32.9.9/12");
+            assertThat(output(one, "detach asking")).contains("10.32.9.9");
             one.docker("stop plain");
             assertThat(one.shell("fastdp attach plain").errors()).contains("container plain does not run");
         }
