@@ -251,8 +251,23 @@ final class Containers {
         var unused = thread.schedule(() -> release(id), KEPT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Docker has removed it. Also releases the addresses that {@code fastdp attach} assigned under its id. */
+    void destroyed(String id) {
+        ended(id);
+        release(id);
+        network.addresses().ifPresent(addresses -> {
+            var unused = addresses
+                    .allAddresses()
+                    .thenAccept(all -> all.keySet().stream()
+                            .filter(holder -> holder.equals(id) || holder.startsWith(id + ":"))
+                            .forEach(holder -> {
+                                var unusedReply = addresses.ask(n -> new AllocatorEvent.Delete(n, holder));
+                            }));
+        });
+    }
+
     /** Gives back the addresses that it asked for, unless it runs. */
-    void release(String id) {
+    private void release(String id) {
         if (!running.containsKey(id)) {
             network.addresses().ifPresent(addresses -> {
                 var unused = addresses.ask(n -> new AllocatorEvent.Delete(n, ASKED + id));

@@ -217,10 +217,7 @@ public final class DockerHost implements Closeable {
         switch (action) {
             case "die" -> containers.ended(id);
             case "disconnect" -> containers.disconnected(id, Json.text(actor, "ID"));
-            case "destroy" -> {
-                containers.ended(id);
-                containers.release(id);
-            }
+            case "destroy" -> containers.destroyed(id);
             default -> containers.read(id);
         }
     }

@@ -46,8 +46,16 @@ class ContainerNamesE2eIT {
             one.run("asking", "-e WEAVE_CIDR=10.32.9.9/12");
             one.await("fastdp ps --names asking", "10.32.9.9/12");
             assertThat(output(one, "detach asking")).contains("10.32.9.9");
+            String kept = output(one, "attach plain").strip();
             one.docker("stop plain");
             assertThat(one.shell("fastdp attach plain").errors()).contains("container plain does not run");
+            assertThat(one.agent().addresses()).contains(kept + "/");
+            one.docker("rm plain");
+            Await.until(
+                    "release of " + kept,
+                    Lab.COMMAND_LIMIT,
+                    one::logs,
+                    () -> !one.agent().addresses().contains(kept + "/"));
         }
     }
 
