@@ -17,9 +17,11 @@ import io.fastdp.kubernetes.api.ApiException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * {@link #callsAreAnsweredAsBefore} in a build of that release with {@code -Dfastdp.released=ITS_NAME}.
  */
 class LastReleaseTest {
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
     private enum Release {
         COMMIT_71D7803("", false, "state.json", "ipam.journal", "exposed"),
@@ -72,7 +75,7 @@ class LastReleaseTest {
             agents.start(1);
             agents.awaitConnection();
             for (RecordedAnswer before : RecordedAnswer.read(Files.readString(recording))) {
-                RecordedAnswer now = RecordedAnswer.of(before.call(), agents.answer(before.call()));
+                RecordedAnswer now = answerLike(before, agents);
                 answers.append(now);
                 all.assertThat(now.outcome()).as(before.call()).isEqualTo(before.outcome());
                 all.assertThat(before.missingIn(now))
@@ -87,6 +90,19 @@ class LastReleaseTest {
         Files.writeString(recording, answers);
         for (String file : release.files) {
             Files.copy(folder.resolve("node1-" + file), release.folder.resolve(file), REPLACE_EXISTING);
+        }
+    }
+
+    /** Pages show a snapshot that is published a moment after a change was answered, so calls that only read are repeated. */
+    private static RecordedAnswer answerLike(RecordedAnswer before, MadeUpPair agents) throws IOException {
+        boolean reads = before.call().matches("(GET|fastdp status|fastdp report)\\b.*");
+        long deadline = System.nanoTime() + SNAPSHOT_TIMEOUT.toNanos();
+        while (true) {
+            RecordedAnswer now = RecordedAnswer.of(before.call(), agents.answer(before.call()));
+            if (!reads || before.missingIn(now).isEmpty() || System.nanoTime() - deadline > 0) {
+                return now;
+            }
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
 

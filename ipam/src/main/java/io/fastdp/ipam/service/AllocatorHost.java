@@ -204,7 +204,8 @@ public final class AllocatorHost implements AddressControl, AutoCloseable {
 
     private void renewStatus() {
         long begin = System.nanoTime();
-        if (statusCost > 0 && begin - statusAt < STATUS_SHARE * statusCost) {
+        // The first status is slow only because it loads classes. It must not delay the news that there is a ring.
+        if (!status.entries().isEmpty() && begin - statusAt < STATUS_SHARE * statusCost) {
             return;
         }
         statusIsOld = false;
