@@ -284,15 +284,15 @@ static bool has_new_agent(void)
 
 static void handle_events(void)
 {
-    /* Before the poll, which then finds the connection that a new agent has made before its socket. */
-    bool is_new = has_new_agent();
     sockets[STANDBY_AGENT] = (struct pollfd){.fd = standby_agent(), .events = POLLIN};
-    if (poll(sockets, SOCKETS, is_new ? 0 : 1000) < 0)
+    if (poll(sockets, SOCKETS, 1000) < 0)
         return;
-    if (is_new) {
+    /* Before the end of the agent's connection is handled: an agent that has crashed already did register. */
+    if (has_new_agent()) {
         outage->wait_deadline = 0;
         outage->is_silent = false;
-        if (!sockets[STANDBY].revents)
+        /* An agent connects before it creates its socket, so its connection is accepted or waiting. */
+        if (poll(&sockets[STANDBY], 1, 0) == 0)
             standby_on_new_agent();
     }
     if (sockets[STANDBY_AGENT].revents)

@@ -75,6 +75,24 @@ class StandbyForwarderE2eIT {
         }
     }
 
+    /** Weave Net's router does not start while the port is taken. */
+    @Test
+    void handBackFreesThePort() throws IOException {
+        try (Lab lab = Lab.open()) {
+            DockerNode host = new DockerNode(lab.node(1), List.of(lab.node(1)));
+            host.agent().awaitReady();
+            host.await(OWNER, "java");
+            host.killAgent();
+            host.await(OWNER, "fastdp-standby");
+
+            host.shell("fastdp hand-back --name=" + host.node().peerName() + " --db-prefix="
+                            + lab.directory(host.node().name()).resolve("weave"))
+                    .orFail();
+
+            assertThat(host.shell(OWNER).output()).isEmpty();
+        }
+    }
+
     /** The same process still answers after datagrams that are no queries. */
     private static void neighboursGetNoRecursion(DockerNode host) throws IOException {
         Lab.shell("ip route add " + DockerNode.BRIDGE + " via " + host.node().address())
