@@ -285,6 +285,9 @@ class CniE2eIT {
             for (int i = 0; i < AT_ONCE; i++) {
                 lab.addNamespace("pod" + i);
                 Plugin ofPod = of(TestPod.existing(lab, "pod" + i, ""), plugin);
+                if (i == 0) {
+                    load.killWhileSuspended(agent, ofPod);
+                }
                 Random random = new Random(i);
                 all.add(runtime.submit(() -> {
                     load.run(ofPod, random, rounds);
@@ -302,7 +305,6 @@ class CniE2eIT {
             for (int i = 0; i < AT_ONCE; i++) {
                 assertThat(Lab.ip("-n pod%d -o link", i).output().lines()).hasSize(1);
             }
-            assertThat(load.killed()).isPositive();
         }
     }
 

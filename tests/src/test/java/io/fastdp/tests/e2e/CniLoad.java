@@ -13,7 +13,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /** Plugs pods in and out as fast as it goes, and kills a tenth of the calls. Thread-safe. */
@@ -24,7 +23,6 @@ final class CniLoad {
     private final UnaryOperator<String> addressOf;
     private final Set<String> used = ConcurrentHashMap.newKeySet();
     private final List<Double> milliseconds = new CopyOnWriteArrayList<>();
-    private final AtomicInteger killed = new AtomicInteger();
 
     /**
      * Calls for one agent.
@@ -40,21 +38,36 @@ final class CniLoad {
 
     /** ADD and DEL for one container after the other in one namespace; a DEL follows those that were killed, too. */
     Void run(Plugin plugin, Random random, int rounds) throws IOException, InterruptedException {
+        Duration usual = Duration.ZERO;
         for (int i = 0; i < rounds; i++) {
             Plugin call = plugin.with("CNI_CONTAINERID", "%064x".formatted(random.nextLong()));
             boolean kill = i % 10 == 5;
-            Duration life = kill ? Duration.ofMillis(random.nextInt(200)) : Duration.ofDays(1);
+            Duration life = kill ? usual.multipliedBy(random.nextInt(100)).dividedBy(100) : Duration.ofDays(1);
             Answer added = call.with("CNI_COMMAND", "ADD").call(config.getBytes(UTF_8), life);
             if (added.status() != 0) {
                 assertThat(kill).as(added.toString()).isTrue();
-                killed.incrementAndGet();
             }
+            usual = added.took();
             delete(added, () -> call.with("CNI_COMMAND", "DEL").call(config));
         }
         return null;
     }
 
-    /** The same without the plugin's process, whose start would take more time than what it asks for, and none killed. */
+    /** Kills an ADD that cannot have been answered, since the agent is suspended meanwhile. A DEL follows. */
+    void killWhileSuspended(Agent agent, Plugin plugin) throws IOException, InterruptedException {
+        Plugin call = plugin.with("CNI_CONTAINERID", "f".repeat(64));
+        Answer added;
+        Lab.shell("kill -STOP " + agent.pid()).orFail();
+        try {
+            added = call.with("CNI_COMMAND", "ADD").call(config.getBytes(UTF_8), Duration.ofMillis(200));
+        } finally {
+            Lab.shell("kill -CONT " + agent.pid()).orFail();
+        }
+        assertThat(added.status()).as(added.toString()).isNotZero();
+        delete(added, () -> call.with("CNI_COMMAND", "DEL").call(config));
+    }
+
+    /** The same as {@link #run} without the plugin's process, whose start would take more time than what it asks for, and none killed. */
     Void ask(Plugin plugin, Random random, int rounds) throws IOException, InterruptedException {
         for (int i = 0; i < rounds; i++) {
             Plugin call = plugin.with("CNI_CONTAINERID", "%064x".formatted(random.nextLong()));
@@ -78,10 +91,6 @@ final class CniLoad {
         used.remove(address); // before another container can get it
         Answer deleted = call.answer();
         assertThat(deleted.status()).as(deleted.toString()).isZero();
-    }
-
-    int killed() {
-        return killed.get();
     }
 
     /** How long this part of the ADDs took at most. */
