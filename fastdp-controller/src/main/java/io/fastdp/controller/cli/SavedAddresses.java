@@ -27,6 +27,7 @@ record SavedAddresses(String prefix) {
             "names",
             "names.old",
             "names.damaged",
+            "dns-port-conflicts",
             "boot-id",
             "former-range",
             KubeadmNetwork.FILE,

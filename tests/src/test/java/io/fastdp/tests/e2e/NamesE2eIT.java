@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
@@ -104,6 +105,11 @@ class NamesE2eIT {
             }
 
             assertThat(node.run("ss", "-lunt").output()).doesNotContainPattern("192\\.0\\.2\\.1]?:53\\b");
+
+            Path conflicts = lab.directory(node.name()).resolve("weavedns-port-conflicts");
+            assertThat(conflicts).exists();
+            node.program("reset").orFail();
+            assertThat(conflicts).doesNotExist();
         }
     }
 
