@@ -77,6 +77,14 @@ final class FigureTable {
                 text(figure, "unit"),
                 text(figure, "goal"),
                 text(figure, "kernel"));
+        if (figure.has("low")) {
+            row = String.format(
+                    Locale.ROOT,
+                    "%s  95 %% confidence: %.1f to %.1f",
+                    row.stripTrailing(),
+                    figure.path("low").asDouble(),
+                    figure.path("high").asDouble());
+        }
         return figure.path("met").asBoolean(true) ? row.stripTrailing() + "\n" : row.stripTrailing() + "  MISSED\n";
     }
 

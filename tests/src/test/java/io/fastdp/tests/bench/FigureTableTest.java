@@ -28,6 +28,13 @@ class FigureTableTest {
     }
 
     @Test
+    void confidenceIntervalFollowsItsFigure() throws IOException {
+        String line = LINES.get(1).replace("}", ",\"low\":3.94,\"high\":4.5}");
+
+        assertThat(FigureTable.parse(List.of(line)).toString()).contains("uml  95 % confidence: 3.9 to 4.5  MISSED\n");
+    }
+
+    @Test
     void jsonHasEachFigureAsItWasRecorded() throws IOException {
         assertThat(FigureTable.parse(LINES).json()).isEqualTo("[\n" + String.join(",\n", LINES) + "\n]\n");
     }

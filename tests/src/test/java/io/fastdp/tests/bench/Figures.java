@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 
 /** Records benchmark results. Each is a line of JSON in the results directory, which {@link FigureTable} reads. */
 public final class Figures {
@@ -14,6 +15,9 @@ public final class Figures {
     static final String FILE = "figures.jsonl";
 
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** The 95 % confidence interval of a figure. */
+    public record Interval(double low, double high) {}
 
     private Figures() {}
 
@@ -24,6 +28,15 @@ public final class Figures {
 
     public static void record(Subject subject, String what, double measured, String unit, Goal goal) {
         write(figure(subject, what, measured, unit, goal.toString()).put("met", goal.isMetBy(measured)));
+    }
+
+    /** A percentage that was estimated from many samples. */
+    public static void recordPercent(
+            Subject subject, String what, double measured, Interval confidence, Optional<Goal> goal) {
+        ObjectNode figure =
+                figure(subject, what, measured, "%", goal.map(Goal::toString).orElse(""));
+        goal.ifPresent(present -> figure.put("met", present.isMetBy(measured)));
+        write(figure.put("low", confidence.low()).put("high", confidence.high()));
     }
 
     private static ObjectNode figure(Subject subject, String what, double measured, String unit, String goal) {

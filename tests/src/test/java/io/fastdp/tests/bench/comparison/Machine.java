@@ -24,11 +24,18 @@ final class Machine {
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     }
 
-    /** Returns the first and the last CPU that this process may use, such as {@code 0,3}. */
-    static String firstAndLastCpu() throws IOException {
-        String[] cpus =
-                field("/proc/self/status", "Cpus_allowed_list").orElse("0").split("[,-]", -1);
-        return cpus[0] + "," + cpus[cpus.length - 1];
+    /** Returns the first CPU that this process may use. */
+    static int firstCpu() throws IOException {
+        return Integer.parseInt(allowedCpus().replaceFirst("[,-].*", ""));
+    }
+
+    /** Returns the last CPU that this process may use. */
+    static int lastCpu() throws IOException {
+        return Integer.parseInt(allowedCpus().replaceFirst(".*[,-]", ""));
+    }
+
+    private static String allowedCpus() throws IOException {
+        return field("/proc/self/status", "Cpus_allowed_list").orElse("0");
     }
 
     private static Optional<String> field(String file, String name) throws IOException {

@@ -1,18 +1,18 @@
 package io.fastdp.tests.bench.comparison;
 
-import io.fastdp.tests.bench.comparison.Candidate.Ends;
 import java.io.IOException;
 
 /** What is measured on each {@link Candidate}, in the chart's order. */
 @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
 enum Measure {
-    TCP_WITH_OFFLOAD("TCP throughput with tunnel offload", "Gbit/s", true, true, Traffic::gigabitsPerSecond),
-    TCP_WITHOUT_OFFLOAD("TCP throughput without tunnel offload", "Gbit/s", true, false, Traffic::gigabitsPerSecond),
+    TCP_OFFLOAD("TCP throughput with tunnel offload", "Gbit/s", true, true, Traffic::gigabitsPerSecond),
+    TCP_PLAIN("TCP throughput without tunnel offload", "Gbit/s", true, false, Traffic::gigabitsPerSecond),
+    UDP("Small UDP packets", "1000/s", true, true, Traffic::kilopacketsPerSecond),
     ROUND_TRIP("TCP round-trip time", "µs", false, true, Traffic::roundTripMicros);
 
     /** Takes one sample. */
     interface Probe {
-        double sample(Ends ends) throws IOException;
+        double sample(Traffic traffic, Ends ends) throws IOException;
     }
 
     private final String label;
@@ -46,7 +46,7 @@ enum Measure {
         return tunnelOffload;
     }
 
-    double sample(Ends ends) throws IOException {
-        return probe.sample(ends);
+    double sample(Traffic traffic, Ends ends) throws IOException {
+        return probe.sample(traffic, ends);
     }
 }

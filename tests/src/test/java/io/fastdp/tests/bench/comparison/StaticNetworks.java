@@ -1,18 +1,35 @@
 package io.fastdp.tests.bench.comparison;
 
-import io.fastdp.tests.bench.comparison.Candidate.Ends;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 
 /**
- * Builds the kernel data paths of other container networks with {@code ip}, without those products and their firewall
- * rules. Each node has a subnet on a bridge, and routes to the other node's subnet.
+ * Builds the kernel data paths of flannel without flannel. Each node has a subnet on a bridge, a route to the other
+ * node's subnet, and iptables rules for forwarding and masquerading. Only a connection's first packet passes the rules
+ * for masquerading, so flannel's further exceptions to them are left out.
  */
 final class StaticNetworks {
 
     private static final int UNDERLAY_MTU = 1500;
-    private static final int VXLAN_OVERHEAD = 50;
+
+    static final int VXLAN_MTU = UNDERLAY_MTU - 50;
+
+    /** Accepts forwarded pod traffic, and masquerades it when it leaves the pod network. */
+    private static final String FIREWALL = """
+            *filter
+            :PODS-FORWARD -
+            -A FORWARD -j PODS-FORWARD
+            -A PODS-FORWARD -s 10.244.0.0/16 -j ACCEPT
+            -A PODS-FORWARD -d 10.244.0.0/16 -j ACCEPT
+            COMMIT
+            *nat
+            :PODS-MASQUERADE -
+            -A POSTROUTING -j PODS-MASQUERADE
+            -A PODS-MASQUERADE -s 10.244.0.0/16 -d 10.244.0.0/16 -j RETURN
+            -A PODS-MASQUERADE -s 10.244.0.0/16 ! -d 224.0.0.0/4 -j MASQUERADE
+            COMMIT
+            """;
 
     private StaticNetworks() {}
 
@@ -20,8 +37,7 @@ final class StaticNetworks {
     static Ends vxlan(Node one, Node two) {
         addTunnel(one, 1, two, 2);
         addTunnel(two, 2, one, 1);
-        int mtu = UNDERLAY_MTU - VXLAN_OVERHEAD;
-        return new Ends(addPod(one, 1, mtu), addPod(two, 2, mtu));
+        return new Ends(addPod(one, 1, VXLAN_MTU), addPod(two, 2, VXLAN_MTU));
     }
 
     /** Routes without encapsulation, as flannel's host-gw backend does. */
@@ -58,6 +74,8 @@ final class StaticNetworks {
         ip(node, "address add %s/24 dev cni0", gateway);
         ip(node, "link add veth0 mtu %d type veth peer name eth0 mtu %d netns %s", mtu, mtu, name);
         ip(node, "link set veth0 master cni0 up");
+        ip(node, "link set veth0 type bridge_slave hairpin on");
+        KubernetesNodes.addRules(node, FIREWALL);
         Lab.ip("-n %s address add %s dev eth0", name, pod.cidr());
         Lab.ip("-n %s link set eth0 up", name);
         Lab.ip("-n %s route add default via %s", name, gateway);

@@ -1,0 +1,71 @@
+package io.fastdp.tests.bench.comparison;
+
+import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.TestPod;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Builds fastdp's networks with everything that costs time on a Kubernetes node without network policies: the agent
+ * installs its firewall rules, and the CNI plugin attaches the pods in hairpin mode.
+ */
+final class AgentNetworks {
+
+    private static final String CNI_ADD = """
+            echo '{"cniVersion": "1.0.0", "name": "weave", "type": "weave-net", "hairpinMode": true}' |
+                CNI_COMMAND=ADD CNI_CONTAINERID=%s CNI_NETNS=%s CNI_IFNAME=eth0 CNI_PATH=/usr/lib/cni \
+                FASTDP_CNI_SOCKET=%s %s
+            """;
+
+    private AgentNetworks() {}
+
+    /** Forwards with VXLAN devices. {@code connectionType} is what {@code status connections} must show. */
+    static Ends kernel(Node one, Node two, String connectionType, String... flags) {
+        List<Agent> agents = launch(List.of(one, two), "--no-openvswitch", flags);
+        Ends pods = new Ends(addPod(one), addPod(two));
+        agents.forEach(agent -> agent.awaitEstablished(connectionType, 1));
+        // The agents raise the MTU after they have probed the path.
+        for (TestPod pod : List.of(pods.client(), pods.server())) {
+            Await.until(
+                    "the MTU of a VXLAN tunnel in " + pod,
+                    Lab.COMMAND_LIMIT,
+                    () -> "its MTU is " + pod.mtu(),
+                    () -> pod.mtu() >= StaticNetworks.VXLAN_MTU);
+        }
+        return pods;
+    }
+
+    static Ends sleeve(Node one, Node two, String... flags) {
+        launch(List.of(one, two), "--no-fastdp", flags).forEach(agent -> agent.awaitEstablished("sleeve", 1));
+        return new Ends(addPod(one), addPod(two));
+    }
+
+    private static List<Agent> launch(List<Node> nodes, String dataPath, String... flags) {
+        List<Agent> agents = new ArrayList<>();
+        for (Node node : nodes) {
+            List<String> all = new ArrayList<>(List.of(dataPath, "--host-rules=auto", "--cni-socket=" + socket(node)));
+            all.addAll(List.of(flags));
+            agents.add(node.launch(nodes, all.toArray(String[]::new)));
+        }
+        agents.forEach(Agent::awaitReady);
+        return agents;
+    }
+
+    private static TestPod addPod(Node node) {
+        String name = "pod-" + node;
+        TestPod pod = TestPod.create(node.lab(), name, "");
+        Path plugin = Environment.installation().resolve("bin/fastdp-cni");
+        node.run("sh", "-c", CNI_ADD.formatted(name, pod.namespace(), socket(node), plugin))
+                .orFail();
+        return TestPod.existing(node.lab(), name, pod.addresses().get(0));
+    }
+
+    private static Path socket(Node node) {
+        return node.lab().directory(node.name()).resolve("cni.sock");
+    }
+}

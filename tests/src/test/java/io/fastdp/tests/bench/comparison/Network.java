@@ -1,0 +1,31 @@
+package io.fastdp.tests.bench.comparison;
+
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.SharedPair;
+import java.util.function.BiFunction;
+
+/** The container networks that the benchmark builds. Each gets two nodes of its own, with a pod on each. */
+@SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
+enum Network {
+    VXLAN_DEVICES((one, two) -> AgentNetworks.kernel(one, two, "fastdp")),
+    SLEEVE(AgentNetworks::sleeve),
+    ENCRYPTED_SLEEVE((one, two) -> AgentNetworks.sleeve(one, two, SharedPair.PASSWORD)),
+    STATIC_VXLAN(StaticNetworks::vxlan),
+    STATIC_VXLAN_COPY(StaticNetworks::vxlan),
+    STATIC_ROUTES(StaticNetworks::routed),
+    /** Has no pods, so the nodes stand in for them. */
+    NONE(Ends::ofNodes);
+
+    private final BiFunction<Node, Node, Ends> setup;
+
+    Network(BiFunction<Node, Node, Ends> setup) {
+        this.setup = setup;
+    }
+
+    /** Builds this network between two unused nodes, and returns its pods when it carries their traffic. */
+    Ends build(Node one, Node two) {
+        Ends pods = setup.apply(one, two);
+        pods.client().awaitPing(pods.server(), () -> "the network " + this + " carries no traffic");
+        return pods;
+    }
+}
