@@ -269,15 +269,12 @@ public final class ConnectionMaker {
     private void addLearnt(Iterable<PeerDescription> known, Snapshot snapshot, Map<InetSocketAddress, Boolean> valid) {
         // Hundreds of peers name the same host, and parsing takes longest.
         Map<String, InetAddress> hosts = new HashMap<>();
+        Predicate<PeerName> unconnected = other -> !snapshot.peers().contains(other) && !other.equals(settings.self());
         for (PeerDescription peer : known) {
             if (peer.summary().name().equals(settings.self())) {
                 continue;
             }
-            for (ConnectionSummary connection : peer.connections()) {
-                PeerName other = connection.remote();
-                if (other.equals(settings.self()) || snapshot.peers().contains(other)) {
-                    continue;
-                }
+            for (ConnectionSummary connection : peer.connectionsTo(unconnected)) {
                 InetSocketAddress address = learntAddress(connection.plain(), hosts);
                 boolean another = settings.discovery() && valid.size() < LEARNT_TARGETS;
                 if (address != null

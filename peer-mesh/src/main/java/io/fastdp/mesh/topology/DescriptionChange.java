@@ -1,7 +1,6 @@
 package io.fastdp.mesh.topology;
 
 import io.fastdp.mesh.peer.PeerName;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +23,7 @@ public record DescriptionChange(PeerSummary summary, long since, List<PeerName> 
 
     public DescriptionChange {
         removed = List.copyOf(removed);
-        put = List.copyOf(put);
+        put = ConnectionList.of(put);
     }
 
     /** The whole description. */
@@ -37,9 +36,7 @@ public record DescriptionChange(PeerSummary summary, long since, List<PeerName> 
         if (since == WHOLE) {
             return of(description);
         }
-        List<ConnectionSummary> put = description.connections().stream()
-                .filter(connection -> changed.contains(connection.remote()))
-                .toList();
+        List<ConnectionSummary> put = description.connectionsTo(changed::contains);
         Set<PeerName> removed = new TreeSet<>(changed);
         put.forEach(connection -> removed.remove(connection.remote()));
         return new DescriptionChange(description.summary(), since, List.copyOf(removed), put);
@@ -85,9 +82,6 @@ public record DescriptionChange(PeerSummary summary, long since, List<PeerName> 
     private List<ConnectionSummary> after(List<ConnectionSummary> earlier) {
         Set<PeerName> changed = new HashSet<>(removed);
         put.forEach(connection -> changed.add(connection.remote()));
-        List<ConnectionSummary> connections = new ArrayList<>(earlier);
-        connections.removeIf(connection -> changed.contains(connection.remote()));
-        connections.addAll(put);
-        return connections;
+        return ConnectionList.of(earlier).replacing(changed::contains, put);
     }
 }

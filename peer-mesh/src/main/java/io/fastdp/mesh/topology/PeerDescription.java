@@ -1,9 +1,9 @@
 package io.fastdp.mesh.topology;
 
 import io.fastdp.mesh.peer.PeerName;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A peer with its connections, the unit of topology gossip. Immutable.
@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 public record PeerDescription(PeerSummary summary, List<ConnectionSummary> connections) {
     public PeerDescription {
-        connections = List.copyOf(connections);
+        connections = ConnectionList.of(connections);
     }
 
     /** A peer of which only the name is known. */
@@ -28,7 +28,16 @@ public record PeerDescription(PeerSummary summary, List<ConnectionSummary> conne
 
     /** The connection that this peer describes to {@code remote}. */
     public Optional<ConnectionSummary> connectionTo(PeerName remote) {
-        return connections.stream().filter(c -> c.remote().equals(remote)).findFirst();
+        return connectionsTo(remote::equals).stream().findFirst();
+    }
+
+    /** The connections to the {@code wanted} peers. If they are few, this is much cheaper than filtering all. */
+    public List<ConnectionSummary> connectionsTo(Predicate<PeerName> wanted) {
+        return packed().replacing(wanted.negate(), List.of());
+    }
+
+    ConnectionList packed() {
+        return ConnectionList.of(connections);
     }
 
     PeerDescription with(PeerSummary newSummary) {
@@ -36,15 +45,11 @@ public record PeerDescription(PeerSummary summary, List<ConnectionSummary> conne
     }
 
     PeerDescription without(PeerName remote) {
-        return new PeerDescription(
-                summary,
-                connections.stream().filter(c -> !c.remote().equals(remote)).toList());
+        return new PeerDescription(summary, packed().replacing(remote::equals, List.of()));
     }
 
     /** Adds the connection, in place of one to the same peer. */
     PeerDescription with(ConnectionSummary connection) {
-        List<ConnectionSummary> changed = new ArrayList<>(without(connection.remote()).connections);
-        changed.add(connection);
-        return new PeerDescription(summary, changed);
+        return new PeerDescription(summary, packed().replacing(connection.remote()::equals, List.of(connection)));
     }
 }

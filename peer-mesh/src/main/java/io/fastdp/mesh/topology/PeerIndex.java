@@ -1,9 +1,8 @@
 package io.fastdp.mesh.topology;
 
 import io.fastdp.mesh.peer.PeerName;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Numbers the peers of a topology, so that route calculation can represent sets of peers as bit sets. The numbers
@@ -14,24 +13,19 @@ final class PeerIndex {
     static final int ABSENT = -1;
 
     private final List<PeerName> names;
-    private final Map<PeerName, Integer> numbers;
+    private final long[] values;
     private final int self;
 
-    private PeerIndex(List<PeerName> names, Map<PeerName, Integer> numbers, int self) {
+    private PeerIndex(List<PeerName> names, PeerName self) {
         this.names = names;
-        this.numbers = numbers;
-        this.self = self;
+        this.values = names.stream().mapToLong(PeerName::value).toArray();
+        this.self = of(self);
     }
 
     static PeerIndex of(Topology topology) {
-        List<PeerName> names =
-                topology.peers().stream().map(PeerDescription::name).toList();
-        Map<PeerName, Integer> numbers = new HashMap<>(2 * names.size());
-        for (int i = 0; i < names.size(); i++) {
-            numbers.put(names.get(i), i);
-        }
-        PeerName self = topology.self().name();
-        return new PeerIndex(names, numbers, numbers.getOrDefault(self, ABSENT));
+        return new PeerIndex(
+                topology.peers().stream().map(PeerDescription::name).toList(),
+                topology.self().name());
     }
 
     int size() {
@@ -43,7 +37,12 @@ final class PeerIndex {
     }
 
     int of(PeerName name) {
-        return numbers.getOrDefault(name, ABSENT);
+        return ofValue(name.value());
+    }
+
+    /** The number of the name that has this {@linkplain PeerName#value value}. */
+    int ofValue(long value) {
+        return Math.max(Arrays.binarySearch(values, value), ABSENT);
     }
 
     PeerName name(int number) {

@@ -10,7 +10,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,11 +37,11 @@ final class RoutingView {
     }
 
     static RoutingView all(PeerIndex index, Topology topology) {
-        return new RoutingView(index, edges(index, topology, connection -> true), index.self());
+        return new RoutingView(index, edges(index, topology, false), index.self());
     }
 
     static RoutingView established(PeerIndex index, Topology topology) {
-        BitSet[] described = edges(index, topology, ConnectionSummary::established);
+        BitSet[] described = edges(index, topology, true);
         BitSet[] mutual = new BitSet[described.length];
         for (int from = 0; from < described.length; from++) {
             mutual[from] = new BitSet(described.length);
@@ -53,14 +52,15 @@ final class RoutingView {
         return new RoutingView(index, mutual, index.self());
     }
 
-    private static BitSet[] edges(PeerIndex index, Topology topology, Predicate<ConnectionSummary> counts) {
+    private static BitSet[] edges(PeerIndex index, Topology topology, boolean establishedOnly) {
         BitSet[] edges = new BitSet[index.size()];
         int from = 0;
         for (PeerDescription peer : topology.peers()) {
             BitSet reached = new BitSet(index.size());
-            for (ConnectionSummary connection : peer.connections()) {
-                int to = index.of(connection.remote());
-                if (to != PeerIndex.ABSENT && counts.test(connection)) {
+            ConnectionList connections = peer.packed();
+            for (int i = 0; i < connections.size(); i++) {
+                int to = index.ofValue(connections.remoteValue(i));
+                if (to != PeerIndex.ABSENT && (!establishedOnly || connections.isEstablished(i))) {
                     reached.set(to);
                 }
             }

@@ -226,9 +226,11 @@ public final class Topology {
             int found = 1;
             // In a full mesh the own description leads to all peers.
             while (!open.isEmpty() && found < topology.peers.size()) {
-                for (ConnectionSummary connection : open.remove().connections()) {
-                    if (met.add(connection.remote()) && topology.peers.containsKey(connection.remote())) {
-                        open.add(topology.known(connection.remote()));
+                ConnectionList connections = open.remove().packed();
+                for (int i = 0; i < connections.size(); i++) {
+                    PeerName remote = connections.remote(i);
+                    if (met.add(remote) && topology.peers.containsKey(remote)) {
+                        open.add(topology.known(remote));
                         found++;
                     }
                 }

@@ -71,8 +71,9 @@ final class TopologyMerger {
     }
 
     private void addPlaceholders(PeerDescription description) {
-        for (ConnectionSummary connection : description.connections()) {
-            PeerName remote = connection.remote();
+        ConnectionList connections = description.packed();
+        for (int i = 0; i < connections.size(); i++) {
+            PeerName remote = connections.remote(i);
             if (!peers.containsKey(remote) && hasRoomFor(remote)) {
                 peers.put(remote, PeerDescription.placeholder(remote));
             }
