@@ -32,7 +32,10 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
     static final String PLAIN = "text/plain; charset=utf-8";
 
     /** The number of characters above which a body is sent in parts. */
-    private static final int PART = 1 << 20;
+    private static final int FIRST_PART = 1 << 20;
+
+    /** The number of characters in each further part. Small parts are garbage before they reach the old generation. */
+    private static final int PART = 1 << 16;
 
     /** A response with a complete body. */
     ApiResponse(int status, String contentType, String body) {
@@ -49,16 +52,16 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
 
     /** Streams a body that may be too large for the heap, such as the 250 000 connections of 500 nodes. */
     static ApiResponse inParts(int status, String contentType, Iterator<String> pieces) {
-        Part first = part(pieces);
+        Part first = part(pieces, FIRST_PART);
         return new ApiResponse(status, contentType, first.text(), first.rest());
     }
 
-    private static Part part(Iterator<String> pieces) {
+    private static Part part(Iterator<String> pieces, int length) {
         StringBuilder text = new StringBuilder();
-        while (pieces.hasNext() && text.length() < PART) {
+        while (pieces.hasNext() && text.length() < length) {
             text.append(pieces.next());
         }
-        Rest rest = () -> CompletableFuture.completedFuture(pieces).thenApply(ApiResponse::part);
+        Rest rest = () -> CompletableFuture.completedFuture(pieces).thenApply(more -> part(more, PART));
         return new Part(text.toString(), pieces.hasNext() ? Optional.of(rest) : Optional.empty());
     }
 

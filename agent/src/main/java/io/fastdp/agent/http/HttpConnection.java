@@ -5,6 +5,7 @@ import io.fastdp.agent.http.HttpConnection.Deadline.Phase;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -32,6 +33,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -171,7 +173,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         deadline.enter(Phase.SENDING);
-        ByteBuf text = ByteBufUtil.writeUtf8(ctx.alloc(), part.text());
+        ByteBuf text = Unpooled.wrappedBuffer(part.text().getBytes(StandardCharsets.UTF_8));
         if (part.rest().isEmpty()) {
             sent(ctx, work.chunks() && work.keepAlive(), ctx.writeAndFlush(new DefaultLastHttpContent(text)));
             return;

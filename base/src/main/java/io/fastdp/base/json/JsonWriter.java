@@ -1,16 +1,9 @@
 package io.fastdp.base.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.CharacterEscapes;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.core.util.DefaultIndenter;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.Separators;
 import com.google.common.base.Joiner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -45,7 +38,7 @@ public final class JsonWriter {
 
     /** Returns JSON without whitespace, as Go's {@code json.Marshal} does. */
     public static String goCompact(Object value) {
-        return Joiner.on("").join(new GoChunks(value, false));
+        return Joiner.on("").join(new GoJsonChunks(value, false));
     }
 
     /** Returns JSON indented by four spaces, as Go's {@code json.MarshalIndent} does. */
@@ -55,7 +48,7 @@ public final class JsonWriter {
 
     /** Returns {@link #goIndented} in small chunks. Each chunk reads its part of the value only when requested. */
     public static Iterator<String> goIndentedChunks(Object value) {
-        return new GoChunks(value, true);
+        return new GoJsonChunks(value, true);
     }
 
     static byte[] utf8(Object value) {
@@ -109,104 +102,6 @@ public final class JsonWriter {
             generator.writeNull();
         } else {
             generator.writeString(value.toString());
-        }
-    }
-
-    /** Go's format, one member per chunk. */
-    private static final class GoChunks implements Iterator<String> {
-        private static final CharacterEscapes ESCAPES = new GoEscapes();
-
-        private final StringWriter pending = new StringWriter();
-        private final JsonWriter writer;
-        private boolean done;
-
-        GoChunks(Object value, boolean indented) {
-            try {
-                JsonGenerator generator = Json.FACTORY.createGenerator(pending);
-                generator.disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE.mappedFeature());
-                generator.setCharacterEscapes(ESCAPES);
-                if (indented) {
-                    generator.setPrettyPrinter(indentation());
-                }
-                writer = new JsonWriter(generator, value);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        private static DefaultPrettyPrinter indentation() {
-            DefaultIndenter indenter = new DefaultIndenter("    ", "\n");
-            return new DefaultPrettyPrinter(Separators.createDefaultInstance()
-                            .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
-                            .withObjectEmptySeparator("")
-                            .withArrayEmptySeparator(""))
-                    .withObjectIndenter(indenter)
-                    .withArrayIndenter(indenter);
-        }
-
-        @Override
-        public boolean hasNext() {
-            return !done;
-        }
-
-        @Override
-        public String next() {
-            try {
-                if (!writer.open.isEmpty()) {
-                    writer.step();
-                }
-                writer.generator.flush();
-                done = writer.open.isEmpty();
-                if (done) {
-                    writer.generator.close();
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-            String chunk = escapeNonAscii(pending.getBuffer());
-            pending.getBuffer().setLength(0);
-            return chunk;
-        }
-
-        /** Go escapes JavaScript's line separators, and replaces unpaired surrogates, which UTF-8 cannot encode. */
-        private static String escapeNonAscii(StringBuffer json) {
-            String text = json.toString();
-            StringBuilder escaped = new StringBuilder(text.length());
-            for (int i = 0; i < text.length(); ) {
-                int codePoint = text.codePointAt(i);
-                i += Character.charCount(codePoint);
-                if (codePoint == 0x2028 || codePoint == 0x2029) {
-                    escaped.append("\\u").append(Integer.toHexString(codePoint));
-                } else if (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE) {
-                    escaped.append("\\ufffd");
-                } else {
-                    escaped.appendCodePoint(codePoint);
-                }
-            }
-            return escaped.toString();
-        }
-    }
-
-    /** Go escapes the characters that are special in HTML, and has no short escape for backspace and form feed. */
-    private static final class GoEscapes extends CharacterEscapes {
-        private static final long serialVersionUID = 1L;
-
-        private final int[] ascii = standardAsciiEscapesForJSON();
-
-        GoEscapes() {
-            for (char each : new char[] {'<', '>', '&', '\b', '\f'}) {
-                ascii[each] = ESCAPE_STANDARD;
-            }
-        }
-
-        @Override
-        public int[] getEscapeCodesForAscii() {
-            return ascii;
-        }
-
-        @Override
-        public @Nullable SerializableString getEscapeSequence(int character) {
-            return null;
         }
     }
 }

@@ -46,6 +46,13 @@ class JsonWriterTest {
     }
 
     @Test
+    void eachSpecialCharacterIsEscapedInOtherwisePlainText() {
+        assertThat(JsonWriter.goCompact(List.of("a\"", "a\\", "a\r", "a\t", "a<", "a>", "a&", "a\u2029", "a ~/")))
+                .isEqualTo(
+                        "[\"a\\\"\",\"a\\\\\",\"a\\r\",\"a\\t\",\"a\\u003c\",\"a\\u003e\",\"a\\u0026\",\"a\\u2029\",\"a ~/\"]");
+    }
+
+    @Test
     void chunksReadAListOnlyAsFarAsRequested() {
         List<Integer> read = new ArrayList<>();
         Iterator<String> chunks = JsonWriter.goIndentedChunks(Lists.transform(List.of(1, 2, 3), read::add));

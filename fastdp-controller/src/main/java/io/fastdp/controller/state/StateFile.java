@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class StateFile {
     private static final String MAGIC = "fastdp-state crc32c=";
     private static final int HEADER = MAGIC.length() + 8 + 1;
+    private static final int SLICE = 1 << 16;
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
 
     private final Path path;
@@ -52,13 +53,8 @@ public final class StateFile {
         Files.createDirectories(folder);
         Path temporary = sibling(".new");
         try (FileChannel out = FileChannel.open(temporary, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            ByteBuffer bytes = ByteBuffer.allocate(HEADER + content.length)
-                    .put(header(content))
-                    .put(content)
-                    .flip();
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
+            write(out, header(content));
+            write(out, content);
             out.force(true);
         }
         if (Files.exists(path)) {
@@ -68,6 +64,14 @@ public final class StateFile {
         Files.move(temporary, path, ATOMIC_MOVE, REPLACE_EXISTING);
         try (FileChannel directory = FileChannel.open(folder, READ)) {
             directory.force(true);
+        }
+    }
+
+    /** Writes in slices, because the JDK copies each into a native buffer, which the thread then keeps. */
+    private static void write(FileChannel out, byte[] bytes) throws IOException {
+        int written = 0;
+        while (written < bytes.length) {
+            written += out.write(ByteBuffer.wrap(bytes, written, Math.min(SLICE, bytes.length - written)));
         }
     }
 
