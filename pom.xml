@@ -22,6 +22,7 @@
     <module>network-policy</module>
     <module>fastdp-controller</module>
     <module>dns</module>
+    <module>direct-routing</module>
     <module>cni</module>
     <module>docker</module>
     <module>diagnostics</module>
@@ -118,6 +119,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>dns</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>direct-routing</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,50 @@
+package io.fastdp.direct;
+
+import io.fastdp.direct.path.TunnelReason;
+import io.fastdp.mesh.peer.PeerName;
+import java.net.Inet4Address;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A snapshot of direct routing on a node that has it turned on. Immutable.
+ *
+ * @param unavailable why this node routes directly to no peer at all; {@code paths} is then empty
+ * @param error the kernel's error, if the reason is {@link TunnelReason#KERNEL_ERROR}
+ * @param probeAddress the container address from which this node sends its probes
+ * @param paths one path for each connected peer and IP version of the containers
+ * @param routes the number of routes to other nodes' containers
+ * @param fallbacks how often a direct path has fallen back to the tunnel because its probes were lost
+ * @param refusedPackets packets between container addresses that came from the underlay, but not from an agreed peer
+ */
+public record DirectRoutingStatus(
+        Optional<TunnelReason> unavailable,
+        Optional<String> error,
+        Optional<Inet4Address> probeAddress,
+        List<Path> paths,
+        int routes,
+        long fallbacks,
+        long refusedPackets) {
+    public DirectRoutingStatus {
+        paths = List.copyOf(paths);
+    }
+
+    /**
+     * The path to one peer, for one IP version.
+     *
+     * @param link the name of the host's interface on the peer's segment, if there is one
+     * @param tunnelled why packets use the tunnel; empty while they are routed directly
+     * @param packets the packets sent directly, where one offloaded TCP segment of up to 64 kB counts once
+     */
+    public record Path(
+            PeerName peer,
+            boolean ipv6,
+            Optional<String> link,
+            Optional<TunnelReason> tunnelled,
+            long packets,
+            long bytes) {}
+
+    static DirectRoutingStatus unavailable(TunnelReason reason, Optional<String> error) {
+        return new DirectRoutingStatus(Optional.of(reason), error, Optional.empty(), List.of(), 0, 0, 0);
+    }
+}

@@ -1,0 +1,27 @@
+package io.fastdp.direct.path;
+
+/** The reason why the containers' packets to a peer use the tunnel although this node has direct routing turned on. */
+public enum TunnelReason {
+    /** The containers are ports of an openvswitch datapath, so their packets pass no Linux bridge. */
+    NO_LINUX_BRIDGE,
+    /** The agent allocates no addresses, so it has no range from which to take the address of its probes. */
+    NO_ADDRESS_RANGE,
+    /** Weave Net's policy controller filters this node's traffic, and its rules expect bridged packets. */
+    WEAVE_NPC,
+    /** The kernel has refused the nftables tables, the routes or the probe port. The agent retries. */
+    KERNEL_ERROR,
+    /** The address of this node's probes is not allocated yet, usually because no node has a container yet. */
+    NO_PROBE_ADDRESS,
+    /** The connection is encrypted, and direct packets would not be. */
+    ENCRYPTED,
+    /** The peer is behind a router, or is reached over a link that is not plain Ethernet. */
+    OTHER_SEGMENT,
+    /** The peer has not offered direct routing. It lacks the flag, or has a reason of its own. */
+    NOT_OFFERED,
+    /** IP forwarding is off on this node, for the IP version of the path. */
+    FORWARDING_OFF,
+    /** The first probes are under way. */
+    PROBING,
+    /** Probes get no reply. The network or a firewall drops packets with container addresses in one direction. */
+    PROBES_LOST
+}
