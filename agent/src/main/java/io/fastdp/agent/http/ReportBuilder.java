@@ -85,6 +85,8 @@ final class ReportBuilder {
         report.withListUnlessEmpty(
                 "FormerIPv6",
                 status.ipv6().former().stream().map(IpPrefix::toString).toList());
+        status.directRouting()
+                .ifPresent(routing -> report.with("DirectRouting", DirectRoutingFormatter.report(routing)));
         status.names().ifPresent(names -> report.with("DNS", DnsHandler.report(names, tables)));
         status.parts()
                 .ifPresent(parts -> report.with(

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterators;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionLine;
 import io.fastdp.agent.status.ConnectionLine.State;
+import io.fastdp.agent.status.DirectPaths;
 import io.fastdp.agent.status.HeldPeerStatus;
 import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.agent.status.RouterSettings;
@@ -73,6 +74,8 @@ final class StatusText {
         line(page, "TrustedSubnets", list(settings.trustedSubnets()));
         status.datapath().fallbackDescription().ifPresent(type -> line(page, "BridgeType", type));
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.why() + ")"));
+        status.directRouting()
+                .ifPresent(routing -> line(page, "DirectRouting", DirectRoutingFormatter.summary(routing)));
         status.rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         status.ipam().ifPresent(ipam -> {
             page.append('\n');
@@ -129,18 +132,21 @@ final class StatusText {
     static String connections(AgentStatus status) {
         StringBuilder page = new StringBuilder();
         RouterStatus router = status.router();
+        DirectPaths paths = new DirectPaths(status);
         for (ConnectionLine connection : router.connections()) {
             page.append(arrow(connection.outbound()));
             padded(page, connection.address(), ADDRESS_WIDTH);
             padded(page, connection.state().text(), STATE_WIDTH);
             page.append(connection.info()).append(' ');
             for (Map.Entry<String, Object> attribute : connection.attributes().entrySet()) {
-                if (!attribute.getKey().equals("name")) {
+                if (!attribute.getKey().equals("name") && !attribute.getKey().equals("reason")) {
                     // Weave Net prints no separator between its attributes, and scripts rely on that.
-                    page.append(attribute.getKey().equals("reason") ? " " : "");
                     page.append(attribute.getKey()).append('=').append(attribute.getValue());
                 }
             }
+            page.append(DirectRoutingFormatter.attribute(paths, connection));
+            Optional.ofNullable(connection.attributes().get("reason"))
+                    .ifPresent(reason -> page.append(" reason=").append(reason));
             page.append('\n');
         }
         router.held().forEach(peer -> held(page, peer));

@@ -4,6 +4,7 @@ import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
@@ -30,6 +31,7 @@ import java.util.function.Consumer;
  * @param policies Kubernetes' network policies, if the agent enforces them
  * @param names the state of the DNS server, if it is on
  * @param ipv6 the IPv6 addresses of containers
+ * @param directRouting the state of direct routing, if it is on
  * @param hang present if the agent's main loop is stuck
  */
 public record AgentStatus(
@@ -46,6 +48,7 @@ public record AgentStatus(
         Optional<PolicyStatus> policies,
         Optional<DnsStatus> names,
         Ipv6 ipv6,
+        Optional<DirectRoutingStatus> directRouting,
         Optional<Problem> hang) {
 
     /**
@@ -80,6 +83,7 @@ public record AgentStatus(
                 Optional.empty(),
                 Optional.empty(),
                 Ipv6.NONE,
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -94,6 +98,7 @@ public record AgentStatus(
         private Optional<PolicyStatus> policies;
         private Optional<DnsStatus> names;
         private Ipv6 ipv6;
+        private Optional<DirectRoutingStatus> directRouting;
         private Optional<Problem> hang;
 
         Copy(AgentStatus of) {
@@ -106,6 +111,7 @@ public record AgentStatus(
             policies = of.policies;
             names = of.names;
             ipv6 = of.ipv6;
+            directRouting = of.directRouting;
             hang = of.hang;
         }
     }
@@ -127,6 +133,7 @@ public record AgentStatus(
                 copy.policies,
                 copy.names,
                 copy.ipv6,
+                copy.directRouting,
                 copy.hang);
     }
 
@@ -171,6 +178,11 @@ public record AgentStatus(
     /** Returns a copy with the IPv6 status. */
     public AgentStatus with(Ipv6 status) {
         return with(copy -> copy.ipv6 = status);
+    }
+
+    /** Returns a copy with the status of direct routing. */
+    public AgentStatus with(DirectRoutingStatus status) {
+        return with(copy -> copy.directRouting = Optional.of(status));
     }
 
     /** Returns a copy with the result of {@link AgentControl#hang}. */

@@ -156,7 +156,8 @@ class KubeletReportCheckTest {
                 Optional.empty(),
                 List.of(),
                 true,
-                false);
+                false,
+                Optional.empty());
         return new KubeletReportCheck(new PodNetworkStatus(api, "node1"), root, directories, () -> now)
                 .run(Optional.of(report)).stream().map(Finding::toString).collect(Collectors.joining("\n"));
     }

@@ -24,6 +24,7 @@ import java.util.Set;
  *     ReportReader#withProblems} has read them from the text status pages
  * @param hasCodes whether the report identifies problems by machine-readable codes; older agents provide only text
  * @param lacksPassword whether the report says that the mesh has no password
+ * @param directRouting the state of direct routing, if it is on
  */
 public record AgentReport(
         Optional<String> version,
@@ -35,7 +36,8 @@ public record AgentReport(
         Optional<SleeveOnly> sleeveOnly,
         List<Problem> problems,
         boolean hasCodes,
-        boolean lacksPassword) {
+        boolean lacksPassword,
+        Optional<DirectRoutingReport> directRouting) {
 
     /**
      * Why a node sends all frames over sleeve.
@@ -46,6 +48,16 @@ public record AgentReport(
 
     AgentReport withProblems(List<Problem> found) {
         return new AgentReport(
-                version, router, ipam, host, ipv6, dnsAddress, sleeveOnly, found, hasCodes, lacksPassword);
+                version,
+                router,
+                ipam,
+                host,
+                ipv6,
+                dnsAddress,
+                sleeveOnly,
+                found,
+                hasCodes,
+                lacksPassword,
+                directRouting);
     }
 }

@@ -11,6 +11,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
+import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
@@ -76,7 +77,8 @@ public final class ReportReader {
                     !root.get("Router")
                             .get("Encryption")
                             .optional(JsonField::booleanValue)
-                            .orElse(true));
+                            .orElse(true),
+                    root.get("DirectRouting").optional(ReportReader::directRouting));
         } catch (IllegalArgumentException e) {
             throw new MalformedException(e);
         }
@@ -119,6 +121,24 @@ public final class ReportReader {
                 IpPrefix.parse(ipv6.get("Range").string()),
                 ipv6.get("Only").booleanValue(),
                 ipv6.get("Masquerade").booleanValue());
+    }
+
+    private static DirectRoutingReport directRouting(JsonField routing) {
+        return new DirectRoutingReport(
+                tunnelReason(routing.get("Unavailable")),
+                routing.get("Error").optional(JsonField::string),
+                routing.get("ProbeAddress").optional(JsonField::string),
+                routing.get("Paths")
+                        .list(path -> new DirectRoutingReport.Path(
+                                path.get("Name").string(),
+                                path.get("IPVersion").intValue() == 6,
+                                path.get("Direct").booleanValue(),
+                                tunnelReason(path.get("Reason")),
+                                path.get("Interface").optional(JsonField::string))));
+    }
+
+    private static Optional<TunnelReason> tunnelReason(JsonField field) {
+        return field.isMissing() ? Optional.empty() : code(field, TunnelReason.values());
     }
 
     private static Problem problem(JsonField problem) {
