@@ -30,7 +30,7 @@ public record Goal(Bound bound, double value) {
         return new Goal(Bound.AT_LEAST, value);
     }
 
-    boolean isMetBy(double measured) {
+    public boolean isMetBy(double measured) {
         return switch (bound) {
             case AT_MOST -> measured <= value;
             case BELOW -> measured < value;

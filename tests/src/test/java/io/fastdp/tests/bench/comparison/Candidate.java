@@ -9,7 +9,7 @@ enum Candidate {
     ENCRYPTED_SLEEVE("fastdp, encrypted sleeve", Style.PRODUCT, Network.ENCRYPTED_SLEEVE),
     TUNNEL("hand-built VXLAN (like flannel vxlan)", Style.OTHER, Network.STATIC_VXLAN),
     /** Differs from {@link #TUNNEL} only by noise. */
-    TUNNEL_COPY("hand-built VXLAN, copy (shows noise)", Style.OTHER, Network.STATIC_VXLAN_COPY),
+    TUNNEL_COPY("copy of hand-built VXLAN (shows noise)", Style.OTHER, Network.STATIC_VXLAN_COPY),
     ROUTES("hand-built routes (like flannel host-gw)", Style.OTHER, Network.STATIC_ROUTES),
     NODES("node to node, without agents", Style.LIMIT, Network.NONE),
     VXLAN_NODES("node to node, with agents", Style.LIMIT, Network.VXLAN_DEVICES);
@@ -34,6 +34,11 @@ enum Candidate {
 
     Network network() {
         return network;
+    }
+
+    /** The other candidates matter only in a {@link Ratio}. */
+    boolean isInChart() {
+        return this == NODES || (!isBetweenNodes() && this != TUNNEL_COPY);
     }
 
     /** Whether the traffic is the nodes' own, and not that of their pods. */

@@ -8,15 +8,15 @@ import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Compares fastdp's data paths with hand-built equivalents of other container networks, and saves a chart's data. */
+/** Compares fastdp's data paths with hand-built equivalents of flannel's, and saves a chart and a table. */
 @AnyKernel
 class ComparisonBench {
 
@@ -29,26 +29,34 @@ class ComparisonBench {
     @Test
     void dataPathsInTurns() throws IOException {
         String machine = Machine.describe();
-        List<Panel> panels = new ArrayList<>();
+        Map<Measure, Map<Candidate, Samples>> results = new EnumMap<>(Measure.class);
         try (Lab lab = Lab.open();
                 Traffic traffic = new Traffic(lab.directory("traffic"))) {
             KubernetesNodes nodes = new KubernetesNodes(lab);
             selection.candidates().forEach(candidate -> paths.put(candidate, nodes.connect(candidate)));
             for (Measure measure : selection.measures()) {
                 nodes.setTunnelOffload(measure.tunnelOffload());
-                Map<Candidate, Samples> results = sampleInTurns(measure, traffic);
-                record(measure, results);
-                panels.add(panel(measure, results));
+                results.put(measure, sampleInTurns(measure, traffic));
+                record(measure, results.get(measure));
             }
         }
+        Files.writeString(Environment.results().resolve("comparison.md"), RatioTable.markdown(results));
+        chart(results, machine).save(Environment.results());
+    }
+
+    private BarChart chart(Map<Measure, Map<Candidate, Samples>> results, String machine) {
+        List<Panel> panels = results.keySet().stream()
+                .filter(Measure::isInChart)
+                .map(measure -> panel(measure, results.get(measure)))
+                .toList();
         List<String> notes = List.of(
                 "Bars are medians of %d interleaved rounds; whiskers span the middle half of the rounds."
                         .formatted(selection.rounds()),
-                "Throughput: one TCP stream. Small packets: 64 bytes of payload. Round trip: one byte each way.",
+                "Small packets have 64 bytes of payload; kpps is 1000 packets per second. A round trip carries one byte each way.",
                 "Nodes are network namespaces on one machine; their network cards are veth devices.",
                 "Hand-built paths imitate what other products configure. The products themselves did not run.",
                 "Machine: " + machine + ".");
-        new BarChart("Traffic between containers on two nodes", panels, notes).save(Environment.results());
+        return new BarChart("Traffic between containers on two nodes", panels, notes);
     }
 
     /** The order rotates and changes direction, so that no candidate always runs first or after the same other one. */
@@ -76,28 +84,25 @@ class ComparisonBench {
         String prefix = measure.label() + ": ";
         results.forEach((candidate, samples) ->
                 Figures.record(Subject.COMPARISON, prefix + candidate.label(), samples.median(), measure.unit()));
-        for (Ratio ratio : Ratio.ALL) {
-            if (results.containsKey(ratio.candidate()) && results.containsKey(ratio.reference())) {
-                Samples percent = results.get(ratio.candidate()).percentOf(results.get(ratio.reference()));
-                Figures.recordPercent(
-                        Subject.COMPARISON,
-                        prefix + ratio.candidate().label() + " / "
-                                + ratio.reference().label(),
-                        percent.median(),
-                        percent.confidence(),
-                        Optional.ofNullable(ratio.goals().get(measure)));
-            }
+        for (Ratio ratio : Ratio.among(results.keySet())) {
+            Samples percent = ratio.percent(results);
+            String what = prefix + ratio.candidate().label() + " / "
+                    + ratio.reference().label();
+            Figures.recordPercent(
+                    Subject.COMPARISON, what, percent.median(), percent.confidence(), ratio.goal(measure));
         }
     }
 
     private static Panel panel(Measure measure, Map<Candidate, Samples> results) {
-        List<Bar> bars = new ArrayList<>();
-        results.forEach((candidate, samples) -> bars.add(new Bar(
-                candidate.label(),
-                candidate.style(),
-                samples.median(),
-                samples.quantile(0.25),
-                samples.quantile(0.75))));
+        List<Bar> bars = results.keySet().stream()
+                .filter(Candidate::isInChart)
+                .map(candidate -> bar(candidate, results.get(candidate)))
+                .toList();
         return new Panel(measure.heading(), bars);
+    }
+
+    private static Bar bar(Candidate candidate, Samples samples) {
+        return new Bar(
+                candidate.label(), candidate.style(), samples.median(), samples.quantile(0.25), samples.quantile(0.75));
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.tests.bench.comparison;
 
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.TestPod;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -48,7 +49,12 @@ final class KubernetesNodes {
             Node two = addNode();
             return new Pair(Ends.ofNodes(one, two), network.build(one, two));
         });
-        return candidate.isBetweenNodes() ? pair.nodes() : pair.pods();
+        Ends ends = candidate.isBetweenNodes() ? pair.nodes() : pair.pods();
+        // The machine's default may be BBR, whose pacing sets the rate of a short stream. Every kernel offers Reno.
+        for (TestPod end : List.of(ends.client(), ends.server())) {
+            end.run("sysctl", "-qw", "net.ipv4.tcp_congestion_control=reno").orFail();
+        }
+        return ends;
     }
 
     void setTunnelOffload(boolean enabled) {

@@ -5,9 +5,11 @@ import java.io.IOException;
 /** What is measured on each {@link Candidate}, in the chart's order. */
 @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
 enum Measure {
-    TCP_OFFLOAD("TCP throughput with tunnel offload", "Gbit/s", true, true, Traffic::gigabitsPerSecond),
-    TCP_PLAIN("TCP throughput without tunnel offload", "Gbit/s", true, false, Traffic::gigabitsPerSecond),
-    UDP("Small UDP packets", "1000/s", true, true, Traffic::kilopacketsPerSecond),
+    STREAM_OFFLOAD("TCP stream with tunnel offload", "Gbit/s", true, true, Traffic::streamGigabits),
+    STREAM_PLAIN("TCP stream without tunnel offload", "Gbit/s", true, false, Traffic::streamGigabits),
+    TCP_OFFLOAD("TCP on one CPU with tunnel offload", "Gbit/s", true, true, Traffic::blockGigabits),
+    TCP_PLAIN("TCP on one CPU without tunnel offload", "Gbit/s", true, false, Traffic::blockGigabits),
+    UDP("Small UDP packets", "kpps", true, true, Traffic::kilopacketsPerSecond),
     ROUND_TRIP("TCP round-trip time", "µs", false, true, Traffic::roundTripMicros);
 
     /** Takes one sample. */
@@ -44,6 +46,11 @@ enum Measure {
     /** Whether the nodes' network cards accept large VXLAN packets, which the kernel must otherwise segment. */
     boolean tunnelOffload() {
         return tunnelOffload;
+    }
+
+    /** The rates on one CPU serve to compare paths, and are not what an application would reach. */
+    boolean isInChart() {
+        return this != TCP_OFFLOAD && this != TCP_PLAIN;
     }
 
     double sample(Traffic traffic, Ends ends) throws IOException {

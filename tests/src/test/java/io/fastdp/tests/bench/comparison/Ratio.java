@@ -1,22 +1,41 @@
 package io.fastdp.tests.bench.comparison;
 
-import static io.fastdp.tests.bench.comparison.Measure.TCP_OFFLOAD;
-import static io.fastdp.tests.bench.comparison.Measure.TCP_PLAIN;
-import static io.fastdp.tests.bench.comparison.Measure.UDP;
-
 import io.fastdp.tests.bench.Goal;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** A candidate that is related to another, with its goals in percent of that reference. */
 record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals) {
 
-    static final List<Ratio> ALL = List.of(
-            new Ratio(
-                    Candidate.VXLAN,
-                    Candidate.TUNNEL,
-                    Map.of(TCP_OFFLOAD, Goal.atLeast(97), TCP_PLAIN, Goal.atLeast(97), UDP, Goal.atLeast(97))),
+    private static final List<Ratio> ALL = List.of(
+            new Ratio(Candidate.VXLAN, Candidate.TUNNEL, goals(Goal.atLeast(97), Measure.UDP, Goal.atLeast(97))),
             new Ratio(Candidate.VXLAN, Candidate.ROUTES, Map.of()),
-            new Ratio(Candidate.VXLAN_NODES, Candidate.NODES, Map.of(UDP, Goal.atLeast(98))),
+            new Ratio(Candidate.VXLAN_NODES, Candidate.NODES, Map.of(Measure.UDP, Goal.atLeast(98))),
             new Ratio(Candidate.TUNNEL_COPY, Candidate.TUNNEL, Map.of()));
+
+    /** Returns the ratios for which both candidates were measured. */
+    static List<Ratio> among(Set<Candidate> measured) {
+        return ALL.stream()
+                .filter(ratio -> measured.contains(ratio.candidate) && measured.contains(ratio.reference))
+                .toList();
+    }
+
+    Samples percent(Map<Candidate, Samples> results) {
+        return results.get(candidate).percentOf(results.get(reference));
+    }
+
+    Optional<Goal> goal(Measure measure) {
+        return Optional.ofNullable(goals.get(measure));
+    }
+
+    /** One goal for all measures of TCP throughput, and a goal for one other measure. */
+    private static Map<Measure, Goal> goals(Goal throughput, Measure other, Goal ofOther) {
+        Map<Measure, Goal> goals = new EnumMap<>(Map.of(other, ofOther));
+        List.of(Measure.STREAM_OFFLOAD, Measure.STREAM_PLAIN, Measure.TCP_OFFLOAD, Measure.TCP_PLAIN)
+                .forEach(measure -> goals.put(measure, throughput));
+        return goals;
+    }
 }

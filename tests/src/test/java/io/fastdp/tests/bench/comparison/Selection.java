@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 record Selection(List<Candidate> candidates, List<Measure> measures, int rounds) {
 
     static final String VARIABLE = "FASTDP_E2E_COMPARISON";
-    static final int DEFAULT_ROUNDS = 200;
+    static final int DEFAULT_ROUNDS = 120;
 
     /**
      * Parses a list such as {@code vxlan,tunnel,udp,50}: names of candidates and measures, and a number of rounds. If it

@@ -36,8 +36,11 @@ final class Traffic implements AutoCloseable {
     /** The start of a stream is not measured, because its congestion window and its buffers still grow. */
     private static final Duration STREAM_START = Duration.ofMillis(8);
 
+    /** The first blocks of a connection are not measured, for the same reason. */
+    private static final int FIRST_BLOCKS = 20;
+
     private static final Duration STREAM = Duration.ofMillis(30);
-    private static final Duration EXCHANGES = Duration.ofMillis(10);
+    private static final Duration REPETITIONS = Duration.ofMillis(10);
     private static final Duration DATAGRAM_LOST = Duration.ofMillis(100);
     private static final int BLOCK_BYTES = 128 * 1024;
     private static final int DATAGRAM_BYTES = 64;
@@ -57,7 +60,7 @@ final class Traffic implements AutoCloseable {
     }
 
     /** Sends one TCP stream with {@code sendfile}, from one CPU to another, and returns the rate at the receiver. */
-    double gigabitsPerSecond(Ends ends) throws IOException {
+    double streamGigabits(Ends ends) throws IOException {
         try (ServerSocketChannel listener = listen(ends);
                 SocketChannel client = connect(ends, listener);
                 SocketChannel server = listener.accept()) {
@@ -96,6 +99,28 @@ final class Traffic implements AutoCloseable {
             elapsed = System.nanoTime() - start;
         } while (elapsed < time.toNanos());
         return 8.0 * bytes / elapsed;
+    }
+
+    /**
+     * Sends blocks over a TCP connection and reads each before it sends the next, and returns the median rate in Gbit/s.
+     * One thread serves both ends, so the rate reflects the work of both nodes for each byte. It is far more repeatable
+     * than the rate of a stream, which also depends on how the two CPUs take turns.
+     */
+    double blockGigabits(Ends ends) throws IOException {
+        try (ServerSocketChannel listener = listen(ends);
+                SocketChannel client = connect(ends, listener);
+                SocketChannel server = listener.accept()) {
+            client.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
+            return sender.call(() -> {
+                for (int count = 0; count < FIRST_BLOCKS; count++) {
+                    passBlock(client, server);
+                }
+                return medianOfRepeated(() -> {
+                    long start = System.nanoTime();
+                    return 8.0 * passBlock(client, server) / (System.nanoTime() - start);
+                });
+            });
+        }
     }
 
     /**
@@ -141,7 +166,7 @@ final class Traffic implements AutoCloseable {
     /** The median ignores the repetitions that met cold caches or were preempted. */
     private static double medianOfRepeated(Callable<Double> repetition) throws Exception {
         List<Double> values = new ArrayList<>();
-        long end = System.nanoTime() + EXCHANGES.toNanos();
+        long end = System.nanoTime() + REPETITIONS.toNanos();
         do {
             values.add(repetition.call());
         } while (System.nanoTime() < end);
@@ -163,6 +188,16 @@ final class Traffic implements AutoCloseable {
             } else {
                 break;
             }
+        }
+        return arrived;
+    }
+
+    /** Returns the number of bytes, which is less than a block while the sender's buffer is small. */
+    private long passBlock(ByteChannel from, SocketChannel to) throws IOException {
+        long sent = block.transferTo(0, BLOCK_BYTES, from);
+        long arrived = 0;
+        while (arrived < sent) {
+            arrived += read(to);
         }
         return arrived;
     }

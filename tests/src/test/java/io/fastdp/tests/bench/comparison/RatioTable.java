@@ -1,0 +1,33 @@
+package io.fastdp.tests.bench.comparison;
+
+import io.fastdp.tests.bench.Figures.Interval;
+import java.util.Locale;
+import java.util.Map;
+
+/** Formats the {@link Ratio}s as the table of docs/performance.md, with a column for each measure. */
+final class RatioTable {
+
+    private RatioTable() {}
+
+    /** Every measure must have samples of the same candidates. The table has a blank line before and after it. */
+    static String markdown(Map<Measure, Map<Candidate, Samples>> results) {
+        StringBuilder table = new StringBuilder("\n| path | relative to |");
+        results.keySet().forEach(measure -> table.append(" %s |".formatted(measure.label())));
+        table.append("\n|---|---|").append("--:|".repeat(results.size()));
+        for (Ratio ratio : Ratio.among(results.values().iterator().next().keySet())) {
+            table.append("\n| %s | %s |"
+                    .formatted(ratio.candidate().label(), ratio.reference().label()));
+            results.forEach((measure, samples) -> table.append(cell(ratio, measure, ratio.percent(samples))));
+        }
+        return table.append("\n\n").toString();
+    }
+
+    /** The margin is the longer half of the confidence interval. */
+    private static String cell(Ratio ratio, Measure measure, Samples percent) {
+        double median = percent.median();
+        Interval confidence = percent.confidence();
+        double margin = Math.max(median - confidence.low(), confidence.high() - median);
+        boolean met = ratio.goal(measure).map(goal -> goal.isMetBy(median)).orElse(true);
+        return String.format(Locale.ROOT, " %.1f ± %.1f %%%s |", median, margin, met ? "" : " (missed)");
+    }
+}
