@@ -37,6 +37,7 @@ final class MeshLink implements OverlayLink {
     private final Outbox outbox;
     private final Runnable onEstablished;
     private final boolean compares;
+    private final long commonOverlays;
     private @Nullable OverlayConnection overlay;
     private State state = State.INTRODUCED;
     private boolean flushing;
@@ -67,6 +68,7 @@ final class MeshLink implements OverlayLink {
         this.introduction = introduction;
         this.scheduler = scheduler;
         this.compares = compares(introduction.ours()) && compares(introduction.theirs());
+        this.commonOverlays = countCommonOverlays();
         this.outbox = new Outbox(introduction.self());
         this.onEstablished = () -> onEstablished.accept(this);
     }
@@ -194,13 +196,13 @@ final class MeshLink implements OverlayLink {
      */
     private boolean mayBeSent(ProtocolMessage message) {
         if (message instanceof ProtocolMessage.OverlayControl control) {
-            return control.index() < commonOverlays();
+            return control.index() < commonOverlays;
         }
         return !(message instanceof ProtocolMessage.LegacyOverlay)
                 || theirs().overlays().isEmpty();
     }
 
-    private long commonOverlays() {
+    private long countCommonOverlays() {
         List<String> offered = names(introduction.ours().overlays().orElse(""));
         return names(theirs().overlays().orElse("")).stream()
                 .filter(name -> !name.isEmpty() && offered.contains(name))

@@ -59,6 +59,7 @@ public final class EffectRunner implements AgentLoop.Output {
     private final Consumer<ForwardingState> observers;
     private final EventSink events;
     private Optional<ShortId> shortId = Optional.empty();
+    private Optional<ForwardingState> previous = Optional.empty();
     private boolean alone = true;
 
     /**
@@ -103,8 +104,14 @@ public final class EffectRunner implements AgentLoop.Output {
             }
             shortId = Optional.of(current);
         }
-        sleeve.ifPresent(thread -> thread.forward(SleevePlanner.plan(state)));
+        sleeve.ifPresent(thread -> forward(state, thread));
+        previous = Optional.of(state);
         observers.accept(state);
+    }
+
+    private void forward(ForwardingState state, SleeveForwarder thread) {
+        previous.flatMap(before -> SleevePlanner.amendments(before, state))
+                .ifPresentOrElse(thread::amend, () -> thread.forward(SleevePlanner.plan(state)));
     }
 
     @Override

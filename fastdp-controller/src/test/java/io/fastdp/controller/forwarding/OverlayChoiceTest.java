@@ -83,9 +83,11 @@ class OverlayChoiceTest {
         on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
         rounds(1, 1);
 
-        assertThat(scene.pass(HeartbeatState.SLOW.minus(HeartbeatState.ANSWERED)))
+        // The heartbeat is due at 13 s, the last whole second of the slow interval.
+        assertThat(scene.pass(
+                        Duration.ofSeconds(13).minus(HeartbeatState.ANSWERED).minus(scene.now)))
                 .isEmpty();
-        assertThat(rounds(3, 0)).isEqualTo("15.1s " + USING + LOST);
+        assertThat(rounds(3, 0)).isEqualTo("14.4s " + USING + LOST);
     }
 
     @Test

@@ -30,6 +30,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -53,6 +54,7 @@ class RandomWalkTest {
         private final long seed;
         private final Random random;
         private final ForwardingFixture scene = ForwardingFixture.of(1);
+        private Optional<ForwardingState> planned = Optional.empty();
         private final boolean direct;
         private final List<Long> handles = new ArrayList<>();
         private final List<String> history = new ArrayList<>();
@@ -386,8 +388,9 @@ class RandomWalkTest {
         }
 
         /** Each address is reached either by the kernel or by the sleeve thread, and both plans agree. */
-        private static void checkOneWay(ForwardingState state, FlowPlan plan) {
+        private void checkOneWay(ForwardingState state, FlowPlan plan) {
             SleevePlan sleeve = SleevePlanner.plan(state);
+            checkAmendments(state, sleeve);
             Set<MacAddress> bySleeve = plan.flows().entrySet().stream()
                     .filter(flow -> flow.getValue().purpose() == FlowPlan.Purpose.TO_ENDPOINT)
                     .filter(flow ->
@@ -400,6 +403,24 @@ class RandomWalkTest {
                     .forEach(hop -> assertThat(state.links().connection(hop.connection()))
                             .as("connection of %s", hop)
                             .isPresent());
+        }
+
+        /** Amending the previous plan for sleeve gives the plan that is made from scratch. */
+        private void checkAmendments(ForwardingState state, SleevePlan sleeve) {
+            planned.ifPresent(before -> SleevePlanner.amendments(before, state).ifPresent(changed -> {
+                SleevePlan old = SleevePlanner.plan(before);
+                Map<MacAddress, SleevePlan.Hop> amended = new HashMap<>(old.endpoints());
+                changed.forEach((mac, hop) -> amended.compute(mac, (key, was) -> hop.orElse(null)));
+                assertThat(sleeve)
+                        .isEqualTo(new SleevePlan(
+                                old.self(),
+                                old.local(),
+                                ImmutableMap.copyOf(amended),
+                                old.ownBroadcast(),
+                                old.peers(),
+                                old.shortIds()));
+            }));
+            planned = Optional.of(state);
         }
 
         private void checkWake() {

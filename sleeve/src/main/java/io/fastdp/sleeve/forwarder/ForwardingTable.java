@@ -2,8 +2,11 @@ package io.fastdp.sleeve.forwarder;
 
 import com.google.common.collect.ImmutableList;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
 import io.fastdp.sleeve.forwarder.SleevePlan.Reach;
+import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +22,12 @@ final class ForwardingTable {
     private final LongTable<Reach> peers;
     private final LongTable<Hop> shortIds;
 
-    private ForwardingTable(SleevePlan plan, LongTable<Hop> places, LongTable<Reach> peers, LongTable<Hop> shortIds) {
+    /** Whether {@link #places} differs from the plan's endpoints. */
+    private final boolean amended;
+
+    private ForwardingTable(
+            SleevePlan plan, LongTable<Hop> places, LongTable<Reach> peers, LongTable<Hop> shortIds, boolean amended) {
+        this.amended = amended;
         this.plan = plan;
         this.places = places;
         this.peers = peers;
@@ -27,19 +35,31 @@ final class ForwardingTable {
     }
 
     static ForwardingTable of(SleevePlan plan) {
-        return new ForwardingTable(plan, places(plan), peers(plan), shortIds(plan));
+        return new ForwardingTable(plan, places(plan), peers(plan), shortIds(plan), false);
     }
 
     /** The table of a newer plan; unchanged parts are shared. */
     ForwardingTable next(SleevePlan next) {
-        if (next.equals(plan)) {
+        if (!amended && next.equals(plan)) {
             return this;
         }
-        boolean samePlaces =
-                next.local().equals(plan.local()) && next.endpoints().equals(plan.endpoints());
+        boolean samePlaces = !amended
+                && next.local().equals(plan.local())
+                && next.endpoints().equals(plan.endpoints());
         boolean samePeers = next.peers().equals(plan.peers());
         return new ForwardingTable(
-                next, samePlaces ? places : places(next), samePeers ? peers : peers(next), shortIds(next));
+                next, samePlaces ? places : places(next), samePeers ? peers : peers(next), shortIds(next), false);
+    }
+
+    /** The table with other routes for some remote MAC addresses; an empty one removes the address. */
+    ForwardingTable amend(Map<MacAddress, Optional<Hop>> endpoints) {
+        LongTable<Hop> next = places.copy(endpoints.size());
+        endpoints.forEach((mac, hop) -> {
+            if (!plan.local().contains(mac)) {
+                hop.ifPresentOrElse(it -> next.put(mac.toLong(), it), () -> next.remove(mac.toLong()));
+            }
+        });
+        return new ForwardingTable(plan, next, peers, shortIds, true);
     }
 
     private static LongTable<Hop> places(SleevePlan plan) {

@@ -57,6 +57,9 @@ final class FrameSender {
             state.counts().drop(SleeveDrop.NO_PATH);
             return true;
         }
+        if (!broadcast) { // one broadcast would count as use of every path
+            link.path().onFrameSent();
+        }
         switch (SendChoice.forEither(frame, offset, length, path, broadcast)) {
             case DF_CHANNEL -> add(link.outlet(true), source, destination, frame, offset, length);
             case OTHER_CHANNEL -> add(link.outlet(false), source, destination, frame, offset, length);

@@ -15,6 +15,7 @@ final class LongTable<V> {
     private final long[] keys;
     private final @Nullable Object[] values;
     private final int shift;
+    private int size;
 
     /** @param most largest number of keys; at least half of the places stay free */
     LongTable(int most) {
@@ -26,8 +27,42 @@ final class LongTable<V> {
 
     void put(long key, V value) {
         int place = place(key);
+        size += values[place] == null ? 1 : 0;
         keys[place] = key;
         values[place] = value;
+    }
+
+    /** A copy that is not shared yet, with room for this many more keys. */
+    @SuppressWarnings("unchecked") // Only put stores.
+    LongTable<V> copy(int more) {
+        LongTable<V> copy = new LongTable<>(size + more);
+        if (copy.keys.length == keys.length) {
+            System.arraycopy(keys, 0, copy.keys, 0, keys.length);
+            System.arraycopy(values, 0, copy.values, 0, values.length);
+            copy.size = size;
+            return copy;
+        }
+        for (int place = 0; place < keys.length; place++) {
+            V value = (V) values[place];
+            if (value != null) {
+                copy.put(keys[place], value);
+            }
+        }
+        return copy;
+    }
+
+    /** Removes a key, and inserts the keys that follow it again, because a search ends at the first free place. */
+    @SuppressWarnings("unchecked") // Only put stores.
+    void remove(long key) {
+        int place = place(key);
+        for (V value = (V) values[place]; value != null; value = (V) values[place]) {
+            values[place] = null;
+            size--;
+            if (keys[place] != key) {
+                put(keys[place], value);
+            }
+            place = (place + 1) & (keys.length - 1);
+        }
     }
 
     @SuppressWarnings("unchecked") // Only put stores.

@@ -1,6 +1,7 @@
 package io.fastdp.sleeve.forwarder;
 
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.route.LinkIndex;
@@ -8,6 +9,8 @@ import io.fastdp.sleeve.path.ControlMessage;
 import io.fastdp.sleeve.path.UdpAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -91,6 +94,16 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
     /** Replaces the forwarding plan. */
     public void forward(SleevePlan plan) {
         inbox.forward(plan);
+    }
+
+    /**
+     * Changes some of the current plan's {@linkplain SleevePlan#endpoints endpoints}, which costs far less than a new
+     * plan with many of them. An empty route removes the address. The next plan replaces these changes.
+     */
+    public void amend(Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
+        if (!endpoints.isEmpty()) {
+            inbox.amend(endpoints);
+        }
     }
 
     /** The current counters. Drops of the kernel appear up to ten seconds late. */

@@ -1,6 +1,9 @@
 package io.fastdp.sleeve.forwarder;
 
+import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -80,6 +83,10 @@ final class SleeveInbox {
 
     synchronized void forward(SleevePlan plan) {
         table = table.next(plan);
+    }
+
+    synchronized void amend(Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
+        table = table.amend(endpoints);
     }
 
     ForwardingTable table() {

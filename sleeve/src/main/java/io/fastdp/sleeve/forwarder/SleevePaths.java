@@ -81,6 +81,7 @@ final class SleevePaths {
         Duration first = SleevePath.NEVER;
         for (SleeveLink link : state.links().all()) {
             if (link.nextTick().compareTo(state.now()) <= 0) {
+                link.path().setPathCount(state.links().all().size());
                 run(link, link.path().tick(state.now()));
             }
             first = link.nextTick().compareTo(first) < 0 ? link.nextTick() : first;

@@ -3,10 +3,9 @@ package io.fastdp.sleeve.path;
 import io.fastdp.sleeve.wire.PacketFormat;
 import io.fastdp.sleeve.wire.SpecialFrame;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The state machine of one sleeve connection's UDP path. It verifies the path with heartbeats, tests whether IP
@@ -25,6 +24,9 @@ public final class SleevePath {
 
     /** How often a verified path MTU is checked. */
     static final Duration MTU_CHECK = Duration.ofSeconds(5);
+
+    /** The time between two checks of idle paths, over all paths of a node, if it has too many for {@link #MTU_CHECK}. */
+    private static final Duration BETWEEN_IDLE_CHECKS = Duration.ofMillis(100);
 
     /** How often a larger one is tried if the path carries less than our stack would send. */
     static final Duration MTU_RETRY = Duration.ofMinutes(1);
@@ -65,6 +67,9 @@ public final class SleevePath {
     private Duration nextCheck = NEVER;
     private Duration answersSince = Duration.ZERO;
     private int answers;
+    private Duration idleCheckInterval = Duration.ZERO;
+    private Duration lastCheck = Duration.ZERO;
+    private boolean needsCheck;
     private int reportedMtu;
     private PathView view;
 
@@ -96,9 +101,37 @@ public final class SleevePath {
     public Duration nextTick() {
         return stage == Stage.ENDED
                 ? NEVER
-                : Stream.of(nextHeartbeat, deadline, nextTest, nextTrigger, nextCheck, search.nextSend())
-                        .min(Duration::compareTo)
-                        .orElseThrow();
+                : min(min(min(nextHeartbeat, deadline), min(nextTest, nextTrigger)), min(nextCheck, search.nextSend()));
+    }
+
+    /**
+     * Sets how many paths this node has. With more than 50, the MTU of a path is checked at the usual interval only
+     * while it {@linkplain #onFrameSent carries frames}, and the idle paths share ten checks a second. Periodic timers
+     * then also expire on whole seconds, so that one wake-up serves many paths.
+     */
+    public void setPathCount(int paths) {
+        Duration interval = BETWEEN_IDLE_CHECKS.multipliedBy(paths);
+        idleCheckInterval = interval.compareTo(MTU_CHECK) > 0 ? min(interval, MTU_RETRY) : Duration.ZERO;
+    }
+
+    /** Records that a container's frame was sent on this path. Allocates nothing. */
+    public void onFrameSent() {
+        needsCheck = true;
+    }
+
+    /** When a periodic timer expires next; never later than after its interval. */
+    private Duration after(Duration now, Duration interval) {
+        Duration exact = now.plus(interval);
+        return idleCheckInterval.isZero() ? exact : exact.truncatedTo(ChronoUnit.SECONDS);
+    }
+
+    private void checkMtu(Duration now) {
+        nextCheck = after(now, MTU_CHECK);
+        if (needsCheck || isDue(lastCheck.plus(idleCheckInterval), now)) {
+            needsCheck = false;
+            lastCheck = now.truncatedTo(ChronoUnit.SECONDS);
+            search.check(now);
+        }
     }
 
     /** The connection has been added to the mesh: the handshake begins. */
@@ -125,7 +158,7 @@ public final class SleevePath {
             // This thread did not run while our own heartbeat was overdue, so that time does not count against the
             // remote.
             Duration extended = deadline.plus(now.minus(nextHeartbeat));
-            deadline = Collections.min(List.of(extended, now.plus(HEARTBEAT_TIMEOUT)));
+            deadline = min(extended, now.plus(HEARTBEAT_TIMEOUT));
         }
         if (isDue(deadline, now)) {
             stage = Stage.ENDED;
@@ -149,8 +182,7 @@ public final class SleevePath {
             triggerSearch(now);
         }
         if (isDue(nextCheck, now)) {
-            nextCheck = now.plus(MTU_CHECK);
-            search.check(now);
+            checkMtu(now);
         }
         advanceSearch(now);
     }
@@ -212,6 +244,10 @@ public final class SleevePath {
         return stage == Stage.CONFIRMED || stage == Stage.ESTABLISHED;
     }
 
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
     private static boolean isDue(Duration time, Duration now) {
         return time.compareTo(now) <= 0;
     }
@@ -249,7 +285,7 @@ public final class SleevePath {
     private void triggerSearch(Duration now) {
         if (search.isIdle()) {
             nextTrigger = now.plus(search.isBelowLocalLimit() ? MTU_RETRY : FRAGMENTATION_TEST);
-            nextCheck = search.isVerified() ? now.plus(MTU_CHECK) : NEVER;
+            nextCheck = search.isVerified() ? after(now, MTU_CHECK) : NEVER;
             send(SpecialFrame.MTU_TRIGGER);
         } else {
             nextTrigger = now.plus(WAIT_FOR_SEARCH);
@@ -262,6 +298,8 @@ public final class SleevePath {
             send(SpecialFrame.probe(probe));
         } else if (probe == MtuSearch.ENDED) {
             effects.add(new PathEffect.Unanswered());
+            // A failed check is repeated at the usual interval.
+            needsCheck = true;
             if (!search.isVerified()) {
                 nextTrigger = now.plus(MTU_CHECK);
             }
@@ -273,14 +311,15 @@ public final class SleevePath {
             reportedMtu = search.mtu();
             effects.add(new PathEffect.MtuVerified(reportedMtu));
         }
-        nextCheck = now.plus(MTU_CHECK);
+        nextCheck = after(now, MTU_CHECK);
+        lastCheck = now.truncatedTo(ChronoUnit.SECONDS);
         if (search.isBelowLocalLimit()) {
             nextTrigger = now.plus(MTU_RETRY);
         }
     }
 
     private void sendHeartbeat(Duration now) {
-        nextHeartbeat = now.plus(stage == Stage.ESTABLISHED ? SLOW_HEARTBEAT : FAST_HEARTBEAT);
+        nextHeartbeat = stage == Stage.ESTABLISHED ? after(now, SLOW_HEARTBEAT) : now.plus(FAST_HEARTBEAT);
         send(SpecialFrame.heartbeat(uid));
     }
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LongTableTest {
@@ -26,6 +28,30 @@ class LongTableTest {
                 long key = random.nextLong();
                 assertThat(table.get(key)).isEqualTo(expected.get(key));
             }
+        }
+    }
+
+    @Test
+    void copiesChangeWithoutTheirOriginal() {
+        Random random = new Random(3);
+        LongTable<Long> table = new LongTable<>(0);
+        Map<Long, Long> expected = new HashMap<>();
+        long[] keys = random.longs(60).toArray();
+        for (long step = 0; step < 1000; step++) {
+            long key = keys[random.nextInt(keys.length)];
+            LongTable<Long> copy = table.copy(1);
+            Long before;
+            if (random.nextBoolean()) {
+                copy.put(key, step);
+                before = expected.put(key, step);
+            } else {
+                copy.remove(key);
+                before = expected.remove(key);
+            }
+
+            assertThat(table.get(key)).isEqualTo(before);
+            assertThat(LongStream.of(keys)).allMatch(each -> Objects.equals(copy.get(each), expected.get(each)));
+            table = copy;
         }
     }
 

@@ -267,6 +267,47 @@ class SleevePathTest {
                 .satisfies(at -> assertThat(at).isBetween(65_000L, 71_000L));
     }
 
+    @Test
+    void idlePathOfALargeNodeIsCheckedLessOften() {
+        dialler.setPathCount(500);
+        verified(dialler, 1500);
+
+        assertThat(probesAt(110, 120_000)).containsExactly(50_000L, 100_000L);
+    }
+
+    @Test
+    void idlePathOfASmallNodeIsCheckedEveryFiveSeconds() {
+        dialler.setPathCount(50);
+        verified(dialler, 1500);
+
+        assertThat(probesAt(110, 16_000)).containsExactly(5_110L, 10_110L, 15_110L);
+    }
+
+    @Test
+    void outageOfAPathInUseIsReportedWithinElevenSecondsOnALargeNode() {
+        dialler.setPathCount(500);
+        verified(dialler, 1500);
+        assertThat(unansweredAt(110, 60_010, 1500)).isEmpty();
+
+        dialler.onFrameSent();
+
+        assertThat(unansweredAt(60_010, 90_000, 0))
+                .as("reports, which are repeated")
+                .hasSizeGreaterThan(1)
+                .first()
+                .satisfies(at -> assertThat(at).isBetween(65_000L, 71_000L));
+    }
+
+    private List<Long> probesAt(long from, long until) {
+        List<Long> times = new ArrayList<>();
+        runAnswering(dialler, from, until, 1500, (now, effect) -> {
+            if (effect.equals(new SendSpecial(SpecialFrame.probe(1438)))) {
+                times.add(now.toMillis());
+            }
+        });
+        return times;
+    }
+
     private List<Long> unansweredAt(long from, long until, int fits) {
         List<Long> times = new ArrayList<>();
         runAnswering(dialler, from, until, fits, (now, effect) -> {

@@ -6,6 +6,8 @@ import io.fastdp.mesh.peer.ShortId;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -201,23 +203,21 @@ public record NeighbourConnection(
     }
 
     /**
-     * The part that flows and the sleeve thread's plan depend on, without the progress of heartbeats and of MTU
-     * discovery.
+     * Whether both need the same flows and the same plan for sleeve. The progress of heartbeats and of MTU discovery
+     * does not matter.
      */
-    NeighbourConnection forwarding() {
-        HeartbeatState standing = new HeartbeatState(
-                false,
-                Optional.empty(),
-                established(),
-                Duration.ZERO,
-                Duration.ZERO,
-                healthy(),
-                HeartbeatState.Answers.NONE,
-                0);
-        return with(standing)
-                .with(sleeve.verified(0))
-                .with(PathMtuDiscovery.UNKNOWN)
-                .idle(false);
+    boolean forwardsLike(NeighbourConnection other) {
+        return connection == other.connection
+                && connectionUid == other.connectionUid
+                && established() == other.established()
+                && healthy() == other.healthy()
+                && Objects.equals(peer, other.peer)
+                && shortId.equals(other.shortId)
+                && Objects.equals(link, other.link)
+                && home.equals(other.home)
+                && encryption.equals(other.encryption)
+                && excluded.equals(other.excluded)
+                && (Objects.equals(sleeve, other.sleeve) || sleeve.verified(0).equals(other.sleeve.verified(0)));
     }
 
     public NeighbourConnection confirm(Duration now) {
@@ -301,7 +301,9 @@ public record NeighbourConnection(
         HeartbeatState beats = heartbeats.answer(good, now);
         PathMtuDiscovery known = size.heard(count, encapsulation(), now);
         boolean slowed = idle && beats.areVerified() && known.isSettled();
-        return with(slowed ? beats.due(now.plus(HeartbeatState.SLOW)) : beats).with(known);
+        // Idle paths are due on whole seconds, so that one wake-up serves many of them.
+        return with(slowed ? beats.due(now.plus(HeartbeatState.SLOW).truncatedTo(ChronoUnit.SECONDS)) : beats)
+                .with(known);
     }
 
     /** The kernel has sent frames on the path again, so that a fault must be noticed soon. */

@@ -222,23 +222,35 @@ public final class NeighbourPaths {
 
     /** Whether both need the same flows; the progress of heartbeats does not matter. */
     public boolean forwardsLike(NeighbourPaths other) {
-        return kept.equals(other.kept)
-                && connections.size() == other.connections.size()
-                && connections.changedSince(other.connections).stream()
-                        .allMatch(now -> other.connection(now.connection())
-                                .filter(was -> was.forwarding().equals(now.forwarding()))
-                                .isPresent());
+        if (!kept.equals(other.kept) || connections.size() != other.connections.size()) {
+            return false;
+        }
+        for (NeighbourConnection now : connections.changedSince(other.connections)) {
+            NeighbourConnection was = other.connections.get(now.connection());
+            if (was == null || !was.forwardsLike(now)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The connections whose overlay may have changed since {@code before}, which depends on all paths to their peer. */
     public Collection<NeighbourConnection> changedSince(NeighbourPaths before) {
-        return kept.equals(before.kept)
-                ? connections.changedSince(before.connections).stream()
-                        .map(neighbour -> neighbour.link().peer())
-                        .distinct()
-                        .flatMap(peer -> connections.to(peer).stream())
-                        .toList()
-                : connections.values();
+        if (!kept.equals(before.kept)) {
+            return connections.values();
+        }
+        List<NeighbourConnection> changed = connections.changedSince(before.connections);
+        // Nearly every event is a heartbeat or a tick, which changes one connection or none.
+        if (changed.size() <= 1) {
+            return changed.isEmpty()
+                    ? changed
+                    : connections.to(changed.get(0).link().peer());
+        }
+        return changed.stream()
+                .map(neighbour -> neighbour.link().peer())
+                .distinct()
+                .flatMap(peer -> connections.to(peer).stream())
+                .toList();
     }
 
     /** When the first connection needs a tick. */

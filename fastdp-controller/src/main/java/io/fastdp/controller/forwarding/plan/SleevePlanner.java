@@ -13,9 +13,12 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleevePlan;
 import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
 import io.fastdp.sleeve.forwarder.SleevePlan.Reach;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,33 @@ public final class SleevePlanner {
     /** The plan for a state; empty if no connection may use sleeve. */
     public static SleevePlan plan(ForwardingState state) {
         return state.links().mayUseSleeve() ? full(state) : SleevePlan.empty(state.self());
+    }
+
+    /**
+     * How the plan's endpoints differ from those of an earlier state, at the cost of the changed ones alone.
+     *
+     * @return absent if the states differ in more than remote endpoints, so that a whole plan is needed
+     */
+    public static Optional<Map<MacAddress, Optional<Hop>>> amendments(ForwardingState before, ForwardingState state) {
+        if (!state.hasPathsOf(before)) {
+            return Optional.empty();
+        }
+        ActionBuilder builder = new ActionBuilder(state);
+        Map<MacAddress, Optional<Hop>> changed = new HashMap<>();
+        for (MacAddress mac : state.endpoints().changedSince(before.endpoints(), Set.of())) {
+            changed.put(
+                    mac,
+                    Optional.ofNullable(state.endpoints().remote().get(mac))
+                            .flatMap(endpoint -> hop(endpoint.peer(), builder))
+                            .or(() -> state.learning().macs().locationOf(mac).flatMap(peer -> hop(peer, builder))));
+        }
+        return Optional.of(changed);
+    }
+
+    private static Optional<Hop> hop(PeerName peer, ActionBuilder builder) {
+        OptionalLong connection =
+                builder.routingTable().peer(peer).isPresent() ? connection(peer, builder) : OptionalLong.empty();
+        return connection.isPresent() ? Optional.of(new Hop(peer, connection.getAsLong())) : Optional.empty();
     }
 
     private static SleevePlan full(ForwardingState state) {
@@ -66,7 +96,7 @@ public final class SleevePlanner {
     private static ImmutableMap<MacAddress, Hop> endpoints(ForwardingState state, ActionBuilder builder) {
         Map<PeerName, Hop> behind = new LinkedHashMap<>();
         for (PeerName peer : builder.routingTable().peers().keySet()) {
-            connection(peer, builder).ifPresent(connection -> behind.put(peer, new Hop(peer, connection)));
+            hop(peer, builder).ifPresent(hop -> behind.put(peer, hop));
         }
         if (behind.isEmpty()) {
             return ImmutableMap.of();
