@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -44,6 +45,19 @@ public final class TableSocket implements Closeable {
     public <T> List<T> dump(Query<T> query, AttributeWriter body) throws NetlinkException {
         return query.decode(
                 socket.dump(query.operation(), NetlinkMessage.request(query.type(), 0, body.toByteBuffer())));
+    }
+
+    /**
+     * Like {@link #dump}, for very large tables: no object is kept, and a flawed dump fails instead of being retried.
+     *
+     * @param objects gets each as it arrives, and must not use this socket
+     */
+    public <T> void forEach(Query<T> query, AttributeWriter body, Consumer<T> objects) throws NetlinkException {
+        socket.stream(query.operation(), NetlinkMessage.request(query.type(), 0, body.toByteBuffer()), message -> {
+            if (message.type() == query.replyType()) {
+                query.decoder().apply(message.payload()).ifPresent(objects);
+            }
+        });
     }
 
     /** One object, if the kernel answers with any. */

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -188,9 +189,21 @@ public final class Flows {
     /** Identity and counters of all flows: a fifth of the data, and much faster. */
     public List<FlowSummary> dumpTerse(DatapathIndex dp) throws NetlinkException {
         String operation = "dump flow counters of datapath " + dp;
-        var request =
-                OvsRequests.flow(OVS_CMD_GET, 0, dp, attributes -> attributes.u32(OVS_FLOW_ATTR_UFID_FLAGS, OMIT_ALL));
-        return OvsRequests.decode(operation, netlink.dump(operation, request), FlowCodec::readTerse);
+        return OvsRequests.decode(operation, netlink.dump(operation, terse(dp)), FlowCodec::readTerse);
+    }
+
+    /**
+     * Like {@link #dumpTerse}, without holding all flows in memory. A flawed dump fails instead of being retried.
+     *
+     * @param flows gets each as it arrives, and must not use this client
+     */
+    public void forEachTerse(DatapathIndex dp, Consumer<FlowSummary> flows) throws NetlinkException {
+        netlink.stream(
+                "dump flow counters of datapath " + dp, terse(dp), reply -> flows.accept(FlowCodec.readTerse(reply)));
+    }
+
+    private static GenericRequest terse(DatapathIndex dp) {
+        return OvsRequests.flow(OVS_CMD_GET, 0, dp, attributes -> attributes.u32(OVS_FLOW_ATTR_UFID_FLAGS, OMIT_ALL));
     }
 
     /** The flow with this UFID, if there is one. */

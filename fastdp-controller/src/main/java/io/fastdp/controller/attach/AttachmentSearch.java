@@ -5,7 +5,6 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -80,11 +79,11 @@ public final class AttachmentSearch {
             return List.of();
         }
         Map<LinkIndex, MacAddress> macs = new HashMap<>();
-        for (FdbEntry entry : route.fdb().of(bridge.index())) {
+        route.fdb().forEach(bridge.index(), entry -> {
             if (entry.isStatic() && !entry.isLocal() && entry.vlan().isEmpty()) {
                 macs.put(entry.port(), entry.mac());
             }
-        }
+        });
         return hidden.stream()
                 .flatMap(List::stream)
                 .flatMap(port ->

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,10 @@ public final class BridgeNeighbours {
     private final RouteNetlink route;
     private final LinkIndex bridge;
     private final PeerPorts ports;
+    private final BridgeNotifications notifications;
+
+    /** Whether the kernel has refused IPv6 entries since it was last read. No notification says when it takes them. */
+    private boolean lacksIpv6;
     /** The kernel's entries; null until read, and after a partial failure. */
     private @Nullable NeighbourTable actual;
 
@@ -48,6 +54,67 @@ public final class BridgeNeighbours {
         this.route = route;
         this.bridge = bridge;
         this.ports = ports;
+        this.notifications = new BridgeNotifications(bridge);
+    }
+
+    /** Where {@link LocalEndpointWatch} reports changes of the bridge's tables. */
+    public BridgeNotifications notifications() {
+        return notifications;
+    }
+
+    /**
+     * Whether the kernel still has exactly the entries that this class gave it. The kernel's notifications show that,
+     * and the tables are read only if some may have been missed.
+     */
+    public boolean isIntact() throws NetlinkException {
+        BridgeNotifications.Changes changes = notifications.take();
+        NeighbourTable table = actual;
+        if (table == null || lacksIpv6) {
+            return false;
+        }
+        // Stays unknown if the kernel cannot be read.
+        actual = null;
+        boolean intact = changes.complete() ? agrees(changes, table) : isInKernel(table);
+        actual = intact ? table : null;
+        return intact;
+    }
+
+    private boolean agrees(BridgeNotifications.Changes changes, NeighbourTable table) {
+        return agree(changes.neighbours(), BridgeNeighbours::ownMac, table.neighbours())
+                && agree(changes.forwarding(), this::ownPort, forwarding(table));
+    }
+
+    private static <K, E, V> boolean agree(
+            Map<K, Optional<E>> changed, Function<E, Optional<V>> own, Map<K, V> expected) {
+        return changed.entrySet().stream()
+                .allMatch(
+                        each -> each.getValue().flatMap(own).equals(Optional.ofNullable(expected.get(each.getKey()))));
+    }
+
+    /** Compares entry by entry, because a copy of large tables would enlarge the heap. */
+    private boolean isInKernel(NeighbourTable table) throws NetlinkException {
+        Map<MacAddress, LinkIndex> forwarding = forwarding(table);
+        int[] missing = {table.neighbours().size() + forwarding.size()};
+        int[] wrong = {0};
+        BiConsumer<Object, @Nullable Object> compare = (found, expected) -> {
+            missing[0]--;
+            wrong[0] += found.equals(expected) ? 0 : 1;
+        };
+        route.neighbours()
+                .forEach(
+                        bridge,
+                        entry -> ownMac(entry)
+                                .ifPresent(mac ->
+                                        compare.accept(mac, table.neighbours().get(entry.address()))));
+        route.fdb()
+                .forEach(
+                        bridge,
+                        entry -> ownPort(entry).ifPresent(port -> compare.accept(port, forwarding.get(entry.mac()))));
+        return missing[0] == 0 && wrong[0] == 0;
+    }
+
+    private Map<MacAddress, LinkIndex> forwarding(NeighbourTable table) {
+        return ports.routerPort().isPresent() ? table.remote() : Map.of();
     }
 
     /**
@@ -87,6 +154,7 @@ public final class BridgeNeighbours {
     /** Lets the next change read the kernel's tables again, as other programs may have changed them. */
     public void reread() {
         actual = null;
+        lacksIpv6 = false;
     }
 
     private int send(NeighbourTable.Steps steps) throws NetlinkException {
@@ -115,6 +183,7 @@ public final class BridgeNeighbours {
                 throw e;
             }
             route.neighbours().putAll(neighbours(ofIpv4));
+            lacksIpv6 = true;
             return wanted.size() - ofIpv4.size();
         }
     }
@@ -139,19 +208,23 @@ public final class BridgeNeighbours {
 
     private NeighbourTable read() throws NetlinkException {
         Map<InetAddress, MacAddress> neighbours = new HashMap<>();
-        for (Neighbour neighbour : route.neighbours().of(bridge)) {
-            if (neighbour.isPermanent() && neighbour.protocol() == PROTOCOL) {
-                neighbour.mac().ifPresent(mac -> neighbours.put(neighbour.address(), mac));
-            }
-        }
+        route.neighbours()
+                .forEach(bridge, entry -> ownMac(entry).ifPresent(mac -> neighbours.put(entry.address(), mac)));
         Map<MacAddress, LinkIndex> remote = new HashMap<>();
-        for (FdbEntry entry : route.fdb().of(bridge)) {
-            boolean plain = entry.isStatic() && !entry.isLocal() && entry.vlan().isEmpty();
-            if (plain && ports.contains(entry.port())) {
-                boolean router = ports.routerPort().equals(Optional.of(entry.port()));
-                remote.put(entry.mac(), router ? LinkIndex.NONE : entry.port());
-            }
-        }
+        route.fdb().forEach(bridge, entry -> ownPort(entry).ifPresent(port -> remote.put(entry.mac(), port)));
         return new NeighbourTable(neighbours, remote, Set.of());
+    }
+
+    /** The MAC address of a neighbour entry that is the agent's. */
+    private static Optional<MacAddress> ownMac(Neighbour entry) {
+        return entry.isPermanent() && entry.protocol() == PROTOCOL ? entry.mac() : Optional.empty();
+    }
+
+    /** The {@linkplain RemoteEndpoint#port port} of a forwarding entry that is the agent's. */
+    private Optional<LinkIndex> ownPort(FdbEntry entry) {
+        if (!entry.isStatic() || entry.isLocal() || entry.vlan().isPresent() || !ports.contains(entry.port())) {
+            return Optional.empty();
+        }
+        return Optional.of(ports.routerPort().equals(Optional.of(entry.port())) ? LinkIndex.NONE : entry.port());
     }
 }

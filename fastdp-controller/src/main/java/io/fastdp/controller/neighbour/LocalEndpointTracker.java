@@ -60,7 +60,7 @@ final class LocalEndpointTracker {
         return gone ? Optional.of(new AgentEvent.LocalUnseen(mac)) : Optional.empty();
     }
 
-    private boolean leadsToPeers(LinkIndex port) {
+    boolean leadsToPeers(LinkIndex port) {
         return routerPort.filter(port::equals).isPresent() || tunnels.contains(port);
     }
 

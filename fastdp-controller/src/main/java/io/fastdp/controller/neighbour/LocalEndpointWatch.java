@@ -6,6 +6,7 @@ import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteEvent;
@@ -14,6 +15,7 @@ import io.fastdp.netlink.route.RouteGroup;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * to peers. A thread reads the kernel's events and posts the changes to the agent's main loop in order, starting with
  * an {@link AgentEvent.LocalsListed}. After a loss of events the complete state is read again.
  *
+ * <p>It passes changes of the bridge's tables to {@link BridgeNotifications}, for the audit of the agent's own entries.
+ *
  * <p>It also logs, once each time, when the bridge goes down or another program sets hairpin mode on
  * {@code vethwe-bridge}, the bridge's port towards other peers.
  */
@@ -37,6 +41,9 @@ public final class LocalEndpointWatch implements Closeable {
     /** Interval at which the complete state is read, in case an event was missed. */
     private static final Duration REREAD = Duration.ofMinutes(1);
 
+    /** That interval grows by as much again for each multiple of this many forwarding entries, as its cost does. */
+    private static final int ENTRIES_PER_REREAD = 2_000;
+
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final RouteEvents events;
@@ -46,7 +53,11 @@ public final class LocalEndpointWatch implements Closeable {
     private final LinkFaultLogger watch;
     private final EventSink listener;
     private final Runnable alarm;
+    private final BridgeNotifications notifications;
     private final Thread reader;
+
+    /** The size of the bridge's forwarding table when it was last read. */
+    private int entries;
 
     private LocalEndpointWatch(
             RouteEvents events,
@@ -54,7 +65,9 @@ public final class LocalEndpointWatch implements Closeable {
             LinkIndex bridge,
             Optional<LinkIndex> routerPort,
             EventSink listener,
-            Runnable alarm) {
+            Runnable alarm,
+            BridgeNotifications notifications) {
+        this.notifications = notifications;
         this.events = events;
         this.route = route;
         this.bridge = bridge;
@@ -70,10 +83,16 @@ public final class LocalEndpointWatch implements Closeable {
      *
      * @param listener is called on that thread and must not block
      * @param alarm is called there, too, when another program may have disconnected containers
+     * @param notifications gets the changes of the bridge's neighbour and forwarding entries
      * @throws NetlinkException the kernel refused a socket
      */
     public static LocalEndpointWatch start(
-            NetlinkKernel kernel, LinkIndex bridge, Optional<LinkIndex> routerPort, EventSink listener, Runnable alarm)
+            NetlinkKernel kernel,
+            LinkIndex bridge,
+            Optional<LinkIndex> routerPort,
+            EventSink listener,
+            Runnable alarm,
+            BridgeNotifications notifications)
             throws NetlinkException {
         RouteEvents events = RouteEvents.open(kernel, GROUPS);
         RouteNetlink route;
@@ -83,9 +102,17 @@ public final class LocalEndpointWatch implements Closeable {
             events.close();
             throw e;
         }
-        LocalEndpointWatch endpoints = new LocalEndpointWatch(events, route, bridge, routerPort, listener, alarm);
+        LocalEndpointWatch endpoints =
+                new LocalEndpointWatch(events, route, bridge, routerPort, listener, alarm, notifications);
         endpoints.reader.start();
         return endpoints;
+    }
+
+    /** The same for a caller that audits the bridge's tables without notifications. */
+    public static LocalEndpointWatch start(
+            NetlinkKernel kernel, LinkIndex bridge, Optional<LinkIndex> routerPort, EventSink listener, Runnable alarm)
+            throws NetlinkException {
+        return start(kernel, bridge, routerPort, listener, alarm, new BridgeNotifications(bridge));
     }
 
     private void read() {
@@ -93,7 +120,8 @@ public final class LocalEndpointWatch implements Closeable {
         long lastRead = System.nanoTime();
         while (true) {
             try {
-                if (stale || System.nanoTime() - lastRead > REREAD.toNanos()) {
+                if (stale || System.nanoTime() - lastRead > REREAD.toNanos() * (1 + entries / ENTRIES_PER_REREAD)) {
+                    notifications.onMissed();
                     reload();
                     stale = false;
                     lastRead = System.nanoTime();
@@ -129,8 +157,15 @@ public final class LocalEndpointWatch implements Closeable {
             watch.onPort(port);
             view.onLink(port);
         }
-        listener.post(view.load(
-                link.get().mac(), route.fdb().of(bridge), route.addresses().of(bridge)));
+        List<FdbEntry> local = new ArrayList<>();
+        entries = 0;
+        route.fdb().forEach(bridge, entry -> {
+            entries++;
+            if (!view.leadsToPeers(entry.port())) {
+                local.add(entry);
+            }
+        });
+        listener.post(view.load(link.get().mac(), local, route.addresses().of(bridge)));
     }
 
     private final RouteEvent.Handler handler = new RouteEvent.Handler() {
@@ -173,11 +208,12 @@ public final class LocalEndpointWatch implements Closeable {
 
         @Override
         public void onNeighbourChanged(RouteEvent.NeighbourChanged event) {
-            // Only forwarding entries are endpoints, not the bridge's own neighbours.
+            notifications.onNeighbour(event.neighbour(), event.present());
         }
 
         @Override
         public void onFdbChanged(RouteEvent.FdbChanged event) {
+            notifications.onEntry(event.entry(), event.present());
             view.onEntry(event.entry(), event.present()).ifPresent(listener::post);
         }
 

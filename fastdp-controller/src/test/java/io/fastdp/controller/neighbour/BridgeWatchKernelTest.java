@@ -54,12 +54,17 @@ class BridgeWatchKernelTest {
     }
 
     private LocalEndpointWatch watch() throws IOException {
+        return watch(node.neighbours());
+    }
+
+    private LocalEndpointWatch watch(BridgeNeighbours neighbours) throws IOException {
         return LocalEndpointWatch.start(
                 node.kernel(),
                 node.link("weave").index(),
                 Optional.of(node.link(DeviceNames.ROUTER_PORT).index()),
                 changes::add,
-                alarms::release);
+                alarms::release,
+                neighbours.notifications());
     }
 
     private AgentEvent await(Predicate<AgentEvent> wanted) throws InterruptedException {
@@ -239,6 +244,63 @@ class BridgeWatchKernelTest {
                 .extracting(Neighbour::address)
                 .containsExactly(ip("10.32.0.99"));
         assertThat(node.neighbours().converge(List.of(kept))).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ip neighbour delete 10.32.0.99 dev weave",
+                "ip neighbour replace 10.32.0.99 lladdr 02:00:00:00:00:77 dev weave",
+                "ip neighbour flush dev weave nud all",
+                "ip link set weave down; ip link set weave up",
+                "ip link set weave address 02:00:00:00:00:78",
+                "bridge fdb delete 0a:58:0a:20:00:63 dev vethwe-bridge master",
+                "bridge fdb add 02:00:00:00:00:77 dev vethwe-bridge master static",
+                "ip link set vethwe-bridge nomaster; ip link set vethwe-bridge master weave"
+            })
+    void notificationsShowWhatAnotherProgramHasChanged(String command) throws Exception {
+        BridgeNeighbours neighbours = node.neighbours();
+        try (LocalEndpointWatch endpoints = watch(neighbours)) {
+            assertThat(endpoints).isNotNull();
+            await(AgentEvent.LocalsListed.class::isInstance);
+            neighbours.converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99"))), endpoint(1)));
+            awaitNotifications("192.0.2.1");
+            assertThat(neighbours.isIntact()).as("by a dump").isTrue();
+            neighbours.change(List.of(endpoint(2)), List.of(endpoint(1)));
+            awaitNotifications("192.0.2.2");
+            assertThat(neighbours.isIntact()).as("after the agent's changes").isTrue();
+
+            shell(command);
+            awaitNotifications("192.0.2.3");
+
+            assertThat(neighbours.isIntact()).isFalse();
+        }
+    }
+
+    @Test
+    void tablesAreReadOnlyIfNotificationsWereMissed() throws Exception {
+        BridgeNeighbours neighbours = node.neighbours();
+        neighbours.converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
+        assertThat(neighbours.isIntact()).isTrue();
+        shell("ip neighbour delete 10.32.0.99 dev weave");
+        assertThat(neighbours.isIntact()).isTrue();
+
+        neighbours.notifications().onMissed();
+
+        assertThat(neighbours.isIntact()).isFalse();
+    }
+
+    /** Notifications arrive in order, so the earlier ones have been handled when a new address is reported. */
+    private void awaitNotifications(String address) throws Exception {
+        InetAddress marker = ip(address);
+        shell("ip address add " + address + "/32 dev weave");
+        await(event -> event instanceof AgentEvent.BridgeAddressed bridge
+                && bridge.addresses().contains(marker));
+    }
+
+    private void shell(String command) throws Exception {
+        Process process = node.namespace.call(() -> new ProcessBuilder("sh", "-ec", command).start());
+        assertThat(process.waitFor()).as(command).isZero();
     }
 
     @Test

@@ -39,6 +39,7 @@ class LocalEndpointWatchTest {
     private RouteNetlink route;
     private LinkIndex bridge;
     private LinkIndex routerPort;
+    private BridgeNeighbours neighbours;
 
     @BeforeEach
     void makeLinks() throws NetlinkException {
@@ -51,6 +52,7 @@ class LocalEndpointWatchTest {
                             .withMaster(bridge));
         }
         routerPort = index(DeviceNames.ROUTER_PORT);
+        neighbours = new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort)));
     }
 
     @AfterEach
@@ -63,7 +65,8 @@ class LocalEndpointWatchTest {
     }
 
     private LocalEndpointWatch start(EventSink listener) throws NetlinkException {
-        return LocalEndpointWatch.start(kernel, bridge, Optional.of(routerPort), listener, () -> {});
+        return LocalEndpointWatch.start(
+                kernel, bridge, Optional.of(routerPort), listener, () -> {}, neighbours.notifications());
     }
 
     private AgentEvent next() throws InterruptedException {
@@ -180,7 +183,6 @@ class LocalEndpointWatchTest {
     @Test
     void afterARefusalTheKernelIsReadAgain() throws Exception {
         RemoteEndpoint one = new RemoteEndpoint(MAC, Set.of(InetAddress.getByName("10.32.0.5")));
-        BridgeNeighbours neighbours = new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort)));
         neighbours.converge(List.of());
         kernel.refuseNext(io.fastdp.netlink.Errno.ENOMEM);
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Sends generic netlink requests to families identified by name. Thread-safe: requests are serialised on one
@@ -108,6 +109,15 @@ public final class GenericNetlink implements Closeable {
     /** As {@link NetlinkSocket#dump}. */
     public List<GenericMessage> dump(String operation, GenericRequest request) throws NetlinkException {
         return exchange(request.family(), id -> decode(operation, socket.dump(operation, request.toMessage(id))));
+    }
+
+    /** Like {@link #dump}, for very large tables; see {@link NetlinkSocket#stream}. */
+    public void stream(String operation, GenericRequest request, Consumer<GenericMessage> objects)
+            throws NetlinkException {
+        exchange(request.family(), id -> {
+            socket.stream(operation, request.toMessage(id), reply -> objects.accept(GenericMessage.of(reply)));
+            return List.of();
+        });
     }
 
     /**

@@ -14,6 +14,7 @@ import io.fastdp.netlink.TableSocket;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads and changes the forwarding databases (FDB) of Linux bridges, which map MAC addresses to ports. Thread-safe; see
@@ -33,6 +34,15 @@ public final class FdbEntries {
                 .stream()
                 .filter(entry -> entry.master().filter(bridge::equals).isPresent())
                 .toList();
+    }
+
+    /** Like {@link #of}, without holding all entries in memory. {@code entries} must not use this socket. */
+    public void forEach(LinkIndex bridge, Consumer<FdbEntry> entries) throws NetlinkException {
+        socket.forEach(query("list forwarding entries of bridge " + bridge), NeighbourCodec.listFdb(bridge), entry -> {
+            if (entry.master().filter(bridge::equals).isPresent()) {
+                entries.accept(entry);
+            }
+        });
     }
 
     /** The entry of one address without a VLAN. From Linux 5.0 on this needs no dump of the table. */

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Reads and changes the ARP and IPv6 neighbour tables, like {@code ip neighbour}. Thread-safe; see
@@ -31,6 +32,15 @@ public final class Neighbours {
         return socket.dump(query("list neighbours of link " + link), NeighbourCodec.list(link)).stream()
                 .filter(neighbour -> neighbour.link().equals(link))
                 .toList();
+    }
+
+    /** Like {@link #of}, without holding all entries in memory. {@code neighbours} must not use this socket. */
+    public void forEach(LinkIndex link, Consumer<Neighbour> neighbours) throws NetlinkException {
+        socket.forEach(query("list neighbours of link " + link), NeighbourCodec.list(link), neighbour -> {
+            if (neighbour.link().equals(link)) {
+                neighbours.accept(neighbour);
+            }
+        });
     }
 
     /** The entry of one address. From Linux 5.0 on this needs no dump of the table. */

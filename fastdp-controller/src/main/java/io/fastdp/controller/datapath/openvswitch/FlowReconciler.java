@@ -233,29 +233,27 @@ final class FlowReconciler implements DataPathReconciler {
      */
     @Override
     public AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException {
-        List<FlowSummary> summaries = odp.flows().dumpTerse(datapath);
-        Set<Ufid> actual = new HashSet<>();
         Set<Ufid> used = new HashSet<>();
         Duration now = Duration.ofNanos(System.nanoTime());
-        boolean keyed = false;
-        for (FlowSummary summary : summaries) {
-            if (summary.ufid().isEmpty()) {
-                keyed = true;
-                continue;
-            }
-            Ufid ufid = summary.ufid().get();
-            actual.add(ufid);
+        UfidChecksum found = new UfidChecksum();
+        odp.flows().forEachTerse(datapath, summary -> {
+            found.add(summary.ufid());
             boolean isUsed = summary.stats()
                     .age(now)
                     .filter(age -> age.compareTo(recent) < 0)
                     .isPresent();
             if (isUsed) {
-                used.add(ufid);
+                summary.ufid().ifPresent(used::add);
             }
+        });
+        boolean intact = found.matches(table.checksum());
+        if (!intact) {
+            repair();
         }
-        repair(actual, keyed);
-        // Always: a batch whose acknowledgements were lost is completed here.
-        converge();
+        // This also completes a batch whose acknowledgements were lost.
+        if (!intact || !sent) {
+            converge();
+        }
         return flowsUsed(used);
     }
 
@@ -274,13 +272,14 @@ final class FlowReconciler implements DataPathReconciler {
         return new AgentEvent.FlowsUsed(sources.build(), destinations.build());
     }
 
-    /**
-     * Forgets flows that are missing, so that they are installed again, and deletes foreign ones.
-     *
-     * @param actual the flows that have a UFID
-     * @param keyed whether there are also flows without a UFID, as {@code ovs-dpctl add-flow} makes them
-     */
-    private void repair(Set<Ufid> actual, boolean keyed) throws NetlinkException {
+    /** Forgets flows that are missing, so that they are installed again, and deletes foreign ones. */
+    private void repair() throws NetlinkException {
+        List<FlowSummary> summaries = odp.flows().dumpTerse(datapath);
+        Set<Ufid> actual = new HashSet<>();
+        summaries.forEach(summary -> summary.ufid().ifPresent(actual::add));
+        // ovs-dpctl add-flow makes flows without a UFID.
+        boolean keyed = summaries.stream().anyMatch(summary -> summary.ufid().isEmpty());
+        sent = false;
         int before = table.size();
         boolean hasForeign = !table.audit(actual).isEmpty() || keyed;
         int missing = before - table.size();

@@ -15,6 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -169,6 +170,12 @@ final class FlowTable {
         return foreign;
     }
 
+    UfidChecksum checksum() {
+        UfidChecksum checksum = new UfidChecksum();
+        installed.values().forEach(there -> checksum.add(Optional.of(there.ufid())));
+        return checksum;
+    }
+
     private Set<Ufid> ufids() {
         Set<Ufid> known = new HashSet<>();
         installed.values().forEach(there -> known.add(there.ufid()));
@@ -177,6 +184,9 @@ final class FlowTable {
 
     /** Visits the match and the actions of those of these flows that are known. */
     void forEach(Set<Ufid> ufids, BiConsumer<FlowMatch, List<Action>> visit) {
+        if (ufids.isEmpty()) {
+            return;
+        }
         installed.forEach((match, there) -> {
             if (ufids.contains(there.ufid())) {
                 visit.accept(match, there.actions());
