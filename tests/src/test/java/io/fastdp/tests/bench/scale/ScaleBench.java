@@ -2,9 +2,6 @@ package io.fastdp.tests.bench.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.controller.config.Ipv6Range;
-import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
@@ -22,11 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -37,9 +35,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @MeasuresMemory
 class ScaleBench {
     private static final Duration PATIENCE = Duration.ofMinutes(15);
-    private static final int PODS = 100;
 
     @Test
+    @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = ".+")
     void gossipOfSimulatedAgents() {
         String size = String.valueOf(Environment.number("FASTDP_E2E_AGENTS", 200));
         // Each of them holds the whole topology.
@@ -49,6 +47,7 @@ class ScaleBench {
     }
 
     @Test
+    @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = ".+")
     void decisionsWithTheCompilerOfAnAgent() {
         simulate("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "decisions");
     }
@@ -66,60 +65,26 @@ class ScaleBench {
         RunningCommand.run(PATIENCE, command.toArray(String[]::new)).orFail();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {10, 100, 500})
-    void oneAgentAmongSimulatedPeers(int size) {
-        amongSimulatedPeers(size, Optional.empty());
+    /** {@link OpenvswitchScaleBench} has the cases that this machine's kernel may not support. */
+    static Stream<AgentAmongPeers> clusters() {
+        return AgentAmongPeers.selected("sleeve:10,sleeve:100,sleeve:500,dualstack:500,vxlan:10,vxlan:100,vxlan:500")
+                .filter(cluster -> cluster.variant() != AgentAmongPeers.Variant.OPENVSWITCH);
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("clusters")
+    void oneAgentAmongSimulatedPeers(AgentAmongPeers cluster) {
+        cluster.measure();
     }
 
     @Test
-    void oneAgentAmongSimulatedDualStackPeers() {
-        amongSimulatedPeers(500, Optional.of(new Ipv6Range(IpPrefix.parse(Lab.IPV6_RANGE), false, true)));
-    }
-
-    private static void amongSimulatedPeers(int size, Optional<Ipv6Range> ipv6) {
-        String nodes = size + " nodes" + (ipv6.isPresent() ? " (dual-stack)" : "");
-        try (Lab lab = Lab.open()) {
-            Node node = lab.node(1);
-            Agent agent = launchFirst(
-                    node,
-                    size,
-                    "--no-fastdp",
-                    "--ipalloc-range6=" + ipv6.map(range -> range.prefix() + "").orElse(""));
-
-            try (SimulatedPeers others = lab.node(2).inside(() -> new SimulatedPeers(node, size, PODS, ipv6))) {
-                Await.until(
-                        "all pods",
-                        Duration.ofMinutes(3),
-                        agent::connections,
-                        () -> agent.metric("fastdp_endpoints{where=\"remote\"}") == (size - 1) * PODS);
-                measure(agent, others, size, nodes);
-                measurePages(node, nodes + ": ");
-                assertThat(agent.connections().lines().filter(line -> line.contains("established")))
-                        .hasSize(size - 1);
-            }
-        }
-    }
-
-    private static Agent launchFirst(Node node, int size, String... more) {
-        String seeds = IntStream.rangeClosed(1, size)
-                .mapToObj(number -> PeerName.of(number).toString())
-                .collect(Collectors.joining(","));
-        Agent agent = node.launch(
-                List.of(),
-                Stream.concat(Stream.of(more), Stream.of("--no-discovery", "--ipalloc-init=seed=" + seeds))
-                        .toArray(String[]::new));
-        agent.awaitAnswer();
-        return agent;
-    }
-
-    @Test
+    @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = ".+")
     void vxlanDevicesForSimulatedPeers() {
         int size = 501;
         int pods = 20;
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            Agent agent = launchFirst(node, size, "--no-openvswitch");
+            Agent agent = new AgentAmongPeers(AgentAmongPeers.Variant.VXLAN, size).launch(node);
             try (SimulatedPeers others =
                     lab.node(2).inside(() -> new SimulatedPeers(node, size, 1, Optional.empty()))) {
                 Await.until("a device for each", Duration.ofMinutes(3), agent::log, () -> {
@@ -127,7 +92,6 @@ class ScaleBench {
                     return entries(node) == size - 1;
                 });
                 String what = "VXLAN devices for 500 peers: ";
-                Figures.record(Subject.NODES, what + "CPU time until all devices exist", seconds(agent), "s");
                 Await.pause(Duration.ofSeconds(15));
 
                 others.addPodsToEach(pods);
@@ -140,12 +104,6 @@ class ScaleBench {
                         added.toMillis() / 1e3,
                         "s",
                         Goal.atMost(2));
-                Await.pause(Duration.ofSeconds(15));
-                double before = seconds(agent);
-                Await.pause(Duration.ofMinutes(1));
-                Figures.record(Subject.NODES, what + "CPU use when idle", (seconds(agent) - before) / 60 * 100, "%");
-                Figures.record(
-                        Subject.NODES, what + "memory", agent.resourceUsage().residentMebibytes(), "MiB");
                 assertThat(agent.connections().lines().filter(line -> line.contains("established fastdp")))
                         .hasSize(size - 1);
             }
@@ -159,49 +117,9 @@ class ScaleBench {
                 .count();
     }
 
-    private static void measure(Agent agent, SimulatedPeers others, int size, String nodes) {
-        String what = nodes + " with " + PODS + " pods each, over sleeve: ";
-        Figures.record(Subject.NODES, what + "CPU time until all pods are known", seconds(agent), "s");
-        Await.pause(Duration.ofSeconds(15));
-        double before = seconds(agent);
-        Await.pause(Duration.ofMinutes(1));
-        double idle = seconds(agent) - before;
-        Figures.record(Subject.NODES, what + "CPU use when idle", idle / 60 * 100, "%");
-        before = seconds(agent);
-        for (int pod = 0; pod < 100; pod++) {
-            others.addPod(2 + pod % (size - 1));
-            Await.pause(Duration.ofMillis(200));
-        }
-        Figures.record(
-                Subject.NODES,
-                what + "CPU time per new pod on another node",
-                (seconds(agent) - before - idle / 3) * 10,
-                "ms");
-        Figures.record(Subject.NODES, what + "memory", agent.resourceUsage().residentMebibytes(), "MiB");
-        Figures.record(Subject.NODES, what + "threads", agent.resourceUsage().threads(), "");
-        Figures.record(Subject.NODES, what + "live heap", agent.liveMebibytes(), "MiB");
-    }
-
-    private static void measurePages(Node node, String what) {
-        for (String page : List.of("/status", "/metrics", "/status/page", "/status/peers", "/report")) {
-            String taken = node.run(
-                            "curl", "-fsS", "-o", "/dev/null", "-w", "%{time_total}", "http://127.0.0.1:6784" + page)
-                    .orFail()
-                    .output();
-            Figures.record(Subject.NODES, what + "GET " + page, Double.parseDouble(taken), "s");
-        }
-    }
-
-    private static double seconds(Agent agent) {
-        return ProcessHandle.of(agent.pid())
-                        .flatMap(process -> process.info().totalCpuDuration())
-                        .orElseThrow()
-                        .toMillis()
-                / 1e3;
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {20, 40})
+    @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = ".+")
     void realAgentsStartAtOnce(int size) {
         try (Lab lab = Lab.open()) {
             List<Node> nodes =
@@ -227,7 +145,10 @@ class ScaleBench {
             Figures.record(
                     Subject.NODES,
                     what + "CPU time per agent until all are connected",
-                    agents.stream().mapToDouble(ScaleBench::seconds).average().orElseThrow(),
+                    agents.stream()
+                            .mapToDouble(AgentAmongPeers::cpuSeconds)
+                            .average()
+                            .orElseThrow(),
                     "s",
                     Goal.atMost(6.5));
             Await.pause(Duration.ofSeconds(45));

@@ -6,6 +6,7 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
+import io.fastdp.controller.forwarding.path.HeartbeatState;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.MeshEnvironment;
 import io.fastdp.mesh.connection.ByteStream;
@@ -17,8 +18,11 @@ import io.fastdp.mesh.connection.PeerConnection;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.mesh.topology.DescriptionChange;
+import io.fastdp.mesh.topology.PeerDescription;
+import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.wire.ChangeCodec;
 import io.fastdp.mesh.wire.Features;
 import io.fastdp.mesh.wire.Introduced;
@@ -29,7 +33,6 @@ import io.fastdp.mesh.wire.ProtocolMessage;
 import io.fastdp.sleeve.path.ControlMessage;
 import io.fastdp.sleeve.wire.PacketFormat;
 import io.fastdp.sleeve.wire.PacketReader;
-import io.fastdp.sleeve.wire.PacketWriter;
 import io.fastdp.sleeve.wire.SpecialFrame;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.weave.WeaveFastdpOverlay;
@@ -46,23 +49,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Simulates all peers of a {@link LargeMesh} except the first, which is a real agent. Each peer dials the agent,
- * gossips its topology and endpoints, and sends sleeve and VXLAN heartbeats. The peers share one address and their UDP
+ * gossips its topology and endpoints, and monitors its sleeve and VXLAN paths as an idle agent does. The
+ * peers share one address and their UDP
  * sockets, and forward no frames.
  */
 final class SimulatedPeers implements AutoCloseable {
     /** As fast as an agent accepts connections. */
     private static final Duration APART = Duration.ofMillis(50);
 
-    private static final Duration HEARTBEAT = Duration.ofSeconds(10);
+    private static final Duration REDIAL = Duration.ofSeconds(10);
+
+    /** The tags of the fastdp overlay's control messages. */
+    private static final int HEARTBEAT_ACK = 0;
+
+    private static final int HEARTBEAT_SENT = 2;
+    private static final int HEARTBEATS_HEARD = 3;
+
     private static final int ETHERNET_HEADER = 14;
     private static final int VXLAN_HEADER = 8;
     private static final int HAS_VNI = 0x0800_0000;
     private static final int SHORT_ID_BITS = 12;
 
     private final int size;
+    private final int agentShortId;
     private final Optional<Ipv6Range> ipv6;
     private final InetSocketAddress agent;
     private final NettyTransport transport = NettyTransport.open();
@@ -73,6 +87,7 @@ final class SimulatedPeers implements AutoCloseable {
 
     /** To be called in the namespace that the peers are in. */
     SimulatedPeers(Node node, int size, int pods, Optional<Ipv6Range> ipv6) throws IOException {
+        this.agentShortId = shortIdOf(node);
         this.ipv6 = ipv6;
         this.size = size;
         this.agent = new InetSocketAddress(node.address(), MeshConfig.DEFAULT_PORT);
@@ -81,8 +96,27 @@ final class SimulatedPeers implements AutoCloseable {
             peers.put((long) number, peer);
             loop.schedule(APART.multipliedBy(number), peer::dial);
         }
+        socket.setReceiveBufferSize(1 << 22);
+        vxlan.setReceiveBufferSize(1 << 22);
         Threads.start("simulated-sleeve", this::answerProbes);
         Threads.start("simulated-vxlan", this::answerHeartbeats);
+    }
+
+    private static int shortIdOf(Node node) {
+        String report = node.run("curl", "-fsS", "http://127.0.0.1:6784/report")
+                .orFail()
+                .output();
+        Matcher found = Pattern.compile("\"ShortID\": *(\\d+)").matcher(report);
+        assertThat(found.find()).as(report).isTrue();
+        return Integer.parseInt(found.group(1));
+    }
+
+    /** Maps a peer's number to its short id, and back. The peer whose number the agent has chosen takes the agent's. */
+    private int avoidingAgent(int number) {
+        if (number == 1) {
+            return agentShortId;
+        }
+        return number == agentShortId ? 1 : number;
     }
 
     /** One more pod comes to a peer. */
@@ -102,8 +136,8 @@ final class SimulatedPeers implements AutoCloseable {
                 while (reader.next()) {
                     if (reader.isSpecial()) {
                         Peer peer = peers.get(reader.destination());
-                        int length = reader.length();
-                        loop.execute(() -> peer.answer(length));
+                        SpecialFrame.read(octets, reader.offset(), reader.length())
+                                .ifPresent(frame -> loop.execute(() -> peer.sleeve.receive(frame)));
                     }
                 }
             }
@@ -118,8 +152,8 @@ final class SimulatedPeers implements AutoCloseable {
         try {
             while (true) {
                 vxlan.receive(packet);
-                // Its short id is its number.
-                Peer peer = peers.get((long) (octets.getInt(Integer.BYTES) >>> (Byte.SIZE + SHORT_ID_BITS)));
+                int shortId = octets.getInt(Integer.BYTES) >>> (Byte.SIZE + SHORT_ID_BITS);
+                Peer peer = peers.get((long) avoidingAgent(shortId));
                 if (peer != null && octets.getLong(VXLAN_HEADER) == 0) {
                     loop.execute(peer::acknowledge);
                 }
@@ -146,8 +180,10 @@ final class SimulatedPeers implements AutoCloseable {
         private final PeerName name;
         private final EndpointGossip endpoints;
         private int pods;
-        private boolean heard;
         private boolean heardByVxlan;
+        private boolean acknowledged;
+        private int unreported;
+        private SimulatedSleeve sleeve;
 
         /** That of the agent, if it offers the fast overlay. */
         private Optional<ShortId> fast = Optional.empty();
@@ -161,10 +197,17 @@ final class SimulatedPeers implements AutoCloseable {
             this.endpoints = new EndpointGossip(name, EndpointClaims.NONE, InstantSource.system(), claims -> {});
         }
 
+        private PeerDescription description() {
+            PeerDescription plain = LargeMesh.peer(number, size);
+            PeerSummary summary = new PeerSummary(
+                    name, "node-" + number, PeerUid.of(number), 1, Optional.of(ShortId.of(avoidingAgent(number))));
+            return new PeerDescription(summary, plain.connections());
+        }
+
         @Override
         public void onConnected(ByteStream stream) {
             Features features = Features.of(
-                    LargeMesh.peer(number, size).summary(),
+                    description().summary(),
                     0,
                     false,
                     Optional.of("fastdp sleeve"),
@@ -186,59 +229,53 @@ final class SimulatedPeers implements AutoCloseable {
                 fast = theirs.peer().shortId();
             }
 
-            beat(agentSays.features().connectionId());
+            long connectionUid = theirs.connectionId();
+            sleeve = new SimulatedSleeve(name, connectionUid, socket, agent, loop, this::tell);
+            sleeve.start(size - 1);
+            fast.ifPresent(to -> beat(connection, heartbeat(to, connectionUid)));
 
-            ChangeCodec.Entry whole = new ChangeCodec.Entry(DescriptionChange.of(LargeMesh.peer(number, size)), true);
+            ChangeCodec.Entry whole = new ChangeCodec.Entry(DescriptionChange.of(description()), true);
             ChangeCodec.encode(List.of(whole))
                     .forEach(payload ->
                             connection.send(new ProtocolMessage.Gossip("fastdp-topology", name, Octets.of(payload))));
             announce(pods);
         }
 
-        private void beat(long connectionUid) {
-            ByteBuffer packet = ByteBuffer.allocate(100);
-            PacketWriter writer = new PacketWriter(name, false);
-            writer.begin(packet, 0, packet.capacity());
-            writer.append(1, SpecialFrame.heartbeat(connectionUid));
+        private void beat(PeerConnection of, byte[] heartbeat) {
+            if (of != connection) {
+                return;
+            }
             try {
-                socket.send(new DatagramPacket(packet.array(), writer.end(), agent));
-                if (fast.isPresent()) {
-                    byte[] heartbeat = heartbeat(fast.get(), connectionUid);
-                    vxlan.send(
-                            new DatagramPacket(heartbeat, heartbeat.length, agent.getAddress(), vxlan.getLocalPort()));
-                }
+                vxlan.send(new DatagramPacket(heartbeat, heartbeat.length, agent.getAddress(), vxlan.getLocalPort()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            loop.schedule(heard && (heardByVxlan || fast.isEmpty()) ? HEARTBEAT : APART, () -> beat(connectionUid));
+            tellFastdp(HEARTBEAT_SENT);
+            loop.schedule(acknowledged ? HeartbeatState.SLOW : HeartbeatState.FAST, () -> beat(of, heartbeat));
         }
 
         private byte[] heartbeat(ShortId to, long connectionUid) {
             int length = WeaveFastdpOverlay.MTU + ETHERNET_HEADER;
             return ByteBuffer.allocate(VXLAN_HEADER + length)
                     .putInt(HAS_VNI)
-                    .putInt((number | to.value() << SHORT_ID_BITS) << Byte.SIZE)
+                    .putInt((avoidingAgent(number) | to.value() << SHORT_ID_BITS) << Byte.SIZE)
                     .position(VXLAN_HEADER + ETHERNET_HEADER)
                     .putLong(connectionUid)
                     .putShort((short) length)
                     .array();
         }
 
-        /** A heartbeat has come by VXLAN. */
+        /** A heartbeat has arrived over VXLAN. */
         void acknowledge() {
+            unreported = Math.min(unreported + 1, 0xff);
             if (!heardByVxlan) {
                 heardByVxlan = true;
-                connection.send(new ProtocolMessage.OverlayControl(0, 0, Octets.of(new byte[0])));
+                tellFastdp(HEARTBEAT_ACK);
             }
         }
 
-        void answer(int length) {
-            if (length != SpecialFrame.HEARTBEAT) {
-                tell(new ControlMessage(ControlMessage.MTU_VERIFIED, length - ETHERNET_HEADER));
-            } else if (!heard) {
-                heard = true;
-                tell(new ControlMessage(ControlMessage.CONNECTION_ESTABLISHED, 0));
-            }
+        private void tellFastdp(int tag, byte... body) {
+            connection.send(new ProtocolMessage.OverlayControl(0, tag, Octets.of(body)));
         }
 
         private void tell(ControlMessage message) {
@@ -282,15 +319,37 @@ final class SimulatedPeers implements AutoCloseable {
         }
 
         @Override
-        public void onMessage(PeerConnection from, ProtocolMessage message) {}
+        public void onMessage(PeerConnection from, ProtocolMessage message) {
+            if (!(message instanceof ProtocolMessage.OverlayControl control)) {
+                return;
+            }
+            if (fast.isEmpty() || control.index() > 0) {
+                ControlMessage.parse(control.tag(), control.body().toArray()).ifPresent(sleeve::receive);
+            } else if (control.tag() == HEARTBEAT_ACK) {
+                acknowledged = true;
+            } else if (control.tag() == HEARTBEAT_SENT) {
+                // The request may have overtaken its heartbeat, which another thread reads.
+                loop.schedule(unreported > 0 ? Duration.ZERO : APART, this::report);
+            }
+        }
+
+        private void report() {
+            tellFastdp(HEARTBEATS_HEARD, (byte) unreported);
+            unreported = 0;
+        }
 
         @Override
         public void onDrained(PeerConnection drained) {}
 
         @Override
         public void onEnd(PeerConnection ended, CloseReason reason, String text) {
-            if (!heard) {
-                loop.schedule(HEARTBEAT, this::dial); // a handshake may time out on a busy machine
+            if (sleeve != null) {
+                sleeve.stop();
+            }
+            if (!socket.isClosed()) {
+                heardByVxlan = false;
+                acknowledged = false;
+                loop.schedule(REDIAL, this::dial); // a handshake may time out on a busy machine
             }
         }
     }

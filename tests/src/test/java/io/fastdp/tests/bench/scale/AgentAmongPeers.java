@@ -1,0 +1,197 @@
+package io.fastdp.tests.bench.scale;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.tests.bench.Figures;
+import io.fastdp.tests.bench.Goal;
+import io.fastdp.tests.bench.Subject;
+import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Measures the CPU time, memory and response times of one real agent whose {@link SimulatedPeers} have 100 pods each.
+ *
+ * @param nodes the size of the cluster, including the real agent
+ */
+record AgentAmongPeers(Variant variant, int nodes) {
+    /** Selects cases, such as {@code vxlan:500,sleeve:100}. */
+    static final String SELECTION = "FASTDP_E2E_SCALE";
+
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration SETTLING = Duration.ofSeconds(15);
+    private static final Duration BETWEEN_PODS = Duration.ofMillis(200);
+    private static final int PODS = 100;
+    private static final int NEW_PODS = 100;
+
+    /** The size for which the project has set goals. */
+    private static final int LARGE = 500;
+
+    /** The agent's data path, and the pods' address families. */
+    enum Variant {
+        SLEEVE("over sleeve", "sleeve", "--no-fastdp"),
+        DUALSTACK("dual-stack, over sleeve", "sleeve", "--no-fastdp", "--ipalloc-range6=" + Lab.IPV6_RANGE),
+        VXLAN("on VXLAN devices", "fastdp", "--no-openvswitch"),
+        OPENVSWITCH("on openvswitch", "fastdp");
+
+        private final String description;
+        private final String overlay;
+        private final String flags;
+
+        Variant(String description, String overlay, String... flags) {
+            this.description = description;
+            this.overlay = overlay;
+            this.flags = String.join(" ", flags);
+        }
+    }
+
+    /** Returns the cases that {@link #SELECTION} names, or else the given ones. */
+    static Stream<AgentAmongPeers> selected(String otherwise) {
+        String chosen = System.getenv().getOrDefault(SELECTION, "");
+        return Stream.of((chosen.isEmpty() ? otherwise : chosen).split(",")).map(AgentAmongPeers::parse);
+    }
+
+    private static AgentAmongPeers parse(String text) {
+        assertThat(text).as(SELECTION).matches("(sleeve|dualstack|vxlan|openvswitch):\\d+");
+        String[] parts = text.split(":", 2);
+        return new AgentAmongPeers(Variant.valueOf(parts[0].toUpperCase(Locale.ROOT)), Integer.parseInt(parts[1]));
+    }
+
+    void measure() {
+        Optional<Ipv6Range> ipv6 = variant == Variant.DUALSTACK
+                ? Optional.of(new Ipv6Range(IpPrefix.parse(Lab.IPV6_RANGE), false, true))
+                : Optional.empty();
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Agent agent = launch(node);
+            try (SimulatedPeers others = lab.node(2).inside(() -> new SimulatedPeers(node, nodes, PODS, ipv6))) {
+                awaitPods(agent, (nodes - 1) * PODS);
+                record("CPU time until all pods are known", cpuSeconds(agent), "s");
+                Await.pause(SETTLING);
+
+                measureNewPods(agent, others, measureIdle(agent));
+                record("memory", agent.resourceUsage().residentMebibytes(), "MiB", 180);
+                record("threads", agent.resourceUsage().threads(), "");
+                measurePages(node);
+                record("memory after these requests", agent.resourceUsage().residentMebibytes(), "MiB");
+                record("live heap", agent.liveMebibytes(), "MiB");
+
+                assertThat(established(agent)).isEqualTo(nodes - 1);
+                assertThat(neighbours(node)).isEqualTo((nodes - 1) * PODS + NEW_PODS);
+            }
+        }
+    }
+
+    Agent launch(Node node) {
+        String seeds = IntStream.rangeClosed(1, nodes)
+                .mapToObj(number -> PeerName.of(number).toString())
+                .collect(Collectors.joining(","));
+        List<String> flags = new ArrayList<>(List.of("--no-discovery", "--ipalloc-init=seed=" + seeds));
+        Stream.of(variant.flags.split(" ")).filter(flag -> !flag.isEmpty()).forEach(flags::add);
+        Agent agent = node.launch(List.of(), flags.toArray(String[]::new));
+        Await.until(
+                "the agent's mesh",
+                PATIENCE,
+                agent::log,
+                () -> agent.http("/report").output().contains("ShortID"));
+        return agent;
+    }
+
+    /** Polls rarely, because the requests count as the agent's CPU time. */
+    private void awaitPods(Agent agent, int pods) {
+        Await.until("all pods and connections", PATIENCE, agent::connections, () -> {
+            Await.pause(Duration.ofSeconds(2));
+            return agent.http("/metrics").output().contains("fastdp_endpoints{where=\"remote\"} " + pods + ".0")
+                    && established(agent) == nodes - 1;
+        });
+    }
+
+    private long established(Agent agent) {
+        return agent.connections()
+                .lines()
+                .filter(line -> line.matches(".*established +" + variant.overlay + ".*"))
+                .count();
+    }
+
+    private static long neighbours(Node node) {
+        return node.run("ip", "-4", "neighbour", "show", "nud", "permanent")
+                .orFail()
+                .output()
+                .lines()
+                .count();
+    }
+
+    /** Returns the share of one CPU that the idle agent uses. */
+    private double measureIdle(Agent agent) {
+        int seconds = Environment.number("FASTDP_E2E_IDLE_SECONDS", 60);
+        double before = cpuSeconds(agent);
+        Await.pause(Duration.ofSeconds(seconds));
+        double share = (cpuSeconds(agent) - before) / seconds;
+        record("CPU use when idle", share * 100, "%", 3);
+        return share;
+    }
+
+    private void measureNewPods(Agent agent, SimulatedPeers others, double idleShare) {
+        double before = cpuSeconds(agent);
+        long start = System.nanoTime();
+        for (int pod = 0; pod < NEW_PODS; pod++) {
+            others.addPod(2 + pod % (nodes - 1));
+            Await.pause(BETWEEN_PODS);
+        }
+        double idle = idleShare * (System.nanoTime() - start) / 1e9;
+        record("CPU time per new pod on another node", (cpuSeconds(agent) - before - idle) * 1e3 / NEW_PODS, "ms");
+    }
+
+    private void measurePages(Node node) {
+        for (String page : List.of("/status", "/metrics", "/status/page", "/status/peers")) {
+            record("GET " + page, responseSeconds(node, page), "s");
+        }
+        record("GET /report", responseSeconds(node, "/report"), "s", 2);
+    }
+
+    private static double responseSeconds(Node node, String page) {
+        return Double.parseDouble(
+                node.run("curl", "-fsS", "-o", "/dev/null", "-w", "%{time_total}", "http://127.0.0.1:6784" + page)
+                        .orFail()
+                        .output());
+    }
+
+    /** The CPU time that an agent has used, in user space and in the kernel. */
+    static double cpuSeconds(Agent agent) {
+        return ProcessHandle.of(agent.pid())
+                        .flatMap(process -> process.info().totalCpuDuration())
+                        .orElseThrow()
+                        .toMillis()
+                / 1e3;
+    }
+
+    private void record(String what, double measured, String unit) {
+        Figures.record(Subject.NODES, this + ": " + what, measured, unit);
+    }
+
+    private void record(String what, double measured, String unit, double goalWhenLarge) {
+        if (nodes == LARGE && variant != Variant.DUALSTACK) {
+            Figures.record(Subject.NODES, this + ": " + what, measured, unit, Goal.atMost(goalWhenLarge));
+        } else {
+            record(what, measured, unit);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return nodes + " nodes with " + PODS + " pods each, " + variant.description;
+    }
+}
