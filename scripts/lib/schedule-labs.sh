@@ -40,7 +40,7 @@ fetch_programs() {
         FASTDP_SYSTEMD_ROOT=$("$root/scripts/lib/systemd-root" 2>"$reports/systemd-root.log") || echo systemd-root >>"$reports/broken"
         ;;
     esac
-    case " $* " in *" PackageUpgradeIT "* | *" RealKubernetesUpgradeIT "*)
+    case " $* " in *" PackageUpgradeIT "* | *" RealKubernetesUpgradeIT "* | *" UnknownSendersIT "*)
         export FASTDP_RELEASED_BUILD
         FASTDP_RELEASED_BUILD=$("$root/scripts/lib/released-build" 88542840 2>"$reports/released-build.log") ||
             echo released-build >>"$reports/broken"

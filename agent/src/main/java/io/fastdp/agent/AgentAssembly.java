@@ -172,6 +172,7 @@ final class AgentAssembly {
         Optional<SleeveForwarder> sleeve = dataPath.openSleeve();
         PeerPorts ports = new PeerPorts(bridge.routerPort());
         KernelProgrammer programmer = parts.add(new KernelProgrammer(
+                kernel,
                 dataPath.openTables(sleeve, ports),
                 new BridgeNeighbours(node.route(), bridge.bridge(), ports),
                 queue,

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * A snapshot of the agent's counters and gauges for {@code /metrics}. Immutable.
@@ -30,7 +31,7 @@ public record AgentCounters(
     public static final AgentCounters ZERO = new AgentCounters(
             new Upcalls(0, 0, 0, 0, 0, 0),
             new Flows(0, 0, 0, 0, 0, 0, 0, Duration.ZERO),
-            new Tunnels(0, 0),
+            new Tunnels(0, 0, OptionalLong.empty()),
             new Endpoints(0, 0, 0),
             0,
             Sleeve.ZERO,
@@ -75,8 +76,9 @@ public record AgentCounters(
      *
      * @param wanted those that the plan has
      * @param working those of them that carry frames
+     * @param refused packets from unknown senders that nftables has dropped; empty if IPsec policies drop them
      */
-    public record Tunnels(long wanted, long working) {}
+    public record Tunnels(long wanted, long working, OptionalLong refused) {}
 
     /**
      * Endpoints.

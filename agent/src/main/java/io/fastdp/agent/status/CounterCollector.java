@@ -53,7 +53,8 @@ public record CounterCollector(
                         programmed.repaired(),
                         programmed.foreign(),
                         programmed.spent()),
-                new AgentCounters.Tunnels(programmed.tunnelsWanted(), programmed.tunnelsWorking()),
+                new AgentCounters.Tunnels(
+                        programmed.tunnelsWanted(), programmed.tunnelsWorking(), programmed.refusedPackets()),
                 new AgentCounters.Endpoints(local, remote, moves.moves()),
                 keyRenewals.getAsLong(),
                 sleeve.map(thread -> counters(thread.counters(), now.links())).orElse(AgentCounters.Sleeve.ZERO),

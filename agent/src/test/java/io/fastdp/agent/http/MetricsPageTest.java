@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class MetricsPageTest {
@@ -164,7 +165,7 @@ class MetricsPageTest {
         return new AgentCounters(
                 new Upcalls(11, 12, 13, 14, 15, 16),
                 new Flows(21, 22, 23, 24, 25, 26, 27, Duration.ofMillis(2500)),
-                new AgentCounters.Tunnels(28, 29),
+                new AgentCounters.Tunnels(28, 29, OptionalLong.of(47)),
                 new Endpoints(31, 32, 33),
                 34,
                 new Sleeve(

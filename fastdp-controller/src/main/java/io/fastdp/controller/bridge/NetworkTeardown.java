@@ -15,6 +15,7 @@ import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.controller.device.UndoLog;
 import io.fastdp.controller.device.VethPair;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
+import io.fastdp.controller.kernel.SenderFilter;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -52,7 +53,7 @@ public final class NetworkTeardown {
 
     /**
      * Removes the containers' interfaces, the bridge, the datapath and the devices between them, with all flows,
-     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies.
+     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies, and its filter of VXLAN senders.
      *
      * @return names of the removed items, for the operator
      */
@@ -69,6 +70,7 @@ public final class NetworkTeardown {
             }
             removed.addAll(OpenvswitchSetup.remove(kernel, List.of(datapath, bridge)));
             removeEncryption(kernel, removed);
+            removed.addAll(SenderFilter.remove(kernel));
             removed.addAll(HairpinBroadcastFilter.remove(kernel));
             return removed;
         } catch (IOException e) {
@@ -121,6 +123,7 @@ public final class NetworkTeardown {
                 // Without the module no datapath exists.
             }
             removeEncryption(kernel, encryption);
+            removed.addAll(SenderFilter.remove(kernel));
         } catch (IOException e) {
             throw new BridgeException("unable to hand the devices back: " + e.getMessage(), e);
         }

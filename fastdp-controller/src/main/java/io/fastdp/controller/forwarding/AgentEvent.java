@@ -268,8 +268,8 @@ public sealed interface AgentEvent {
         }
     }
 
-    /** A heartbeat arrived on a VXLAN device, which does not tell from which address. */
-    record HeartbeatArrived(PeerName source, Octets frame) implements AgentEvent {
+    /** A heartbeat arrived on one of the VXLAN devices. Only the connection UID in it identifies its sender. */
+    record HeartbeatArrived(Octets frame) implements AgentEvent {
         @Override
         public <R> R handleBy(Handler<R> handler) {
             return handler.onHeartbeatArrived(this);

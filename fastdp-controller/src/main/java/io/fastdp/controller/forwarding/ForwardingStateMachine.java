@@ -279,7 +279,7 @@ public final class ForwardingStateMachine {
 
         @Override
         public Transition onHeartbeatArrived(AgentEvent.HeartbeatArrived event) {
-            return HeartbeatMonitor.sender(state, event.source(), event.frame().toArray())
+            return HeartbeatMonitor.sender(state, event.frame().toArray())
                     .map(neighbour -> HeartbeatMonitor.received(
                             state, neighbour, neighbour.link().remote(), now))
                     .orElseGet(() -> Transition.to(state));

@@ -58,6 +58,17 @@ final class HeartbeatMonitor {
                                 && HeartbeatFrame.isValid(frame, n.connectionUid()));
     }
 
+    /** The connection that a heartbeat is valid for, if the data path does not tell which peer sent it. */
+    static Optional<NeighbourConnection> sender(ForwardingState state, byte[] frame) {
+        long uid = HeartbeatFrame.connectionUid(frame);
+        for (NeighbourConnection each : state.links().connections().values()) {
+            if (each.connectionUid() == uid) {
+                return sender(state, each.link().peer(), frame);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Accepts a valid heartbeat; the first one is acknowledged. */
     static Transition received(ForwardingState state, NeighbourConnection neighbour, InetAddress from, Duration now) {
         return new Transition(

@@ -15,6 +15,7 @@ import io.fastdp.netlink.xfrm.XfrmNetlink;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -93,6 +94,11 @@ final class IpsecReconciler {
     /** How many associations and policies of ours the kernel has. */
     int size() {
         return associations.size() + policies.size();
+    }
+
+    /** Whether the kernel has all policies of the newest plan. */
+    boolean hasAllPolicies() {
+        return policies.containsAll(current.policies());
     }
 
     /** Applies the plan. Refusals are posted as events and tried again by the next audit. */
@@ -191,7 +197,9 @@ final class IpsecReconciler {
                 }
             }
         }
-        for (Policy policy : Set.copyOf(policies)) {
+        // Permissions go last, so that a permitted sender is never blocked.
+        for (Policy policy :
+                policies.stream().sorted(Comparator.comparing(Policy::optional)).toList()) {
             if (!current.policies().contains(policy)) {
                 still.add(policy);
                 // Policies that drop plaintext follow from this node's configuration and ports, so no peer has to

@@ -6,10 +6,12 @@ import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.controller.forwarding.plan.EncryptionPlan;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.RemoteEndpoint;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.odp.Action;
@@ -59,8 +61,10 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Flows used within this time, or since the last audit, are reported as used. */
     private static final Duration RECENT = Duration.ofSeconds(20);
 
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Logger LOG = LoggerFactory.getLogger(KernelProgrammer.class);
 
+    private final SenderFilter senders;
     private final DataPathReconciler tables;
     private final BridgeNeighbours neighbours;
     private final EventSink events;
@@ -85,13 +89,18 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Absent if the kernel has no IPsec, or it is not needed. */
     private @Nullable IpsecReconciler encryption;
 
+    /** The IPsec state of the newest plan, with the policies that take over from the sender filter. */
+    private EncryptionPlan unfiltered = EncryptionPlan.NOTHING;
+
     /** Creates a programmer that audits nothing before {@link #start}. */
     public KernelProgrammer(
+            NetlinkKernel kernel,
             DataPathReconciler tables,
             BridgeNeighbours neighbours,
             EventSink events,
             ProgrammerCounters counters,
             OpenProblems problems) {
+        this.senders = new SenderFilter(kernel);
         this.tables = tables;
         this.neighbours = neighbours;
         this.events = events;
@@ -262,14 +271,30 @@ public final class KernelProgrammer implements AutoCloseable {
             return;
         }
         // Encryption comes first, so that no frame leaves by a path that is not encrypted yet.
-        if (encryption != null) {
-            encryption.want(want.get().encryption());
-        } else {
-            want.get().encryption().policies().forEach(this::refuse);
-        }
+        protect(want.get());
         wantedEndpoints = want.get().endpoints().behind(wantedEndpoints.tunnels());
         want.get().tables().apply();
         followPeerPorts();
+    }
+
+    /** Applies IPsec and the sender filter. Whichever of them refuses unknown senders is in place before the other goes. */
+    private void protect(KernelPlan plan) {
+        unfiltered = plan.encryption();
+        boolean filtered = plan.senders().filter(senders::allowOnly).isPresent();
+        if (encryption != null) {
+            encryption.want(filtered ? unfiltered.betweenHosts() : unfiltered);
+        } else {
+            unfiltered.policies().forEach(this::refuse);
+        }
+        if (!filtered && (encryption == null || encryption.hasAllPolicies())) {
+            guarded("sender filter", senders::remove);
+        }
+        if (!filtered && encryption == null && plan.senders().isPresent()) {
+            problems.report(
+                    "senders",
+                    ProblemCode.VXLAN_UNFILTERED,
+                    "any host can send frames into this node's VXLAN devices: modprobe xfrm_user, then restart the agent");
+        }
     }
 
     /** Points the endpoints at their peers' current ports before the old ports are removed. */
@@ -325,11 +350,34 @@ public final class KernelProgrammer implements AutoCloseable {
         AgentEvent used = tables.audit(recent);
         followPeerPorts();
         events.post(used);
+        counters.refusedPackets(senders.refusedPackets());
     }
 
-    /** Stops after the current work and drops what is queued. The kernel's state stays. */
+    /** Stops after the current work and drops what is queued. The kernel keeps forwarding, and refusing unknown senders. */
     @Override
     public void close() {
         thread.shutdownNow();
+        try {
+            if (thread.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                guarded("sender filter", this::replaceSenderFilter);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            senders.close();
+        }
+    }
+
+    /**
+     * Leaves IPsec policies in place of the filter. Without its owner, the filter would not survive a reload of the
+     * firewall, and an agent of an earlier release would neither update nor remove it.
+     */
+    private void replaceSenderFilter() throws NetlinkException {
+        if (senders.isInstalled() && encryption != null) {
+            encryption.want(unfiltered);
+            if (encryption.hasAllPolicies()) {
+                senders.remove();
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.controller.kernel;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Counters of the {@link KernelProgrammer}'s work on flows and VXLAN devices, for the metrics. Thread-safe. */
@@ -16,6 +17,8 @@ public final class ProgrammerCounters {
     private final AtomicLong droppedFrames = new AtomicLong();
     private final AtomicLong tunnelsWanted = new AtomicLong();
     private final AtomicLong tunnelsWorking = new AtomicLong();
+
+    private volatile OptionalLong refusedPackets = OptionalLong.empty();
 
     public void wanted(long flows) {
         wanted.set(flows);
@@ -52,6 +55,10 @@ public final class ProgrammerCounters {
     public void tunnels(long planned, long working) {
         tunnelsWanted.set(planned);
         tunnelsWorking.set(working);
+    }
+
+    void refusedPackets(OptionalLong total) {
+        refusedPackets = total;
     }
 
     public void spent(Duration time) {
@@ -104,6 +111,11 @@ public final class ProgrammerCounters {
     /** Frames that were dropped because too many octets waited for the kernel. */
     public long droppedFrames() {
         return droppedFrames.get();
+    }
+
+    /** Packets from unknown senders that the {@link SenderFilter} has dropped; empty if the node has no such filter. */
+    public OptionalLong refusedPackets() {
+        return refusedPackets;
     }
 
     /** VXLAN devices in the newest plan. */

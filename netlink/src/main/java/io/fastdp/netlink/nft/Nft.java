@@ -36,6 +36,9 @@ final class Nft {
     static final int NFTA_LIST_ELEM = 1;
 
     static final int NFTA_TABLE_NAME = 1;
+    static final int NFTA_TABLE_FLAGS = 2;
+    static final int NFT_TABLE_F_OWNER = 2;
+    static final int NFT_TABLE_F_PERSIST = 4;
 
     static final int NFTA_CHAIN_TABLE = 1;
     static final int NFTA_CHAIN_NAME = 3;

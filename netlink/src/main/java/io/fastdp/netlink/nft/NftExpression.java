@@ -63,6 +63,12 @@ public record NftExpression(String name, ByteBuffer attributes) {
                 to -> to.be32(1, register).be32(2, header).be32(3, offset).be32(4, length));
     }
 
+    /** Loads octets of an IPv6 extension header into a register; the rule ends if the packet has no such header. */
+    static NftExpression extensionHeader(int type, int offset, int length, int register) {
+        return of(
+                "exthdr", to -> to.be32(1, register).u8(2, type).be32(3, offset).be32(4, length));
+    }
+
     /** Ands the register with the mask. */
     static NftExpression and(byte[] mask) {
         return andThenXor(mask, new byte[mask.length]);

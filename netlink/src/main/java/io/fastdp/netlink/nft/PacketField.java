@@ -48,6 +48,10 @@ public final class PacketField {
     public static final PacketField IPV6_SOURCE = network(8, 16);
     public static final PacketField IPV6_DESTINATION = network(24, 16);
 
+    /** Two octets of the IPv6 Fragment header: the offset in the upper 13 bits, and "more fragments" in the lowest. */
+    public static final PacketField IPV6_FRAGMENT =
+            new PacketField(2, register -> NftExpression.extensionHeader(44, 2, 2, register));
+
     /** The port has the same offset in TCP, UDP and SCTP. */
     public static final PacketField SOURCE_PORT = transport(0, 2);
 

@@ -37,6 +37,19 @@ public final class TableChanges {
         return change("add", Nft.NFT_MSG_NEWTABLE, to -> to.string(Nft.NFTA_TABLE_NAME, table.name()));
     }
 
+    /**
+     * Adds a table that only the committing socket can change or delete, and that {@code nft flush ruleset} skips. When
+     * that socket is closed, the table stays without an owner, and this change takes it over. Kernels before Linux 6.9
+     * refuse it, and so do all kernels if the table exists but was added in another way.
+     */
+    public NftChange addOwnedTable() {
+        return change(
+                "add owned",
+                Nft.NFT_MSG_NEWTABLE,
+                to -> to.string(Nft.NFTA_TABLE_NAME, table.name())
+                        .be32(Nft.NFTA_TABLE_FLAGS, Nft.NFT_TABLE_F_OWNER | Nft.NFT_TABLE_F_PERSIST));
+    }
+
     /** Recreates the table empty, whether it exists or not. */
     public List<NftChange> emptyTable() {
         // The deletion fails if there is none.

@@ -70,6 +70,12 @@ public final class FrameSocket extends PacketSocket {
         return open(LinkIndex.NONE, "all links", receiveBytes, Optional.of(filter));
     }
 
+    /** Opens a socket for the frames that a filter accepts on one link, without enabling promiscuous mode. */
+    public static FrameSocket openFiltered(LinkIndex link, String linkName, SocketFilter filter, int receiveBytes)
+            throws NetlinkException {
+        return open(link, linkName, receiveBytes, Optional.of(filter));
+    }
+
     private static FrameSocket open(LinkIndex link, String linkName, int receiveBytes, Optional<SocketFilter> filter)
             throws NetlinkException {
         String name = "packet socket on " + linkName;

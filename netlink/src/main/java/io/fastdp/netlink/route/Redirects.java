@@ -15,6 +15,7 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -51,7 +52,14 @@ public final class Redirects {
 
     private static final int GROUP_BIT = 0x100;
 
+    /** The twelve octets of both MAC addresses. The first key, the end of the destination, excludes nearly all frames. */
+    private static final List<Key> ZERO_ADDRESSES = List.of(
+            new Key(-12, -1, 0), new Key(DESTINATION_WORD, 0xffff, 0), new Key(-8, -1, 0), new Key(-4, 0xffff_0000, 0));
+
     private final TableSocket socket;
+
+    /** {@code struct tc_u32_key}: the masked word at an offset from the end of the Ethernet header has this value. */
+    private record Key(int offset, int mask, int value) {}
 
     /**
      * What one filter does.
@@ -81,6 +89,19 @@ public final class Redirects {
      * @throws NetlinkException ENOENT if the kernel lacks {@code sch_ingress}, {@code cls_u32} or {@code act_mirred}
      */
     public void add(LinkIndex link, int priority, Redirect redirect) throws NetlinkException {
+        add(link, redirect, write(link, priority, redirect));
+    }
+
+    /**
+     * Like {@link #add}, but redirects only frames whose source and destination MAC addresses are both zero. {@link #of}
+     * lists the filter like one that redirects all frames.
+     */
+    public void addForZeroAddresses(LinkIndex link, int priority, LinkIndex to) throws NetlinkException {
+        Redirect redirect = new Redirect(to, false);
+        add(link, redirect, write(link, priority, redirect, ZERO_ADDRESSES));
+    }
+
+    private void add(LinkIndex link, Redirect redirect, AttributeWriter filter) throws NetlinkException {
         socket.executeUnless(
                 Errno.EEXIST,
                 "add qdisc clsact to link " + link,
@@ -91,7 +112,7 @@ public final class Redirects {
                 "add " + redirect + " to link " + link,
                 TrafficControl.RTM_NEWTFILTER,
                 NLM_F_CREATE | NLM_F_EXCL,
-                write(link, priority, redirect));
+                filter);
     }
 
     /** Removes the one of a priority, if there is one. */
@@ -105,22 +126,25 @@ public final class Redirects {
     }
 
     static AttributeWriter write(LinkIndex link, int priority, Redirect redirect) {
+        Key key = redirect.copiesGroups() ? new Key(DESTINATION_WORD, GROUP_BIT, GROUP_BIT) : new Key(0, 0, 0);
+        return write(link, priority, redirect, List.of(key));
+    }
+
+    private static AttributeWriter write(LinkIndex link, int priority, Redirect redirect, List<Key> keys) {
         boolean copies = redirect.copiesGroups();
-        int bit = copies ? GROUP_BIT : 0;
-        // struct tc_u32_sel with one struct tc_u32_key
-        ByteBuffer selector = new AttributeWriter()
+        // struct tc_u32_sel, followed by its keys
+        AttributeWriter selector = new AttributeWriter()
                 .putU8(TC_U32_TERMINAL)
                 .putU8(0)
-                .putU8(1)
+                .putU8(keys.size())
                 .putU8(0)
                 .putU32(0)
                 .putU32(0)
-                .putU32(0)
-                .putBe32(bit)
-                .putBe32(bit)
-                .putU32(copies ? DESTINATION_WORD : 0)
-                .putU32(0)
-                .toByteBuffer();
+                .putU32(0);
+        keys.forEach(key -> selector.putBe32(key.mask())
+                .putBe32(key.value())
+                .putU32(key.offset())
+                .putU32(0));
         ByteBuffer mirred = new AttributeWriter()
                 .putU32(0)
                 .putU32(0)
@@ -137,7 +161,7 @@ public final class Redirects {
                 .nest(
                         TCA_OPTIONS,
                         options -> options.nest(TCA_U32_ACT, list -> list.nest(1, action))
-                                .bytes(TCA_U32_SEL, selector));
+                                .bytes(TCA_U32_SEL, selector.toByteBuffer()));
     }
 
     private static AttributeWriter filter(LinkIndex link, int priority) {

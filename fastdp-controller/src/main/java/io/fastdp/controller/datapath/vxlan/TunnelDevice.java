@@ -16,6 +16,7 @@ import io.fastdp.netlink.route.VxlanDevice;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
 import java.io.IOException;
 import java.net.Inet6Address;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -88,8 +89,9 @@ final class TunnelDevice {
         return found.sent();
     }
 
-    boolean hasRedirects() {
-        return !redirects.isEmpty();
+    /** The device's tc redirects, by their priorities. */
+    Map<Integer, Redirect> redirects() {
+        return Collections.unmodifiableMap(redirects);
     }
 
     /** Whether the device's immutable properties match the plan. */
@@ -173,8 +175,12 @@ final class TunnelDevice {
         up = wanted;
     }
 
-    /** Replaces the device's tc redirects. */
-    void redirect(Set<Redirect> wanted) throws NetlinkException {
+    /**
+     * Replaces the device's tc redirects.
+     *
+     * @param heartbeats the redirect that takes only heartbeats; it may be among the wanted ones
+     */
+    void redirect(Set<Redirect> wanted, Redirect heartbeats) throws NetlinkException {
         Set<Redirect> missing = new HashSet<>(wanted);
         for (Map.Entry<Integer, Redirect> each : Map.copyOf(redirects).entrySet()) {
             if (!missing.remove(each.getValue())) {
@@ -187,7 +193,11 @@ final class TunnelDevice {
             while (redirects.containsKey(priority)) {
                 priority++;
             }
-            route.redirects().add(index(), priority, each);
+            if (each.equals(heartbeats)) {
+                route.redirects().addForZeroAddresses(index(), priority, each.to());
+            } else {
+                route.redirects().add(index(), priority, each);
+            }
             redirects.put(priority, each);
         }
     }

@@ -1,156 +1,175 @@
 package io.fastdp.controller.datapath.vxlan;
 
-import com.google.common.collect.Maps;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.controller.datapath.vxlan.TunnelSockets.Frames;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Role;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Tunnel;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.Octets;
-import io.fastdp.netlink.NetlinkClosedException;
+import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.FrameBatch;
 import io.fastdp.netlink.packet.FrameCutter;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.packet.PacketPoll;
-import io.fastdp.netlink.packet.SocketFilter;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Captures those frames on the node's VXLAN devices that the agent must handle itself. These are the heartbeats with
+ * Captures those frames of the node's VXLAN devices that the agent must handle itself. These are the heartbeats with
  * which peers test a path, and frames that must be relayed to another peer over sleeve, the user-space fallback
- * overlay. One packet socket serves all devices, and its filter leaves all other frames in the kernel. Runs on its own
- * thread, {@code fastdp-tunnels}.
+ * overlay. Runs on its own thread, {@code fastdp-tunnels}.
+ *
+ * <p>A tc filter on each device redirects heartbeats through the agent's veth pair, so one socket at the pair's bridge
+ * end receives them all, and no socket sees forwarded traffic. A device has a socket of its own only while it has frames
+ * for sleeve, or if the kernel lacks that tc filter.
  */
 final class TunnelReader implements AutoCloseable {
-    private static final int RECEIVE_BYTES = 4 << 20;
     private static final int BATCH = 8;
-    private static final int MAX_LISTED_LINKS = 200;
     private static final int ETHERNET_HEADER = 14;
     private static final int MAX_FRAME = 1 << 16;
+    private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(TunnelReader.class);
 
-    private final FrameSocket socket;
-    private final PacketPoll poll;
+    private final LinkIndex routerPort;
     private final EventSink events;
     private final Relay sleeve;
+    private final TunnelSockets sockets = new TunnelSockets();
     private final FrameBatch batch = new FrameBatch(BATCH);
     private final FrameCutter cutter = new FrameCutter();
     private final ByteBuffer piece = ByteBuffer.allocateDirect(MAX_FRAME);
     private volatile Map<LinkIndex, Tunnel> tunnels = Map.of();
-    private SocketFilter filter = filter(Map.of());
+    private volatile Map<LinkIndex, Set<Frames>> wanted;
+    private volatile @Nullable PacketPoll waiting;
+    private volatile boolean closed;
 
     /** Relays another peer's frame over sleeve; must not block. */
     interface Relay {
         void relay(PeerName source, PeerName destination, byte[] frame);
     }
 
-    private TunnelReader(FrameSocket socket, PacketPoll poll, EventSink events, Relay sleeve) {
-        this.socket = socket;
-        this.poll = poll;
+    private TunnelReader(LinkIndex routerPort, EventSink events, Relay sleeve) {
+        this.routerPort = routerPort;
         this.events = events;
         this.sleeve = sleeve;
-    }
-
-    /** Starts the thread, which reads no device yet. */
-    static TunnelReader start(EventSink events, Relay sleeve) throws NetlinkException {
-        FrameSocket socket = FrameSocket.openOnAll(filter(Map.of()), RECEIVE_BYTES);
-        try {
-            TunnelReader reader = new TunnelReader(socket, PacketPoll.open(socket), events, sleeve);
-            Threads.start("fastdp-tunnels", reader::run);
-            return reader;
-        } catch (NetlinkException e) {
-            socket.close();
-            throw e;
-        }
-    }
-
-    /** Replaces the devices; for one thread. */
-    void read(Map<LinkIndex, Tunnel> devices) throws NetlinkException {
-        tunnels = Map.copyOf(devices);
-        SocketFilter next = filter(devices);
-        if (!next.equals(filter)) {
-            // The socket has no filter after a failure, and would get every frame of this host.
-            filter = filter(Map.of());
-            try {
-                socket.filter(next);
-            } catch (NetlinkException e) {
-                socket.filter(filter);
-                throw e;
-            }
-            filter = next;
-        }
+        this.wanted = Map.of(routerPort, Set.of(Frames.HEARTBEATS));
     }
 
     /**
-     * The filter runs for every frame that arrives on this host, so it rejects most by the first test of their address.
+     * Starts the thread, which reads no device yet.
+     *
+     * @param routerPort the link on which redirected heartbeats arrive
      */
-    private static SocketFilter filter(Map<LinkIndex, Tunnel> devices) {
-        SocketFilter.Writer program = new SocketFilter.Writer().drop();
-        int dropped = program.here();
-        acceptOn(program, devices, it -> it.is(Role.HEARTBEATS))
-                .requireHalf(Integer.BYTES, 0, dropped)
-                .requireWord(0, 0, dropped);
-        int unicast = program.here();
-        acceptOn(program.drop(), devices, it -> it.is(Role.TO_SLEEVE) && it.is(Role.DELIVERS))
-                .requireBit(0, 1, unicast);
-        return program.acceptOn(links(devices, it -> it.is(Role.TO_SLEEVE) && !it.is(Role.DELIVERS)))
-                .done();
+    static TunnelReader start(LinkIndex routerPort, EventSink events, Relay sleeve) throws NetlinkException {
+        TunnelReader reader = new TunnelReader(routerPort, events, sleeve);
+        reader.sockets.capture(reader.wanted);
+        Threads.start("fastdp-tunnels", reader::run);
+        return reader;
     }
 
-    /** The kernel limits a filter's size, so with many links this test accepts these rare frames from all links. */
-    private static SocketFilter.Writer acceptOn(
-            SocketFilter.Writer program, Map<LinkIndex, Tunnel> devices, Predicate<Tunnel> which) {
-        List<LinkIndex> links = links(devices, which);
-        return links.size() > MAX_LISTED_LINKS ? program.accept() : program.acceptOn(links);
+    /**
+     * Replaces the devices; for one thread.
+     *
+     * @param redirecting those devices that redirect their heartbeats
+     */
+    void read(Map<LinkIndex, Tunnel> devices, Set<LinkIndex> redirecting) {
+        Map<LinkIndex, Set<Frames>> links = new HashMap<>(Map.of(routerPort, Set.of(Frames.HEARTBEATS)));
+        devices.forEach((link, tunnel) -> {
+            Set<Frames> frames = EnumSet.noneOf(Frames.class);
+            if (tunnel.is(Role.HEARTBEATS) && !redirecting.contains(link)) {
+                frames.add(Frames.HEARTBEATS);
+            }
+            if (tunnel.is(Role.TO_SLEEVE)) {
+                frames.add(tunnel.is(Role.DELIVERS) ? Frames.GROUPS : Frames.ALL);
+            }
+            if (!frames.isEmpty()) {
+                links.put(link, frames);
+            }
+        });
+        tunnels = Map.copyOf(devices);
+        if (!links.equals(wanted)) {
+            wanted = links;
+            wake();
+        }
     }
 
-    private static List<LinkIndex> links(Map<LinkIndex, Tunnel> devices, Predicate<Tunnel> which) {
-        return Maps.filterValues(devices, which::test).keySet().stream()
-                .sorted(Comparator.comparingInt(LinkIndex::value))
-                .toList();
+    private void wake() {
+        PacketPoll poll = waiting;
+        if (poll != null) {
+            poll.wake();
+        }
     }
 
     private void run() {
-        while (true) {
+        while (!closed) {
             try {
-                if (!socket.receive(batch)) {
-                    poll.await(-1);
-                }
-                for (int frame = 0; frame < batch.count(); frame++) {
-                    handle(frame);
-                }
-            } catch (NetlinkClosedException e) {
-                return;
+                receiveUntilChanged(wanted);
             } catch (NetlinkException | RuntimeException e) {
                 LOG.warn("Reading the VXLAN devices failed; retrying: {}", e.toString());
+                LockSupport.parkNanos(RETRY.toNanos());
             }
+        }
+        sockets.close();
+    }
+
+    private void receiveUntilChanged(Map<LinkIndex, Set<Frames>> links) throws NetlinkException {
+        sockets.capture(links);
+        List<FrameSocket> open = sockets.all();
+        try (PacketPoll poll = PacketPoll.open(open.toArray(FrameSocket[]::new))) {
+            waiting = poll;
+            while (links == wanted && !closed) {
+                int ready = poll.await(-1);
+                for (int i = 0; i < open.size(); i++) {
+                    if ((ready & 1 << i) != 0) {
+                        receive(open.get(i), links);
+                    }
+                }
+            }
+        }
+    }
+
+    private void receive(FrameSocket socket, Map<LinkIndex, Set<Frames>> links) throws NetlinkException {
+        try {
+            socket.receive(batch);
+        } catch (NetlinkException e) {
+            if (e.is(Errno.ENETDOWN)) {
+                return; // The socket works again when its link is up.
+            }
+            throw e;
+        }
+        for (int frame = 0; frame < batch.count(); frame++) {
+            handle(frame, links.getOrDefault(batch.link(frame), Set.of()));
         }
     }
 
     /** Repeats the filter's checks, since any frame may arrive while the filter is being replaced. */
-    private void handle(int frame) {
-        Tunnel tunnel = tunnels.get(batch.link(frame));
-        if (tunnel == null || batch.length(frame) < ETHERNET_HEADER) {
+    private void handle(int frame, Set<Frames> captured) {
+        if (batch.length(frame) < ETHERNET_HEADER) {
             return;
         }
         ByteBuffer bytes = batch.memory().bytes();
         int at = batch.offset(frame);
         if (bytes.getLong(at) == 0 && bytes.getInt(at + Long.BYTES) == 0) {
-            if (tunnel.is(Role.HEARTBEATS)) {
-                events.post(new AgentEvent.HeartbeatArrived(
-                        tunnel.source(), Octets.of(copy(bytes, at, batch.length(frame)))));
+            if (captured.contains(Frames.HEARTBEATS)) {
+                events.post(new AgentEvent.HeartbeatArrived(Octets.of(copy(bytes, at, batch.length(frame)))));
             }
-        } else if (tunnel.is(Role.TO_SLEEVE) && (!tunnel.is(Role.DELIVERS) || (bytes.get(at) & 1) != 0)) {
-            relay(tunnel, frame);
+        } else if (captured.contains(Frames.ALL) || (captured.contains(Frames.GROUPS) && (bytes.get(at) & 1) != 0)) {
+            Tunnel tunnel = tunnels.get(batch.link(frame));
+            if (tunnel != null) {
+                relay(tunnel, frame);
+            }
         }
     }
 
@@ -173,10 +192,10 @@ final class TunnelReader implements AutoCloseable {
         return copy;
     }
 
-    /** Ends the thread. */
+    /** Ends the thread, which closes the sockets. */
     @Override
     public void close() {
-        poll.close();
-        socket.close();
+        closed = true;
+        wake();
     }
 }

@@ -1,6 +1,5 @@
 package io.fastdp.controller.datapath.vxlan;
 
-import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DataPath;
 import io.fastdp.controller.datapath.DataPathContext;
@@ -8,6 +7,7 @@ import io.fastdp.controller.datapath.sleeve.SleeveDataPath;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.DatapathPorts;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
 import io.fastdp.controller.forwarding.plan.TunnelPlan;
 import io.fastdp.controller.kernel.DataPathReconciler;
@@ -34,6 +34,9 @@ public final class VxlanDataPath implements DataPath {
     /** Set by {@link #openTables}, before the agent loop starts. */
     private @Nullable VxlanDeviceReconciler table;
 
+    /** Set by {@link #readInherited}, before the agent loop starts. */
+    private boolean hasIpsec;
+
     public VxlanDataPath(DataPathContext context, BridgeState devices) {
         this.context = context;
         this.devices = devices;
@@ -51,16 +54,8 @@ public final class VxlanDataPath implements DataPath {
 
     @Override
     public Inherited readInherited(boolean hasIpsec) {
-        return new Inherited(Optional.empty(), () -> {
-            table().adopt();
-            if (!hasIpsec) {
-                context.problems()
-                        .report(
-                                "senders",
-                                ProblemCode.VXLAN_UNFILTERED,
-                                "any host can send frames into this node's VXLAN devices: modprobe xfrm_user, then restart the agent");
-            }
-        });
+        this.hasIpsec = hasIpsec;
+        return new Inherited(Optional.empty(), () -> table().adopt());
     }
 
     @Override
@@ -73,7 +68,8 @@ public final class VxlanDataPath implements DataPath {
             throws NetlinkException {
         TunnelReader.Relay relay =
                 (source, destination, frame) -> sleeve.ifPresent(it -> it.relay(source, destination, frame));
-        TunnelReader reader = context.parts().add(TunnelReader.start(context.events(), relay));
+        TunnelReader reader =
+                context.parts().add(TunnelReader.start(devices.routerPort().orElseThrow(), context.events(), relay));
         table = new VxlanDeviceReconciler(
                 context.route(), devices, peerPorts, reader, context.parts().add(new TunnelSender()));
         return table;
@@ -86,10 +82,17 @@ public final class VxlanDataPath implements DataPath {
     @Override
     public KernelPlan plan(ForwardingState state) {
         TunnelPlan tunnels = TunnelPlan.of(state);
-        // A VXLAN device accepts frames from any host, so IPsec policies limit the senders to the current neighbours.
+        // A VXLAN device accepts frames from any host, so the senders are limited to the current neighbours.
         CleartextAllowlist senders = context.cleartext().among(state.links());
+        // With a password the kernel looks up IPsec policies in any case, and only they can tell encrypted packets.
+        Optional<AllowedSenders> filter = hasIpsec && context.mesh().password().isPresent()
+                ? Optional.empty()
+                : Optional.of(senders.hosts(state.ports().vxlan().keySet()));
         return new KernelPlan(
-                KernelPlan.ipsec(state, senders), () -> table().want(tunnels), ReachableEndpoints.of(state, true));
+                KernelPlan.ipsec(state, senders),
+                filter,
+                () -> table().want(tunnels),
+                ReachableEndpoints.of(state, true));
     }
 
     /** Each device has its own UDP port, so nothing needs to be opened. */

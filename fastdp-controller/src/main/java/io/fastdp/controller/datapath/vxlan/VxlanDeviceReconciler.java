@@ -20,6 +20,7 @@ import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -33,8 +34,10 @@ import io.fastdp.odp.PacketOut;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -59,6 +62,10 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     static final int MAX_DEVICES = 750;
 
     private static final int NEARLY_FULL = 700;
+
+    /** Reading a device's tc filters takes a request, so each audit checks the heartbeat filters of this many devices. */
+    private static final int FILTERS_PER_AUDIT = 16;
+
     private static final String PROBLEM = "VXLAN devices";
     private static final Logger LOG = LoggerFactory.getLogger(VxlanDeviceReconciler.class);
 
@@ -68,6 +75,15 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     private final TunnelReader reader;
     private final TunnelSender sender;
     private final Map<TunnelId, TunnelDevice> devices = new HashMap<>();
+
+    /** Sends a device's heartbeats through the agent's veth pair, at whose other end the reader receives them. */
+    private final Redirect heartbeats;
+
+    /** False once the kernel has refused that redirect for lack of a module; the reader then listens on the devices. */
+    private boolean redirectsHeartbeats = true;
+
+    /** The devices whose heartbeat filters the next audits check. */
+    private final Deque<TunnelId> unchecked = new ArrayDeque<>();
 
     /** Adopted devices that no plan has contained yet. */
     private final Set<TunnelId> adopted = new HashSet<>();
@@ -89,6 +105,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         this.ports = ports;
         this.reader = reader;
         this.sender = sender;
+        this.heartbeats = new Redirect(bridge.capture(), false);
     }
 
     /** Adopts the devices that exist. They are kept until {@link #endAdoption}, even if no plan contains them. */
@@ -104,8 +121,8 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         removeUnwanted();
     }
 
-    /** @param mayRedirect the devices whose redirects are read, which takes a request for each */
-    private void read(Predicate<TunnelId> mayRedirect) throws NetlinkException {
+    /** @param withRedirects the devices whose redirects are read; the others are assumed to have kept theirs */
+    private void read(Predicate<TunnelId> withRedirects) throws NetlinkException {
         Map<LinkIndex, Set<Remote>> remotes = route.vxlan().remotes(bridge.bridge());
         Optional<Link> second = route.links().get(DeviceNames.RELAYS);
         if (second.isPresent()) {
@@ -122,11 +139,18 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
                                 route,
                                 each,
                                 remotes.getOrDefault(index, Set.of()),
-                                mayRedirect.test(id) ? route.redirects().of(index) : Map.of()));
+                                withRedirects.test(id) ? route.redirects().of(index) : knownRedirects(id, index)));
             }
         }
         devices.clear();
         devices.putAll(found);
+    }
+
+    private Map<Integer, Redirect> knownRedirects(TunnelId id, LinkIndex index) throws NetlinkException {
+        TunnelDevice known = devices.get(id);
+        return known != null && known.index().equals(index)
+                ? known.redirects()
+                : route.redirects().of(index);
     }
 
     /** Creates and updates devices; {@link #removeUnwanted} follows when no forwarding entry leads to old ones. */
@@ -148,8 +172,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
             done.put(id, tunnel);
         }));
         working = done;
-        done.forEach(
-                (id, tunnel) -> attempt(id, failures, () -> device(id, tunnel).redirect(redirects(tunnel))));
+        done.forEach((id, tunnel) -> attempt(id, failures, () -> redirect(device(id, tunnel), tunnel)));
         setProblem(failures.stream().findFirst().or(() -> limit(wanted.size())));
         publish();
     }
@@ -200,6 +223,26 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         return relays.get();
     }
 
+    private void redirect(TunnelDevice device, Tunnel tunnel) throws NetlinkException {
+        Set<Redirect> onward = redirects(tunnel);
+        if (redirectsHeartbeats && tunnel.is(Role.HEARTBEATS)) {
+            try {
+                device.redirect(Sets.union(onward, Set.of(heartbeats)), heartbeats);
+                return;
+            } catch (NetlinkException e) {
+                if (!e.is(Errno.ENOENT, Errno.EOPNOTSUPP)) {
+                    throw e;
+                }
+                redirectsHeartbeats = false;
+                LOG.info(
+                        "Heartbeats are read from each VXLAN device, since tc cannot redirect them (modprobe -a"
+                                + " sch_ingress cls_u32 act_mirred): {}",
+                        e.getMessage());
+            }
+        }
+        device.redirect(onward, heartbeats);
+    }
+
     private Set<Redirect> redirects(Tunnel tunnel) {
         return tunnel.onward().stream()
                 .filter(working::containsKey)
@@ -240,15 +283,19 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     private void publish() throws NetlinkException {
         Map<LinkIndex, Boolean> all = new HashMap<>();
         Map<LinkIndex, Tunnel> read = new HashMap<>();
+        Set<LinkIndex> redirecting = new HashSet<>();
         devices.forEach((id, device) -> {
             Tunnel tunnel = working.get(id);
             all.put(device.index(), tunnel != null && tunnel.is(Role.BROADCASTS));
             if (tunnel != null) {
                 read.put(device.index(), tunnel);
             }
+            if (device.redirects().containsValue(heartbeats)) {
+                redirecting.add(device.index());
+            }
         });
         ports.setTunnels(all);
-        reader.read(read);
+        reader.read(read, redirecting);
     }
 
     /** The ports of the peers to which the kernel sends frames. */
@@ -306,10 +353,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     @Override
     public AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException {
         Map<TunnelId, TunnelDevice> before = Map.copyOf(devices);
-        Set<TunnelId> redirecting = Sets.union(
-                Maps.filterValues(before, TunnelDevice::hasRedirects).keySet(),
-                Maps.filterValues(working, each -> !each.onward().isEmpty()).keySet());
-        read(redirecting::contains);
+        read(redirectsToAudit()::contains);
         ImmutableSet.Builder<InetAddress> used = ImmutableSet.builder();
         working.forEach((id, tunnel) -> {
             TunnelDevice was = before.get(id);
@@ -320,5 +364,18 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         });
         converge();
         return new AgentEvent.FlowsUsed(ImmutableSet.of(), used.build());
+    }
+
+    /** The devices that relay frames, and some of the others in turn. */
+    private Set<TunnelId> redirectsToAudit() {
+        Set<TunnelId> due = new HashSet<>(
+                Maps.filterValues(working, each -> !each.onward().isEmpty()).keySet());
+        if (unchecked.isEmpty()) {
+            unchecked.addAll(devices.keySet());
+        }
+        for (int i = 0; i < FILTERS_PER_AUDIT && !unchecked.isEmpty(); i++) {
+            due.add(unchecked.remove());
+        }
+        return due;
     }
 }

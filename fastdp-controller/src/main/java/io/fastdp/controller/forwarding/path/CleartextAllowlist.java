@@ -29,6 +29,13 @@ public record CleartextAllowlist(ImmutableSet<Network> networks) {
                 .collect(ImmutableSet.toImmutableSet()));
     }
 
+    /** The hosts of a list that {@link #among} has narrowed. */
+    public AllowedSenders hosts(Set<Integer> udpPorts) {
+        return new AllowedSenders(
+                ImmutableSet.copyOf(udpPorts),
+                networks.stream().map(Network::first).collect(ImmutableSet.toImmutableSet()));
+    }
+
     private static Stream<VxlanPath> paths(NeighbourPaths links) {
         return Stream.concat(
                 links.connections().values().stream()

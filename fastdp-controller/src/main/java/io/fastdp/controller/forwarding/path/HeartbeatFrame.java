@@ -27,6 +27,11 @@ public final class HeartbeatFrame {
                 .array();
     }
 
+    /** The connection that a received frame names; 0 if the frame is too short. */
+    public static long connectionUid(byte[] frame) {
+        return frame.length < SHORTEST ? 0 : ByteBuffer.wrap(frame).getLong(ETHERNET_HEADER);
+    }
+
     /** Whether a received frame is a complete heartbeat of this connection. */
     public static boolean isValid(byte[] frame, long connectionUid) {
         if (frame.length < SHORTEST) {

@@ -71,6 +71,14 @@ public record EncryptionPlan(
         return new EncryptionPlan(all, associations, kept);
     }
 
+    /** The plan without the policies that only refuse or permit senders of cleartext. */
+    public EncryptionPlan betweenHosts() {
+        return new EncryptionPlan(
+                policies.stream().filter(Policy::isBetweenHosts).collect(ImmutableSet.toImmutableSet()),
+                associations,
+                kept);
+    }
+
     private static void protect(VxlanPath link, ImmutableSet.Builder<Policy> policies) {
         policies.add(Policy.between(
                 Direction.OUT, link.local(), link.remote(), link.udpPort(), ConnectionEncryption.REQ_ID));

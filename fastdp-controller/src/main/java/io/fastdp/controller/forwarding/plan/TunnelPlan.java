@@ -23,7 +23,7 @@ import java.util.Optional;
  * row 4         device P→us copies broadcasts to device m→P for each next hop m of P's broadcasts
  * rows 5, 7     devices P→Q and Q→P redirect to each other, and are no ports of the bridge
  * row 8         the agent reads heartbeats from the devices of neighbours
- * row 12        IPsec policies drop packets from addresses that no neighbour has: {@link CleartextAllowlist#among}
+ * row 12        the kernel drops packets from addresses that no neighbour has: {@link CleartextAllowlist#among}
  * </pre>
  *
  * @param tunnels the devices, by the tunnel id that they receive

@@ -543,6 +543,7 @@ class FlowProgrammingTest {
         RouteNetlink route = RouteNetlink.open(new FakeRouteKernel());
         open.add(route);
         KernelProgrammer programmer = new KernelProgrammer(
+                kernel,
                 tables,
                 new BridgeNeighbours(route, new LinkIndex(1), new PeerPorts(Optional.of(new LinkIndex(2)))),
                 events::add,

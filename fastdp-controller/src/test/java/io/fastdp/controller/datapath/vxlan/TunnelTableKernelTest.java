@@ -48,7 +48,8 @@ class TunnelTableKernelTest {
             own.call(() -> {
                 BridgeState bridge = DataPathSelector.of(own.kernel()).select(BRIDGE);
                 Assumptions.assumeTrue(bridge.type() == BridgeType.VXLAN, "needs a kernel with VXLAN");
-                try (TunnelReader reader = TunnelReader.start(event -> {}, (source, destination, frame) -> {});
+                try (TunnelReader reader = TunnelReader.start(
+                                bridge.routerPort().orElseThrow(), event -> {}, (source, destination, frame) -> {});
                         TunnelSender sender = new TunnelSender()) {
                     work.run(
                             () -> new VxlanDeviceReconciler(

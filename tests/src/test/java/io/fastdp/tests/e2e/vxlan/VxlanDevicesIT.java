@@ -96,6 +96,10 @@ class VxlanDevicesIT {
         awaitTraffic(1, 3);
         awaitTraffic(3, 1);
         MulticastTraffic.assertEachOnce(pods);
+        assertThat(lab.node(2).run("ss", "-H", "--packet").orFail().output())
+                .as("packet sockets, none of which may listen on all links")
+                .contains("*:vethwe-x", "*:vethwe-bridge")
+                .doesNotContain("*:*");
     }
 
     @Test
@@ -136,6 +140,26 @@ class VxlanDevicesIT {
         }
     }
 
+    @Thorough
+    @Test
+    void heartbeatFilterThatAnotherProgramRemovesIsRestored() {
+        start(TUNNELS, TUNNELS);
+        awaitEstablished(1, "fastdp", 1);
+        String device = tunnels(1).get(0);
+
+        lab.node(1).run("tc", "qdisc", "del", "dev", device, "clsact").orFail();
+
+        Await.until(
+                "the filter",
+                Lab.COMMAND_LIMIT,
+                this::logs,
+                () -> lab.node(1)
+                        .run("tc", "filter", "show", "dev", device, "ingress")
+                        .output()
+                        .contains("vethwe-tunnels"));
+        awaitEstablished(2, "fastdp", 1);
+    }
+
     @Test
     void framesFromAnAddressOfNoNeighbourAreDropped() {
         start(TUNNELS, TUNNELS);
@@ -154,10 +178,12 @@ class VxlanDevicesIT {
         }
         long before = EchoCounters.of(pod(1)).received();
 
+        lab.node(1).run("nft", "flush", "ruleset"); // as a reload of the firewall does
         stranger.run("ping", "-c", "5", "-i", "0.05", "-W", "1", pod(1).address());
         assertThat(EchoCounters.of(pod(1)).received()).isEqualTo(before);
 
         agents.get(1).kill();
+        lab.node(1).run("nft", "flush", "ruleset");
         lab.node(1).run("ip", "xfrm", "policy", "flush").orFail();
         stranger.run("ping", "-c", "5", "-i", "0.05", "-W", "1", pod(1).address());
         assertThat(EchoCounters.of(pod(1)).received()).as("without the guard").isGreaterThan(before);
