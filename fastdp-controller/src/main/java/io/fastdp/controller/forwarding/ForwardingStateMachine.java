@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.Effect.Log.Level;
 import io.fastdp.controller.forwarding.learning.LearnedState;
+import io.fastdp.controller.forwarding.learning.UnknownSenderLimiter;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
@@ -475,6 +476,11 @@ public final class ForwardingStateMachine {
 
         /** Releases held peers that need not be held, and the kept paths that no held peer needs. */
         private ForwardingState settle(ForwardingState from) {
+            if (from.held().byName().isEmpty()
+                    && from.links().kept().isEmpty()
+                    && from.learning().unknownSenders().equals(UnknownSenderLimiter.NONE)) {
+                return from; // the usual case, at every tick
+            }
             HeldPeers held = from.held().prune(from.live(), from.links(), now);
             Set<PeerName> needed = held.byName().values().stream()
                     .map(peer -> peer.entry().nextHop())

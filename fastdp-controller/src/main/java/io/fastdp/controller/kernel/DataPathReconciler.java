@@ -39,6 +39,9 @@ public interface DataPathReconciler {
      */
     AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException;
 
+    /** The remote address of a VXLAN device may have changed, so the next audit must read those of all devices. */
+    default void onRemotesChanged() {}
+
     /** Deletes the inherited entries that no plan contains. */
     default void endAdoption() throws NetlinkException {}
 

@@ -8,6 +8,7 @@ import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
+import io.fastdp.controller.neighbour.BridgeNotifications;
 import io.fastdp.controller.neighbour.RemoteEndpoint;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -54,7 +55,7 @@ public final class KernelProgrammer implements AutoCloseable {
     static final int FRAME_OVERHEAD = 512;
 
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
-    /** An audit reads whole tables, so it is delayed by one more interval for each multiple of this many endpoints. */
+    /** An audit may read whole tables, so it is delayed by one more interval for each multiple of this many endpoints. */
     private static final int ENDPOINTS_PER_INTERVAL = 10_000;
 
     private static final Duration ENCRYPTION_INTERVAL = Duration.ofSeconds(10);
@@ -118,7 +119,7 @@ public final class KernelProgrammer implements AutoCloseable {
         later(ADOPTION_GRACE, "end of adoption", tables::endAdoption);
         every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
         every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
-        later(AUDIT_INTERVAL, "neighbours", () -> every(AUDIT_INTERVAL, "neighbours", paced(this::auditNeighbours)));
+        later(AUDIT_INTERVAL, "neighbours", () -> every(AUDIT_INTERVAL, "neighbours", paced(this::checkNeighbours)));
     }
 
     private int intervalsPerAudit() {
@@ -313,6 +314,20 @@ public final class KernelProgrammer implements AutoCloseable {
         }
     }
 
+    /** Where the kernel's notifications about the bridge's tables are to be reported, which spares audits a dump. */
+    public BridgeNotifications notifications() {
+        return neighbours.notifications();
+    }
+
+    private void checkNeighbours() throws NetlinkException {
+        convergeNeighbours();
+        if (neighbours.isIntact()) {
+            lostNeighbours = false;
+        } else {
+            auditNeighbours();
+        }
+    }
+
     /**
      * Restores entries that the kernel drops when a bridge gets its first port, or that other programs flush. On the
      * programmer's thread.
@@ -347,6 +362,9 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Audits the forwarding tables and posts which entries were used. On the programmer's thread. */
     public void audit() throws NetlinkException {
         Duration recent = RECENT.plus(AUDIT_INTERVAL.multipliedBy(intervalsPerAudit() - 1L));
+        if (notifications().takeRemotesChanged()) {
+            tables.onRemotesChanged();
+        }
         AgentEvent used = tables.audit(recent);
         followPeerPorts();
         events.post(used);

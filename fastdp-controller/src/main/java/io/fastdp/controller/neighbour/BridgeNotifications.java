@@ -23,6 +23,7 @@ public final class BridgeNotifications {
     private final LinkIndex bridge;
     private Map<InetAddress, Optional<Neighbour>> neighbours = new HashMap<>();
     private Map<MacAddress, Optional<FdbEntry>> forwarding = new HashMap<>();
+    private boolean watched;
     private boolean complete;
     private boolean remotesChanged = true;
 
@@ -59,6 +60,12 @@ public final class BridgeNotifications {
         return complete;
     }
 
+    /** Notifications are reported from now on. Until then, every audit reads the whole tables. */
+    synchronized void onSubscribed() {
+        watched = true;
+        onMissed();
+    }
+
     /** Notifications may have been missed, so the next audit must read the whole tables. */
     synchronized void onMissed() {
         complete = false;
@@ -70,14 +77,14 @@ public final class BridgeNotifications {
         Changes changes = new Changes(neighbours, forwarding, complete);
         neighbours = new HashMap<>();
         forwarding = new HashMap<>();
-        complete = true;
+        complete = watched;
         return changes;
     }
 
     /** Whether the remote address of some VXLAN device may have changed since the previous call. */
     public synchronized boolean takeRemotesChanged() {
         boolean changed = remotesChanged;
-        remotesChanged = false;
+        remotesChanged = !watched;
         return changed;
     }
 }

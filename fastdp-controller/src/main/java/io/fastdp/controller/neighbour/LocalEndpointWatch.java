@@ -104,6 +104,7 @@ public final class LocalEndpointWatch implements Closeable {
         }
         LocalEndpointWatch endpoints =
                 new LocalEndpointWatch(events, route, bridge, routerPort, listener, alarm, notifications);
+        notifications.onSubscribed();
         endpoints.reader.start();
         return endpoints;
     }

@@ -280,6 +280,7 @@ class BridgeWatchKernelTest {
     @Test
     void tablesAreReadOnlyIfNotificationsWereMissed() throws Exception {
         BridgeNeighbours neighbours = node.neighbours();
+        neighbours.notifications().onSubscribed();
         neighbours.converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
         assertThat(neighbours.isIntact()).isTrue();
         shell("ip neighbour delete 10.32.0.99 dev weave");

@@ -14,6 +14,7 @@ import java.util.OptionalInt;
 final class LinkReader {
     private static final int IFINFOMSG = 16;
     private static final int MAC_LENGTH = 6;
+    private static final BridgePortOption[] PORT_OPTIONS = BridgePortOption.values();
 
     private String name = "";
     private MacAddress mac = MacAddress.ZERO;
@@ -113,11 +114,12 @@ final class LinkReader {
         int state = 0;
         Map<BridgePortOption, Boolean> options = new EnumMap<>(BridgePortOption.class);
         while (data.next()) {
-            if (data.type() == IFLA_BRPORT_STATE) {
+            int type = data.type();
+            if (type == IFLA_BRPORT_STATE) {
                 state = data.u8();
             }
-            for (BridgePortOption option : BridgePortOption.values()) {
-                if (option.attribute() == data.type()) {
+            for (BridgePortOption option : PORT_OPTIONS) {
+                if (option.attribute() == type) {
                     options.put(option, data.u8() != 0);
                 }
             }

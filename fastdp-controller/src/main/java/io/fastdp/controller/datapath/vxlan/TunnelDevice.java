@@ -84,6 +84,10 @@ final class TunnelDevice {
         return found.link().index();
     }
 
+    Set<Remote> remotes() {
+        return remotes;
+    }
+
     /** The device's count of sent packets when it was read. */
     long sent() {
         return found.sent();

@@ -94,6 +94,9 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     /** The bridge of relays, once a pass has needed it. */
     private Optional<LinkIndex> relays = Optional.empty();
 
+    /** Whether {@link #devices} have the remotes that the kernel has. */
+    private boolean knowsRemotes;
+
     private TunnelPlan current = TunnelPlan.EMPTY;
     private Optional<String> problem = Optional.empty();
 
@@ -123,11 +126,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
 
     /** @param withRedirects the devices whose redirects are read; the others are assumed to have kept theirs */
     private void read(Predicate<TunnelId> withRedirects) throws NetlinkException {
-        Map<LinkIndex, Set<Remote>> remotes = route.vxlan().remotes(bridge.bridge());
-        Optional<Link> second = route.links().get(DeviceNames.RELAYS);
-        if (second.isPresent()) {
-            remotes.putAll(route.vxlan().remotes(second.get().index()));
-        }
+        Map<LinkIndex, Set<Remote>> remotes = remotes();
         Map<TunnelId, TunnelDevice> found = new HashMap<>();
         for (VxlanDevice each : route.vxlan().list()) {
             TunnelId id = TunnelId.of(each.vni());
@@ -144,6 +143,25 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         }
         devices.clear();
         devices.putAll(found);
+        knowsRemotes = true;
+    }
+
+    @Override
+    public void onRemotesChanged() {
+        knowsRemotes = false;
+    }
+
+    /** Reads the remotes only if they may have changed, because the kernel lists them with the bridge's whole FDB. */
+    private Map<LinkIndex, Set<Remote>> remotes() throws NetlinkException {
+        if (knowsRemotes) {
+            return devices.values().stream().collect(Collectors.toMap(TunnelDevice::index, TunnelDevice::remotes));
+        }
+        Map<LinkIndex, Set<Remote>> remotes = route.vxlan().remotes(bridge.bridge());
+        Optional<Link> second = route.links().get(DeviceNames.RELAYS);
+        if (second.isPresent()) {
+            remotes.putAll(route.vxlan().remotes(second.get().index()));
+        }
+        return remotes;
     }
 
     private Map<Integer, Redirect> knownRedirects(TunnelId id, LinkIndex index) throws NetlinkException {

@@ -18,7 +18,8 @@ import java.util.function.Predicate;
  * @param heartbeats the rate limit for frames that the agent checks because they may be heartbeats
  */
 public record UnknownSenderLimiter(TemporaryDrops<Sender> dropped, long frames, RateLimiter heartbeats) {
-    static final UnknownSenderLimiter NONE = new UnknownSenderLimiter(TemporaryDrops.none(), 0, RateLimiter.FULL);
+    public static final UnknownSenderLimiter NONE =
+            new UnknownSenderLimiter(TemporaryDrops.none(), 0, RateLimiter.FULL);
 
     public static final int LIMIT = 64;
 
