@@ -55,6 +55,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -179,9 +181,23 @@ public final class AgentLifecycle {
         if (!removeShutdownHook(onSignal)) {
             return 0;
         }
+        // This object stays reachable during a restart, and must not keep the state of the stopped agent in memory.
+        running = Optional.empty();
         return end.next()
                 .map(peers -> new AgentLifecycle(config.withMorePeers(peers), kernel, extension, onReady).run())
                 .orElse(end.failure().isEmpty() ? 0 : 1);
+    }
+
+    /** This thread has no other work while the agent runs, so it also trims the heap. */
+    private Outcome awaitEnd() throws ExecutionException, InterruptedException {
+        HeapTrimmer heap = HeapTrimmer.ofProcess();
+        while (true) {
+            try {
+                return ending.get(HeapTrimmer.INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                heap.check();
+            }
+        }
     }
 
     private Outcome startAndAwait() {
@@ -193,7 +209,7 @@ public final class AgentLifecycle {
                     .map(AddressControl::allAddresses)
                     .orElseGet(() -> CompletableFuture.completedFuture(Map.of()))
                     .whenComplete((addresses, failure) -> onReady.run());
-            return ending.get();
+            return awaitEnd();
         } catch (IOException | RuntimeException e) {
             LOG.debug("Start failed", e);
             return Outcome.failed(e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());

@@ -1,0 +1,51 @@
+package io.fastdp.agent;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/**
+ * Returns memory to the operating system after a burst of work, such as a start in a large cluster, has grown the heap.
+ * The serial collector shrinks the heap only in a full collection, which an idle agent may not need for days. Confined
+ * to one thread.
+ *
+ * <p>A full collection pauses all threads, so there is none while the heap is small or keeps its size.
+ */
+final class HeapTrimmer {
+    static final Duration INTERVAL = Duration.ofSeconds(30);
+
+    /** A heap of this size is not worth a collection. */
+    static final long SMALL_HEAP_BYTES = 32 << 20;
+
+    /** Nor is growth by this much. */
+    static final long TOLERANCE_BYTES = 8 << 20;
+
+    private final LongSupplier heapBytes;
+    private final Runnable collect;
+
+    /** The smallest size since the last collection. */
+    private long trimmedBytes;
+
+    private boolean grewBefore;
+
+    HeapTrimmer(LongSupplier heapBytes, Runnable collect) {
+        this.heapBytes = heapBytes;
+        this.collect = collect;
+    }
+
+    static HeapTrimmer ofProcess() {
+        return new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
+    }
+
+    /** Collects if the heap has grown, and once more at the next call, because the burst may not have ended yet. */
+    void check() {
+        boolean grew = heapBytes.getAsLong() > Math.max(trimmedBytes, SMALL_HEAP_BYTES) + TOLERANCE_BYTES;
+        boolean collected = grew || grewBefore;
+        if (collected) {
+            collect.run();
+        }
+        grewBefore = grew;
+        // The collector also shrinks the heap by itself; growth counts from there.
+        long size = heapBytes.getAsLong();
+        trimmedBytes = collected ? size : Math.min(trimmedBytes, size);
+    }
+}
