@@ -146,15 +146,20 @@ public record FlowMatch(List<Field> fields) {
                 continue;
             }
             if (field.mask() instanceof FlowKey.InPort) {
-                kept.add(new Field(field.key(), new FlowKey.InPort(VportNumber.EXACT)));
+                kept.add(reusing(field, new Field(field.key(), new FlowKey.InPort(VportNumber.EXACT))));
             } else if (field.key() instanceof FlowKey.Encap) {
                 kept.add(normalisedEncap(field));
             } else {
                 FlowKey mask = field.mask() instanceof FlowKey.Arp arp ? FlowKeyCodec.arpBits(arp) : field.mask();
-                kept.add(new Field(FlowKeyCodec.masked(field.key(), mask), mask));
+                kept.add(reusing(field, new Field(FlowKeyCodec.masked(field.key(), mask), mask)));
             }
         }
-        return new FlowMatch(kept);
+        return kept.equals(fields) ? this : new FlowMatch(kept);
+    }
+
+    /** Callers keep normal forms beside their matches, so the two share what is equal. */
+    private static Field reusing(Field field, Field normal) {
+        return normal.equals(field) ? field : normal;
     }
 
     /** The {@linkplain #normalised() normal form} with the key that the kernel insists on. */

@@ -12,6 +12,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Formats openvswitch flows for the report, in Weave Net's notation where it has one. Pure. */
@@ -91,6 +92,6 @@ final class FlowFormatter {
     }
 
     private static String id(TunnelKey key) {
-        return String.format("%016x", key.id());
+        return HexFormat.of().toHexDigits(key.id());
     }
 }

@@ -87,10 +87,14 @@ final class ClaimCodec {
             return claims;
         }
         int start = in.position();
+        PeerName peer = PeerName.UNKNOWN;
         try {
             while (in.hasRemaining()) {
                 start = in.position();
-                claims.add(decodeOne(in));
+                // A payload has many claims of one peer, which share one object for its name.
+                long name = get48(in);
+                peer = peer.value() == name ? peer : PeerName.of(name);
+                claims.add(decodeOne(peer, in));
             }
         } catch (BufferUnderflowException | UnknownHostException e) {
             throw new MalformedClaimsException("endpoint claim at offset " + start + " of " + payload.length
@@ -99,8 +103,7 @@ final class ClaimCodec {
         return claims;
     }
 
-    private static EndpointClaim decodeOne(ByteBuffer in) throws UnknownHostException {
-        PeerName peer = PeerName.of(get48(in));
+    private static EndpointClaim decodeOne(PeerName peer, ByteBuffer in) throws UnknownHostException {
         long version = in.getLong();
         boolean present = (in.get() & WITHDRAWN) == 0;
         MacAddress mac = MacAddress.of(get48(in));

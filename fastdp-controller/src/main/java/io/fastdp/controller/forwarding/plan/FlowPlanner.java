@@ -88,6 +88,7 @@ public final class FlowPlanner {
     private final ForwardingState state;
     private final ActionBuilder builder;
     private final RoutingTable routes;
+    private final EndpointMatches endpoints;
     private final FlowPlan.Builder plan = new FlowPlan.Builder();
     private final Map<PeerName, List<Action>> towards = new HashMap<>();
 
@@ -95,6 +96,7 @@ public final class FlowPlanner {
         this.state = state;
         this.builder = new ActionBuilder(state);
         this.routes = builder.routingTable();
+        this.endpoints = new EndpointMatches(builder.access());
     }
 
     /** The flows for a state; {@link IncrementalFlowPlanner} plans a series of states incrementally. */
@@ -137,19 +139,11 @@ public final class FlowPlanner {
         return all;
     }
 
-    /** The match of rows 1 and 9; empty for an address that no endpoint can have. */
-    static Optional<FlowMatch> toEndpoint(ContainerPorts access, MacAddress mac) {
-        return mac.isGroup() || mac.isZero()
-                ? Optional.empty()
-                : Optional.of(MacRange.ethernet(access.fromContainers(), MacRange.ANY, MacRange.exactly(mac))
-                        .build());
-    }
-
     private void planEndpoint(MacAddress mac, PeerName peer) {
         // Shared by all endpoints of a peer, as there may be thousands.
         List<Action> actions = towards.computeIfAbsent(peer, destination -> builder.towards(state.self(), destination));
         if (!actions.isEmpty()) {
-            toEndpoint(builder.access(), mac).ifPresent(match -> plan.add(match, actions, Purpose.TO_ENDPOINT));
+            endpoints.to(mac).ifPresent(match -> plan.add(match, actions, Purpose.TO_ENDPOINT));
         }
     }
 

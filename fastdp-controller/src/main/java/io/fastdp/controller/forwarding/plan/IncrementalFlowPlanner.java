@@ -60,9 +60,9 @@ public final class IncrementalFlowPlanner {
     }
 
     private void planEndpoints(ForwardingState state, Set<MacAddress> macs) {
+        EndpointMatches endpoints = new EndpointMatches(state.ports().access());
         Map<FlowMatch, MacAddress> matches = new HashMap<>();
-        macs.forEach(
-                mac -> FlowPlanner.toEndpoint(state.ports().access(), mac).ifPresent(match -> matches.put(match, mac)));
+        macs.forEach(mac -> endpoints.to(mac).ifPresent(match -> matches.put(match, mac)));
         ofEndpoints = ofEndpoints.with(
                 matches.keySet(),
                 match -> Optional.ofNullable(state.endpoints().remote().get(matches.get(match)))
