@@ -23,7 +23,7 @@ remove: false
 # Overrides the image of deploy/fastdp.yaml.
 image: ""
 
-# Environment of both containers, such as IPALLOC_RANGE: 10.32.0.0/12, WEAVE_MTU: "1400" or HAIRPIN_MODE: "false".
+# Environment of both containers, such as IPALLOC_RANGE: 10.32.0.0/12, DIRECT_ROUTING: "1", WEAVE_MTU: "1400" or HAIRPIN_MODE: "false".
 env: {}
 
 # Name of a Secret in kube-system whose key `password` encrypts the traffic between nodes.

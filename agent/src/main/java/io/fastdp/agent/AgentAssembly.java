@@ -7,7 +7,6 @@ import io.fastdp.agent.status.StatusCollector;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.controller.addressing.AllocatorWatchdog;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.attach.AttachExecutor;
@@ -15,11 +14,8 @@ import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.HairpinBroadcastFilter;
-import io.fastdp.controller.bridge.AddressMoveDetector;
 import io.fastdp.controller.bridge.DeviceReconciler;
 import io.fastdp.controller.bridge.NetworkTeardown;
-import io.fastdp.controller.bridge.RepairScheduler;
-import io.fastdp.controller.bridge.RepairScheduler.Repair;
 import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.BridgePlan;
@@ -33,20 +29,17 @@ import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.KeyLimits;
-import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.kernel.IpsecSetup;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.loop.AgentLoop;
-import io.fastdp.controller.loop.BacklogLogger;
 import io.fastdp.controller.loop.EffectRunner;
 import io.fastdp.controller.loop.EndpointMoveCounter;
 import io.fastdp.controller.loop.EventQueue;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.LocalEndpointWatch;
-import io.fastdp.controller.neighbour.NeighbourRelay;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.controller.overlay.OverlaySwitch;
@@ -97,11 +90,9 @@ import org.slf4j.LoggerFactory;
  * them in dependency order. Used once.
  */
 final class AgentAssembly {
-    private static final Duration LIST_INTERVAL = Duration.ofSeconds(10);
     /** Time for the leave announcement to reach the neighbours before the connections close. */
     private static final Duration LEAVE_DELAY = Duration.ofMillis(500);
 
-    private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(1);
     private static final Logger LOG = LoggerFactory.getLogger(AgentAssembly.class);
 
     private final LaunchConfig config;
@@ -200,8 +191,9 @@ final class AgentAssembly {
                 queue);
         AgentLoop loop = parts.add(new AgentLoop(initial, queue, effects, clock));
         Optional<IpamIntegration> addresses = store.map(journal -> addressing(journal, mesh));
-        Forwarder forwarder = new Forwarder(mesh, gossip, overlay, loop, programmer, dataPath, sleeve);
-        Host host = host(node, dataPath, attacher, mesh, addresses);
+        ForwardingComponents forwarder =
+                new ForwardingComponents(mesh, gossip, overlay, loop, programmer, dataPath, sleeve);
+        HostComponents host = host(node, forwarder, attacher, addresses, adopted);
         RunningAgent running = running(forwarder, host, api, () -> {
             LOG.info("Leaving the network");
             gossip.leave(channel);
@@ -210,42 +202,13 @@ final class AgentAssembly {
         });
         GatewayReservationReleaser.install(running.rpc(), running.attachments());
         start(forwarder, host, adopted);
-        startMaintenance(forwarder, host, ports);
+        new MaintenanceTasks(config, kernel, parts, queue, services, clock)
+                .start(forwarder, host, ports, restart(mesh));
         return running;
     }
 
-    /** The components that forward frames to other nodes. */
-    private record Forwarder(
-            Mesh mesh,
-            EndpointGossip gossip,
-            OverlaySwitch overlay,
-            AgentLoop loop,
-            KernelProgrammer programmer,
-            DataPath dataPath,
-            Optional<SleeveForwarder> sleeve) {}
-
-    /**
-     * The components that maintain this host's bridge and its containers.
-     *
-     * @param attacher used on the programmer's thread only
-     */
-    private record Host(
-            BridgeState bridge,
-            DeviceReconciler devices,
-            DeviceSetupContext node,
-            Attacher attacher,
-            AttachedContainers attached,
-            HostGateway gateway,
-            Optional<HostRulesReconciler> firewall,
-            Optional<IpamIntegration> addresses) {
-
-        /** Rescans all attached containers. */
-        void search() throws IOException {
-            attached.search(attacher::list);
-        }
-    }
-
-    private RunningAgent running(Forwarder forwarder, Host host, HttpApi api, Runnable announceLeave) {
+    private RunningAgent running(
+            ForwardingComponents forwarder, HostComponents host, HttpApi api, Runnable announceLeave) {
         Mesh mesh = forwarder.mesh();
         KernelProgrammer programmer = forwarder.programmer();
         Supplier<ForwardingState> state = forwarder.loop()::state;
@@ -278,7 +241,8 @@ final class AgentAssembly {
                         host.firewall(),
                         allocator,
                         config.ipam().ipv6(),
-                        problems),
+                        problems,
+                        host.directRouting()::status),
                 counters(forwarder),
                 names(mesh, state),
                 new AgentPolicyHost(
@@ -304,7 +268,7 @@ final class AgentAssembly {
                 });
     }
 
-    private CounterCollector counters(Forwarder forwarder) {
+    private CounterCollector counters(ForwardingComponents forwarder) {
         return new CounterCollector(
                 forwarder.loop()::state,
                 kernelCounters,
@@ -340,22 +304,33 @@ final class AgentAssembly {
         return new Attacher(route, config.datapath().bridge(), dataPath.portAttacher(route), services::ranges);
     }
 
-    private Host host(
+    private HostComponents host(
             DeviceSetupContext node,
-            DataPath dataPath,
+            ForwardingComponents forwarder,
             Attacher attacher,
-            Mesh mesh,
-            Optional<IpamIntegration> addresses)
+            Optional<IpamIntegration> addresses,
+            AdoptedState adopted)
             throws NetlinkException {
-        BridgeState bridge = dataPath.devices();
+        BridgeState bridge = forwarder.dataPath().devices();
         DeviceReconciler devices = new DeviceReconciler(
-                node.selector(), node.route(), node::plan, bridge, new RepairBackoff(clock), restart(mesh));
-        AttachedContainers attached = attached(dataPath);
+                node.selector(), node.route(), node::plan, bridge, new RepairBackoff(clock), restart(forwarder.mesh()));
+        AttachedContainers attached = attached(forwarder.dataPath());
+        attached.adopt(adopted.attached());
+        DirectRoutingAssembly direct = new DirectRoutingAssembly(
+                config,
+                bridge.type(),
+                forwarder.loop()::state,
+                addresses.map(IpamIntegration::host),
+                services::ranges,
+                clock);
+        direct.onContainers(adopted.attached());
+        attached.follow(direct::onContainers);
+        direct.start(kernel, forwarder.mesh(), parts);
         HostGateway gateway = HostGateway.open(config, attacher);
         Optional<HostRulesReconciler> firewall = FirewallAssembly.start(
                         config, self, kernel, gateway, addresses.map(IpamIntegration::host), services)
                 .map(parts::add);
-        return new Host(bridge, devices, node, attacher, attached, gateway, firewall, addresses);
+        return new HostComponents(bridge, devices, node, attacher, attached, gateway, firewall, addresses, direct);
     }
 
     private OverlaySwitch overlay(DataPath dataPath, Optional<SleeveForwarder> sleeve) {
@@ -389,14 +364,14 @@ final class AgentAssembly {
         return created;
     }
 
-    private void start(Forwarder forwarder, Host host, AdoptedState adopted) throws IOException {
-        host.attached().adopt(adopted.attached());
+    private void start(ForwardingComponents forwarder, HostComponents host, AdoptedState adopted) throws IOException {
         List<String> targets = adopted.targets(config.mesh());
         adopted.kernel().takeover().run();
         forwarder.programmer().start(adopted.ipsec());
         if (host.addresses().isPresent()) {
             host.addresses().get().begin(targets.size(), host.attacher().bridgeAddresses(), adopted.attached());
         }
+        host.directRouting().allowAllocation();
         BridgeState bridge = host.bridge();
         parts.add(LocalEndpointWatch.start(kernel, bridge.bridge(), bridge.routerPort(), queue, host.devices()::alarm));
         forwarder.loop().start();
@@ -419,55 +394,6 @@ final class AgentAssembly {
                     LOG.warn("{}", line);
                     problems.report(line, ProblemCode.INVALID_TARGET, line);
                 }));
-    }
-
-    /** Starts the periodic tasks on the kernel programmer's thread, and the relay of gratuitous ARP. */
-    private void startMaintenance(Forwarder forwarder, Host host, PeerPorts ports) throws NetlinkException {
-        KernelProgrammer programmer = forwarder.programmer();
-        AgentLoop loop = forwarder.loop();
-        EndpointGossip gossip = forwarder.gossip();
-        RepairBackoff addressBackoff = new RepairBackoff(clock);
-        RepairBackoff mtuBackoff = new RepairBackoff(clock);
-        RepairScheduler.start(
-                programmer,
-                host.devices(),
-                List.of(
-                        new Repair("devices", host.devices()::check),
-                        new Repair(
-                                "the bridge's addresses", () -> host.gateway().repair(host.attacher(), addressBackoff)),
-                        new Repair("the bridge's MTU", () -> {
-                            host.node().mtu().restore(host.node().links().mtu(), mtuBackoff);
-                            return false;
-                        })));
-        programmer.every(LIST_INTERVAL, "attached interfaces", host::search);
-        programmer.every(
-                LIST_INTERVAL,
-                "former prefixes",
-                () -> host.gateway().expire(host.attacher(), loop.state().endpoints()));
-        programmer.every(BacklogLogger.INTERVAL, "event backlog", new BacklogLogger(queue, loop::hang));
-        programmer.every(PRUNE_INTERVAL, "stale announcements", () -> {
-            RoutingTable now = loop.state().routingTable();
-            gossip.prune(peer -> now.peer(peer).isEmpty());
-        });
-        Runnable restartAgent = restart(forwarder.mesh());
-        BridgeState bridge = host.bridge();
-        host.node().selector().restartWhenModuleAppears(bridge, programmer, restartAgent);
-        host.addresses().ifPresent(it -> {
-            programmer.every(
-                    LIST_INTERVAL,
-                    "Weave Net peers",
-                    () -> it.reportWeavePeers(forwarder.mesh().view(), gossip.claims(), clock.get()));
-            new AllocatorWatchdog(it.host()::isBroken, restartAgent).watch(programmer);
-            it.watchBridge(programmer, host.gateway(), host.attacher(), host.attached(), services);
-        });
-        if (bridge.routerPort().isPresent()) {
-            parts.add(NeighbourRelay.start(
-                    kernel,
-                    bridge.bridge(),
-                    config.datapath().bridge(),
-                    ports,
-                    new AddressMoveDetector(loop::state, programmer, host::search)));
-        }
     }
 
     private Optional<DnsService> names(Mesh mesh, Supplier<ForwardingState> state) {

@@ -26,6 +26,9 @@ public final class AddressAssignments {
     /** The identifier of this host's own addresses. */
     public static final String HOST = "weave:expose";
 
+    /** The identifier of the address from which a node sends the probes of direct routing. It is no container. */
+    public static final String PROBE = "fastdp:probe";
+
     private final NavigableMap<String, AddressAssignment> byIdentifier = new TreeMap<>();
     private final Map<Long, String> owners = new HashMap<>();
 

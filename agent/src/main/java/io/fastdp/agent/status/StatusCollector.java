@@ -17,6 +17,7 @@ import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.mtu.PodMtu;
+import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
@@ -51,6 +52,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param clock supplies the agent's uptime; the timestamps in the forwarding state are measured on this clock
  * @param open the problems that were logged and are not resolved yet
+ * @param directRouting supplies the status of direct routing, or empty if it is turned off
  */
 public record StatusCollector(
         Mesh peers,
@@ -64,7 +66,8 @@ public record StatusCollector(
         Optional<HostRulesReconciler> firewall,
         Optional<AllocatorService> addresses,
         Optional<Ipv6Range> ipv6,
-        OpenProblems open) {
+        OpenProblems open,
+        Supplier<Optional<DirectRoutingStatus>> directRouting) {
 
     /** Limits the nodes listed with another IPv6 prefix: during a prefix change that may be all of them. */
     private static final int MAX_LISTED = 3;

@@ -21,6 +21,7 @@ import java.util.OptionalInt;
  * @param hooks the firewall hooks for a network policy controller
  * @param masqueradeLocal whether traffic to local containers is masqueraded, off by {@code --no-masq-local}
  * @param rules where the host's packet filter rules are kept, {@code --host-rules}
+ * @param directRouting whether packets to nodes on the same segment may bypass the tunnel, {@code --direct-routing}
  */
 public record DatapathOptions(
         String bridge,
@@ -32,7 +33,8 @@ public record DatapathOptions(
         Optional<String> dockerBridge,
         ExternalPolicyMode hooks,
         boolean masqueradeLocal,
-        FirewallMode rules) {
+        FirewallMode rules,
+        boolean directRouting) {
 
     /** The datapath's name, or the default if none was given. */
     public String datapathName() {
@@ -41,6 +43,16 @@ public record DatapathOptions(
 
     DatapathOptions with(ExternalPolicyMode others) {
         return new DatapathOptions(
-                bridge, datapath, fast, openvswitch, bridged, mtu, dockerBridge, others, masqueradeLocal, rules);
+                bridge,
+                datapath,
+                fast,
+                openvswitch,
+                bridged,
+                mtu,
+                dockerBridge,
+                others,
+                masqueradeLocal,
+                rules,
+                directRouting);
     }
 }

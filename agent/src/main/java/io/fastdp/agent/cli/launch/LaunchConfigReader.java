@@ -201,7 +201,8 @@ public final class LaunchConfigReader {
                 deviceName(LaunchFlag.DOCKER_BRIDGE),
                 values.on(LaunchFlag.EXPECT_NPC) ? ExternalPolicyMode.ON : ExternalPolicyMode.OFF,
                 !values.on(LaunchFlag.NO_MASQ_LOCAL),
-                ruleTables());
+                ruleTables(),
+                values.on(LaunchFlag.DIRECT_ROUTING));
     }
 
     private FirewallMode ruleTables() throws FlagException {

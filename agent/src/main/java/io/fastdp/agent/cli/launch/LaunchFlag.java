@@ -22,6 +22,7 @@ public enum LaunchFlag {
     CONN_LIMIT("conn-limit", Kind.NUMBER, "0", Support.ACTIVE),
     DATAPATH("datapath", Kind.TEXT, "", Support.ACTIVE),
     DB_PREFIX("db-prefix", Kind.TEXT, "/weavedb/weave", Support.ACTIVE),
+    DIRECT_ROUTING("direct-routing", Kind.SWITCH, "false", Support.ACTIVE),
     DNS_DOMAIN("dns-domain", Kind.TEXT, "weave.local.", Support.ACTIVE),
     DNS_FALLBACK_TIMEOUT("dns-fallback-timeout", Kind.DURATION, "5s", Support.ACTIVE),
     DNS_LISTEN_ADDRESS("dns-listen-address", Kind.TEXT, "0.0.0.0:53", Support.ACTIVE),
@@ -126,7 +127,7 @@ public enum LaunchFlag {
         ACTIVE(""),
         /** The flag asks for what fastdp always does. */
         ALWAYS_ON(""),
-        AWS("the AWS mode is not built in"),
+        AWS("--direct-routing takes the place of the AWS mode"),
         CAPTURE("frames are captured without the pcap library's buffer"),
         CLOUD("the discovery service no longer exists"),
         DIAGNOSTICS("use 'fastdp datapath monitor' and --log-level=debug"),

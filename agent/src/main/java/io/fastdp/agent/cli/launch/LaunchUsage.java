@@ -42,7 +42,7 @@ public final class LaunchUsage {
             help.variable(
                     variable.name(),
                     "Sets `" + variable.flag().dashed() + "`"
-                            + (variable.flag().kind() == LaunchFlag.Kind.SWITCH ? " if it is not empty." : "."));
+                            + (variable.isOnWheneverSet() ? " if it is not empty." : "."));
         }
         return help.exit(0, "The agent was stopped, or a flag that does not start the agent succeeded.")
                 .exit(1, "The settings are invalid, or the agent failed.")
@@ -140,6 +140,10 @@ public final class LaunchUsage {
                         "BYTES",
                         "The MTU of the containers' interfaces. With 0, the agent chooses the largest that all"
                                 + " paths between nodes carry.")
+                .flag(
+                        LaunchFlag.DIRECT_ROUTING,
+                        "Route the containers' packets without a tunnel to nodes on the same Ethernet segment, for as"
+                                + " long as probes prove that the path works. Both nodes need this flag.")
                 .flag(LaunchFlag.WEAVE_BRIDGE, "NAME", "The name of the bridge to which containers are attached.")
                 .flag(
                         LaunchFlag.DATAPATH,
@@ -296,7 +300,10 @@ public final class LaunchUsage {
                         "URL",
                         "In Weave Net, it set the address of that discovery service.")
                 .flag(LaunchFlag.TOKEN, "TOKEN", "In Weave Net, it set the token for that discovery service.")
-                .flag(LaunchFlag.AWSVPC, "In Weave Net, it used the route tables of an AWS VPC instead of an overlay.")
+                .flag(
+                        LaunchFlag.AWSVPC,
+                        "In Weave Net, it used the route tables of an AWS VPC instead of an overlay."
+                                + " `--direct-routing` takes the place of that mode.")
                 .flag(LaunchFlag.BUFSZ, "MEGABYTES", "In Weave Net, it set the size of the packet capture buffer.")
                 .flag(LaunchFlag.PKT_DEBUG, "In Weave Net, it logged every packet.")
                 .flag(LaunchFlag.PROFILE, "DIRECTORY", "In Weave Net, it wrote a CPU profile.")

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -16,6 +17,7 @@ public enum LaunchVariable {
     WEAVE_STATUS_ADDR(LaunchFlag.STATUS_ADDR),
     WEAVE_METRICS_ADDR(LaunchFlag.METRICS_ADDR),
     IPALLOC_RANGE6(LaunchFlag.IPALLOC_RANGE6),
+    DIRECT_ROUTING(LaunchFlag.DIRECT_ROUTING),
     DOCKER_HOST(LaunchFlag.DOCKER_API),
     IPTABLES_BACKEND(LaunchFlag.HOST_RULES);
 
@@ -61,9 +63,23 @@ public enum LaunchVariable {
                 .filter(value -> this != WEAVE_PORT || !value.contains("://"));
     }
 
+    /** Whether any value turns the switch on, as Weave Net's scripts have it for their own variables. */
+    boolean isOnWheneverSet() {
+        return this == WEAVE_NO_FASTDP || this == WEAVE_NO_BRIDGED_FASTDP;
+    }
+
     private String checked(String value) throws FlagException {
+        if (isOnWheneverSet()) {
+            return "true";
+        }
         if (flag.kind() == LaunchFlag.Kind.SWITCH) {
-            return "true"; // Weave Net's scripts treat any non-empty value as true.
+            return switch (value.strip().toLowerCase(Locale.ROOT)) {
+                case "1", "true", "yes", "on" -> "true";
+                case "0", "false", "no", "off" -> "false";
+                default ->
+                    throw FlagException.badFlag(
+                            "environment variable " + name() + " is \"" + value + "\": set it to 1 or 0");
+            };
         }
         try {
             return FlagParser.checked(flag, value);

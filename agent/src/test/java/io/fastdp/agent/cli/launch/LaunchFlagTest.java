@@ -22,6 +22,7 @@ class LaunchFlagTest {
             conn-limit NUMBER "0"
             datapath TEXT ""
             db-prefix TEXT "/weavedb/weave"
+            direct-routing SWITCH "false"
             dns-domain TEXT "weave.local."
             dns-fallback-timeout DURATION "5s"
             dns-listen-address TEXT "0.0.0.0:53"
@@ -119,6 +120,7 @@ class LaunchFlagTest {
                         "WEAVE_STATUS_ADDR status-addr",
                         "WEAVE_METRICS_ADDR metrics-addr",
                         "IPALLOC_RANGE6 ipalloc-range6",
+                        "DIRECT_ROUTING direct-routing",
                         "DOCKER_HOST docker-api",
                         "IPTABLES_BACKEND host-rules");
     }
