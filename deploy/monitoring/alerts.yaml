@@ -67,6 +67,16 @@ groups:
           summary: "{{ $labels.instance }} has neither openvswitch nor VXLAN devices; all its traffic goes over sleeve, which is slower"
           description: "run 'modprobe openvswitch'; if the module is not found, install the package with this kernel's modules; if /etc/modprobe.d blocks it, remove that line"
 
+      # Only agents with --direct-routing have this metric.
+      - alert: FastdpDirectRoutingBlocked
+        expr: sum without (state) (fastdp_direct_paths{state="probes_lost"}) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "IPv{{ $labels.ip_version }} probes of direct routing are lost between {{ $labels.instance }} and {{ $value }} other nodes; traffic falls back to the tunnel, which is slower"
+          description: "let the network carry pod addresses: turn off the cloud's source/destination check or port security, or the switch's IP source guard, and allow the pods' range in security groups and in the other node's firewall; or remove --direct-routing"
+
       - alert: FastdpOverloaded
         expr: |
           rate(fastdp_upcalls_lost_total[5m])

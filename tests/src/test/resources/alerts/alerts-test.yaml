@@ -13,6 +13,9 @@ tests:
       - {series: 'fastdp_sleeve_connections{instance="b",reason="silence"}', values: '0x60'}
       - {series: 'fastdp_sleeve_connections{instance="b",reason="no_datapath"}', values: '0x60'}
       - {series: 'fastdp_sleeve_connections{instance="b",reason="not_offered"}', values: '1x60'}
+      - {series: 'fastdp_direct_paths{instance="a",ip_version="4",state="probes_lost"}', values: '2x60'}
+      - {series: 'fastdp_direct_paths{instance="b",ip_version="4",state="probes_lost"}', values: '0x50 1x10'}
+      - {series: 'fastdp_direct_paths{instance="b",ip_version="4",state="other_segment"}', values: '3x60'}
       - {series: 'fastdp_upcalls_lost_total{instance="a"}', values: '0x60'}
       - {series: 'fastdp_sleeve_drops_total{instance="a",reason="queue_full"}', values: '0+60x60'}
       - {series: 'fastdp_upcalls_lost_total{instance="b"}', values: '7x60'}
@@ -43,6 +46,7 @@ tests:
           - {labels: '{alertname="FastdpNoConnection",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpSlowPath",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpNoDatapath",instance="a"}', value: 1}
+          - {labels: '{alertname="FastdpDirectRoutingBlocked",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpOverloaded",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpForeignFlows",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpAddressesOutOfReach",instance="a"}', value: 1}

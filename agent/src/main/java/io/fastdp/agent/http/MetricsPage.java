@@ -62,6 +62,7 @@ final class MetricsPage {
         status.router()
                 .podMtu()
                 .ifPresent(pod -> page.gauge("fastdp_pod_mtu_bytes", "MTU that new containers get.", pod.mtu()));
+        status.directRouting().map(DirectRoutingMetrics::of).ifPresent(page.metrics::addAll);
         status.policies().ifPresent(page::policies);
         status.names().ifPresent(names -> page.gauge("weave_dns_entries", "Number of DNS entries.", names.own()));
         page.process(process);
@@ -124,6 +125,11 @@ final class MetricsPage {
     private void tunnels(AgentCounters.Tunnels tunnels) {
         gauge("fastdp_vxlan_devices_wanted", "VXLAN devices the agent wants in the kernel.", tunnels.wanted());
         gauge("fastdp_vxlan_devices_working", "VXLAN devices that carry frames.", tunnels.working());
+        tunnels.refused()
+                .ifPresent(packets -> counter(
+                        "fastdp_vxlan_refused_packets",
+                        "VXLAN packets dropped because their sender is not a neighbour.",
+                        packets));
     }
 
     private void flows(AgentCounters.Flows flows) {

@@ -72,7 +72,8 @@ public record MetricsSample(
                 fastdp,
                 sleeve,
                 broken,
-                countedTraffic(),
+                countedTraffic()
+                        .map(tunnelled -> new Traffic(tunnelled.received(), tunnelled.sent() + sentDirectly(status))),
                 status.policies()
                         .map(PolicyStatus::counts)
                         .map(counts -> sum(counts.dropped()))
@@ -83,6 +84,13 @@ public record MetricsSample(
                                 .sum(),
                 ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO),
                 lines);
+    }
+
+    private static long sentDirectly(AgentStatus status) {
+        return status.directRouting().stream()
+                .flatMap(routing -> routing.paths().stream())
+                .mapToLong(path -> path.bytes())
+                .sum();
     }
 
     private static long sum(Map<String, Long> counts) {

@@ -54,6 +54,7 @@ final class WebPageData {
                         "podMtu", new JsonObject().with("mtu", pod.mtu()).with("why", pod.why())));
         status.rules().ifPresent(rules -> all.with("rules", rules.toString()));
         status.datapath().fallbackDescription().ifPresent(type -> all.with("bridgeType", type));
+        status.directRouting().ifPresent(routing -> all.with("directRouting", DirectRoutingFormatter.summary(routing)));
         status.ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
         return all;

@@ -2,10 +2,12 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionLine;
+import io.fastdp.agent.status.DirectPaths;
 import io.fastdp.agent.status.HeldPeerStatus;
 import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.report.TunnelReasonText;
 import io.fastdp.ipam.AllocatorStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,6 +29,7 @@ final class WebPageNodeTable {
 
     private final AgentStatus status;
     private final MetricsHistory history;
+    private final DirectPaths directPaths;
     private final Map<String, PeerStatus> peers;
     private final Map<String, String> routes;
     private final Map<String, HeldPeerStatus> held;
@@ -37,6 +40,7 @@ final class WebPageNodeTable {
     WebPageNodeTable(AgentStatus status, MetricsHistory history) {
         this.status = status;
         this.history = history;
+        directPaths = new DirectPaths(status);
         RouterStatus router = status.router();
         peers = byName(router.peers(), PeerStatus::name);
         held = byName(router.held(), HeldPeerStatus::name);
@@ -90,7 +94,7 @@ final class WebPageNodeTable {
             fields.with("way", "self");
         } else {
             connection(peer.name(), self)
-                    .ifPresentOrElse(connection -> direct(fields, connection), () -> relayed(fields, peer));
+                    .ifPresentOrElse(connection -> neighbour(fields, connection), () -> relayed(fields, peer));
         }
         Set<String> to = connected.getOrDefault(peer.name(), Set.of());
         List<String> missing = missing(peer);
@@ -127,7 +131,7 @@ final class WebPageNodeTable {
                 .findFirst();
     }
 
-    private void direct(JsonObject fields, ConnectionLine connection) {
+    private void neighbour(JsonObject fields, ConnectionLine connection) {
         Map<String, Object> attributes = connection.attributes();
         fields.with("way", MetricsSample.overlayOrState(connection)).with("address", connection.address());
         attributes.forEach((name, value) -> {
@@ -135,6 +139,10 @@ final class WebPageNodeTable {
                 fields.with(name, value);
             }
         });
+        if (directPaths.isDirect(connection)) {
+            fields.with("direct", true);
+        }
+        directPaths.whyTunnelled(connection).ifPresent(reason -> fields.with("tunnelled", TunnelReasonText.of(reason)));
         history.since(MetricsSample.stateKey(connection))
                 .ifPresent(time -> fields.with("since", time.getEpochSecond()));
     }

@@ -93,6 +93,8 @@ const PATHS = {
 function pathCell(node) {
   const [text, style] = PATHS[node.way] || [node.way, 'bad'];
   const more = [];
+  if (node.direct) more.push('Pod traffic is routed directly, without the tunnel');
+  if (node.tunnelled) more.push(`No direct routing: ${node.tunnelled}`);
   if (node.reason) more.push(node.reason);
   if (node.left !== undefined) more.push(`For ${duration(node.left)} more, in case only its agent is down`);
   if (node.info) more.push(node.info);
@@ -166,13 +168,14 @@ function facts() {
   const section = (title, id, rows) => make('section', { 'aria-labelledby': id }, make('h2', { id }, title),
     make('dl', {}, rows.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]).flat()));
   const { addresses, policies, podMtu } = data;
-  const state = [addresses, policies, podMtu, data.rules, data.bridgeType, data.encryption, data.name];
+  const state = [addresses, policies, podMtu, data.rules, data.bridgeType, data.directRouting, data.encryption, data.name];
   draw('facts', state, () => [
     section('This node', 'this', [
       ['Peer name', data.name],
       ['Encryption', data.encryption ? 'On' : 'Off: no password is set'],
       ['MTU of pods', podMtu && `${podMtu.mtu} (${podMtu.why})`],
       ['Bridge type', data.bridgeType],
+      ['Direct routing', data.directRouting],
       ['Host rules', data.rules]]),
     addresses ? section('Addresses', 'addresses', [
       ['State', addresses.summary],

@@ -28,7 +28,7 @@ class MetricsDocumentTest {
 
     /** The cells are the name with its labels, the type, the meaning, and when to look. */
     private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| `([a-z_]+)(?:\\{[a-z,]+})?` \\| ([a-z]+) \\| [^|\\n]+ \\| [^|\\n]+ \\|$");
+            Pattern.compile("(?m)^\\| `([a-z_]+)(?:\\{[a-z_,]+})?` \\| ([a-z]+) \\| [^|\\n]+ \\| [^|\\n]+ \\|$");
 
     private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE ([a-z_]+) ([a-z]+)$");
 
@@ -61,7 +61,9 @@ class MetricsDocumentTest {
     /** The metrics of two agents, because no single agent has them all. */
     private static String allMetrics() {
         String metrics = MetricsPage.text(
-                CapturedReport.withHeldPeer(CapturedReport.status(1)).with(MetricsPageTest.policies()),
+                CapturedReport.withHeldPeer(CapturedReport.status(1))
+                        .with(MetricsPageTest.policies())
+                        .with(DirectStatuses.with().directRouting().orElseThrow()),
                 MetricsPageTest.counters(),
                 MetricsPageTest.PROCESS);
 

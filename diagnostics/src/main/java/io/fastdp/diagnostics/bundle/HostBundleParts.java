@@ -46,6 +46,7 @@ public final class HostBundleParts {
                 new BundlePart("kernel/routes.txt", new CommandOutput("ip", "route", "show", "table", "all")),
                 new BundlePart("kernel/routes6.txt", new CommandOutput("ip", "-6", "route", "show", "table", "all")),
                 new BundlePart("kernel/rules.txt", new CommandOutput("ip", "rule")),
+                new BundlePart("kernel/rules6.txt", new CommandOutput("ip", "-6", "rule")),
                 new BundlePart("kernel/neighbours.txt", new CommandOutput("ip", "-statistics", "neigh")),
                 new BundlePart("kernel/bridge-fdb.txt", new CommandOutput("bridge", "fdb")),
                 new BundlePart("kernel/nftables.txt", new CommandOutput("nft", "list", "ruleset")),

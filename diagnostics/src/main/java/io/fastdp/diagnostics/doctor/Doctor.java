@@ -6,6 +6,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
+import io.fastdp.diagnostics.doctor.NodeReadings.DirectPaths;
 import io.fastdp.diagnostics.doctor.NodeReadings.Duplicate;
 import io.fastdp.diagnostics.doctor.NodeReadings.Filter;
 import io.fastdp.diagnostics.doctor.NodeReadings.Host;
@@ -40,6 +41,7 @@ public final class Doctor {
             new AttachedBridgeCheck(),
             new KernelCheck(),
             new ConnectionCheck(),
+            new DirectRoutingCheck(),
             new FileCheck(),
             new AddressCheck(),
             new ClusterCidrCheck(),
@@ -127,15 +129,11 @@ public final class Doctor {
         DeviceReader reader = new DeviceReader(parts, agentReader.isDown());
         Devices devices = scan.read("devices", DeviceReader.unknown(parts), () -> reader.read(files));
         List<PodInterfaceSnapshot> pods = pods(scan, parts.bridge());
-        List<Duplicate> duplicates = NetAdminCapability.isGiven()
-                ? scan.read(
-                        "addresses",
-                        List.of(),
-                        () -> DuplicateAddressReader.read(parts.bridge(), pods, agentReader::nodeOf))
-                : List.of();
+        List<Duplicate> duplicates = duplicates(scan, parts.bridge(), pods, agentReader);
         Filter filter = filter(scan, parts, agentReader, pods, agentReader.port(service));
         Map<String, String> refusals =
                 scan.read("packet filter", Map.of(), () -> AttachedBridgeCheck.dropRules(devices.joined()));
+        DirectPaths directPaths = directPaths(scan, agentReader.firstReport(), parts.bridge());
         HostFiles onDisk = files(scan, files, parts.dbPrefix(), holders);
         List<Finding> external = external(scan, agentReader.firstReport());
         List<InetAddress> openAddresses = openAddresses(scan, agentReader.firstReport());
@@ -166,6 +164,7 @@ public final class Doctor {
                 duplicates,
                 filter,
                 refusals,
+                directPaths,
                 host,
                 onDisk,
                 external,
@@ -198,6 +197,14 @@ public final class Doctor {
             }
             return found;
         });
+    }
+
+    private static List<Duplicate> duplicates(
+            DoctorScan scan, String bridge, List<PodInterfaceSnapshot> pods, AgentReader agentReader) {
+        return NetAdminCapability.isGiven()
+                ? scan.read(
+                        "addresses", List.of(), () -> DuplicateAddressReader.read(bridge, pods, agentReader::nodeOf))
+                : List.of();
     }
 
     private Filter filter(
@@ -238,6 +245,15 @@ public final class Doctor {
         return report.isEmpty()
                 ? List.of()
                 : scan.read("listening addresses", List.of(), () -> OpenMesh.read(report.get()));
+    }
+
+    private static DirectPaths directPaths(DoctorScan scan, Optional<AgentReport> report, String bridge) {
+        return report.isEmpty()
+                ? DirectPaths.NONE
+                : scan.read(
+                        "direct routing",
+                        DirectPaths.NONE,
+                        () -> DirectPathReader.read(report.get(), bridge, NetAdminCapability.isGiven()));
     }
 
     private static HostFiles files(DoctorScan scan, DoctorFileReader files, String prefix, List<String> holders) {

@@ -4,9 +4,11 @@ import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.firewall.InstalledRules;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
@@ -36,6 +38,7 @@ import java.util.stream.Collectors;
  * @param filter the firewall's effect on traffic
  * @param bridgeDropRules the firewall rules that drop traffic to bridges added with {@code fastdp attach-bridge}, by
  *     bridge name
+ * @param directPaths what the host's routes and firewall mean for direct routing
  * @param host the kernel's settings and counters
  * @param files the state of the agent's disk and of the CNI configuration
  * @param external the findings of the {@link ExternalCheck}s
@@ -51,6 +54,7 @@ public record NodeReadings(
         List<Duplicate> duplicates,
         Filter filter,
         Map<String, String> bridgeDropRules,
+        DirectPaths directPaths,
         Host host,
         HostFiles files,
         List<Finding> external,
@@ -74,6 +78,21 @@ public record NodeReadings(
     /** The version of the agent, if it responds. */
     public Optional<String> agentVersion() {
         return agent.report().flatMap(AgentReport::version);
+    }
+
+    /** The nodes to which this node could route directly if both agents had {@code --direct-routing}. */
+    public List<String> directRoutingCandidates() {
+        return directPaths.candidates();
+    }
+
+    /**
+     * What the host's routes and firewall mean for direct routing.
+     *
+     * @param candidates the nodes to which it would be possible; empty if the agent has it turned on
+     * @param dropRules the firewall rule that drops the probes of a path, for the paths that have such a rule
+     */
+    record DirectPaths(List<String> candidates, Map<DirectRoutingReport.Path, FirewallRuleDescription> dropRules) {
+        static final DirectPaths NONE = new DirectPaths(List.of(), Map.of());
     }
 
     /**

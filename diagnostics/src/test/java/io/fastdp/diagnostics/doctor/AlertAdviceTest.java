@@ -43,6 +43,10 @@ class AlertAdviceTest {
             Map.entry(
                     "FastdpNoDatapath",
                     connection(SimulatedReadings.overSleeve("this node has no openvswitch", false))),
+            Map.entry(
+                    "FastdpDirectRoutingBlocked",
+                    node -> node.directRouting =
+                            DirectRoutingCheckTest.routing(DirectRoutingCheckTest.path(2, 4, "probes_lost"))),
             Map.entry("FastdpOverloaded", node -> node.agentGrown.put("fastdp_upcalls_lost_total", 9.0)),
             Map.entry("FastdpForeignFlows", node -> node.agentGrown.put("fastdp_foreign_flows_total", 9.0)),
             Map.entry("FastdpAddressesOutOfReach", node -> node.ipam = node.ipam.replace("true", "false")),

@@ -106,6 +106,10 @@ final class SimulatedReadings {
     List<Finding> external = List.of();
     CpuLoad load = CpuLoad.NONE;
     Map<String, String> refusals = Map.of();
+    /** The report's section on direct routing; blank for an agent without the flag. */
+    String directRouting = "";
+
+    NodeReadings.DirectPaths directPaths = NodeReadings.DirectPaths.NONE;
 
     static String connection(String state, String info, String attributes) {
         return "{\"Address\":\"172.17.0.12:6783\",\"Outbound\":true,\"State\":\"%s\",\"Info\":\"%s\",\"Attrs\":%s}"
@@ -207,6 +211,7 @@ final class SimulatedReadings {
                 duplicates,
                 new Filter(rules, blocks, services, cuts, false, clusterCidrs),
                 refusals,
+                directPaths,
                 new Host(settings, grown, neighbours),
                 files,
                 external,
@@ -219,7 +224,11 @@ final class SimulatedReadings {
         String allocator = ipam.isEmpty() ? "" : ",\"IPAM\":{\"PendingAllocates\":null," + ipam + "}";
         String text =
                 "{\"Router\":{\"Name\":\"00:00:00:00:00:01\",\"NickName\":\"node01\",\"UnicastRoutes\":[],\"MACs\":null,%s,\"Connections\":[%s]}%s%s}"
-                        .formatted(router, String.join(",", connections), allocator, codes);
+                        .formatted(
+                                router,
+                                String.join(",", connections),
+                                allocator,
+                                codes + (directRouting.isEmpty() ? "" : ",\"DirectRouting\":" + directRouting));
         String status = troubles.stream().map(line -> "Problem: " + line + "\n").collect(Collectors.joining());
         try {
             return ReportReader.withProblems(ReportReader.parse(text), Map.of("/status", status, "/live", live)::get);

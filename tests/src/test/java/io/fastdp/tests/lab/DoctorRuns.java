@@ -19,7 +19,8 @@ public final class DoctorRuns {
     public static String findings(CommandResult outcome) {
         String found = outcome.output();
         String others = found.replaceAll("(?m)^warning: .*" + LOAD + ".*\\R(?: {4}.*\\R)*", "");
-        return others.isEmpty() && !found.isEmpty() ? HEALTHY : others;
+        boolean onlyLoad = !others.equals(found) && (others.isEmpty() || others.startsWith("note: "));
+        return onlyLoad ? HEALTHY + "\n" + others : others;
     }
 
     /** Runs the doctor on each node in turn. */

@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.diagnostics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Streams;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
@@ -52,7 +53,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
 public final class DoctorCommand {
@@ -138,7 +138,8 @@ public final class DoctorCommand {
             boolean inconclusive,
             int nodes,
             List<OpenNode> notes,
-            NodeVersions versions) {}
+            NodeVersions versions,
+            DirectRoutingNote directRouting) {}
 
     /**
      * A node that listens on public addresses without a password. It is printed as a note, and is not a fault.
@@ -180,6 +181,7 @@ public final class DoctorCommand {
         List<String> unseen = new ArrayList<>();
         List<OpenNode> notes = new ArrayList<>();
         NodeVersions versions = new NodeVersions();
+        DirectRoutingNote directRouting = DirectRoutingNote.NONE;
         boolean inconclusive = node.isPresent();
         boolean hasAgent = true;
         if (node.isEmpty()) {
@@ -190,12 +192,14 @@ public final class DoctorCommand {
             if (!result.openAddresses().isEmpty()) {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
             }
+            directRouting = new DirectRoutingNote(result.directRoutingCandidates());
             inconclusive = result.isInconclusive();
             hasAgent = result.hasAgent();
             result.agentVersion().ifPresent(versions::addOwn);
         }
         int responses = hasAgent ? addRemoteFindings(replies, findings, unseen, notes, versions) : 0;
-        return new Result(findings.list(), unseen, inconclusive && responses == 0, responses, notes, versions);
+        return new Result(
+                findings.list(), unseen, inconclusive && responses == 0, responses, notes, versions, directRouting);
     }
 
     private static Future<List<PeerRpcClient.Reply>> queryOtherNodes(PeerRpcClient others, Optional<String> node) {
@@ -282,7 +286,13 @@ public final class DoctorCommand {
             console.err().print(CLEAR);
         }
         if (json) {
-            console.out().println(json(result.findings(), result.unseen(), result.notes(), result.versions()));
+            console.out()
+                    .println(json(
+                            result.findings(),
+                            result.unseen(),
+                            result.notes(),
+                            result.versions(),
+                            result.directRouting()));
             return;
         }
         result.findings().forEach(shared -> console.out().println(text(shared, Instant.now())));
@@ -296,6 +306,7 @@ public final class DoctorCommand {
         }
         console.out().print(text(result.notes()));
         console.out().print(result.versions().text(DoctorCommand::names));
+        console.out().print(result.directRouting().text());
         result.unseen().forEach(line -> console.err().println("not seen: " + line));
     }
 
@@ -356,7 +367,12 @@ public final class DoctorCommand {
     }
 
     /** Findings of other nodes have the field {@code node}. The key {@code notes} is omitted if there are none. */
-    static String json(List<Shared> findings, List<String> unseen, List<OpenNode> notes, NodeVersions versions) {
+    static String json(
+            List<Shared> findings,
+            List<String> unseen,
+            List<OpenNode> notes,
+            NodeVersions versions,
+            DirectRoutingNote directRouting) {
         List<Object> all = new ArrayList<>();
         for (Shared shared : findings) {
             if (shared.here()) {
@@ -371,8 +387,10 @@ public final class DoctorCommand {
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("findings", all);
         view.put("notSeen", unseen);
-        List<Map<String, Object>> allNotes = Stream.concat(
-                        notes.stream().map(OpenNode::fields), versions.fields().stream())
+        List<Map<String, Object>> allNotes = Streams.concat(
+                        notes.stream().map(OpenNode::fields),
+                        versions.fields().stream(),
+                        directRouting.fields().stream())
                 .toList();
         if (!allNotes.isEmpty()) {
             view.put("notes", allNotes);

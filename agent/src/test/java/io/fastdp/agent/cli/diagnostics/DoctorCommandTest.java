@@ -40,7 +40,8 @@ class DoctorCommandTest {
                         List.of(new Shared(FINDING, true, List.of())),
                         List.of("pods: run as root"),
                         List.of(),
-                        new NodeVersions()))
+                        new NodeVersions(),
+                        DirectRoutingNote.NONE))
                 .isEqualTo(
                         "{\"findings\":[{\"severity\":\"error\",\"what\":\"x is wrong\",\"since\":\"2026-03-04T02:14:00Z\","
                                 + "\"toDo\":\"repair x\",\"evidence\":[\"x = 1\"],\"repair\":[\"repair\",\"x\"]}],"
@@ -57,7 +58,8 @@ class DoctorCommandTest {
         assertThat(DoctorCommand.text(findings.list().get(0), SINCE))
                 .startsWith("error: node02, node03, node04 and 4 more: x is wrong")
                 .endsWith("'fastdp doctor --fix' runs there: repair x");
-        assertThat(DoctorCommand.json(findings.list(), List.of(), List.of(), new NodeVersions()))
+        assertThat(DoctorCommand.json(
+                        findings.list(), List.of(), List.of(), new NodeVersions(), DirectRoutingNote.NONE))
                 .startsWith("{\"findings\":[{\"node\":\"node02\",\"severity\":\"error\"");
     }
 
@@ -90,7 +92,7 @@ class DoctorCommandTest {
                         line -> assertThat(line).startsWith("note: node04: "),
                         line -> assertThat(line).contains("2 of the other nodes"),
                         line -> assertThat(line).startsWith("    fix: ").contains("fastdp new-password"));
-        assertThat(DoctorCommand.json(List.of(), List.of(), notes, new NodeVersions()))
+        assertThat(DoctorCommand.json(List.of(), List.of(), notes, new NodeVersions(), DirectRoutingNote.NONE))
                 .startsWith("{\"findings\":[],\"notSeen\":[],\"notes\":[{\"what\":")
                 .contains("{\"node\":\"node06\",", "\"addresses\":[\"11.0.0.6\"]");
         assertThat(DoctorCommand.text(List.of())).isEmpty();
@@ -102,6 +104,17 @@ class DoctorCommandTest {
                 .isEmpty();
         assertThat(OpenNode.of(new PeerRpcClient.Reply("released", "", Optional.empty(), Detail.NONE, Map.of())))
                 .isEmpty();
+    }
+
+    @Test
+    void possibleDirectRoutingIsANote() {
+        DirectRoutingNote note = new DirectRoutingNote(List.of("node02", "node03"));
+
+        assertThat(note.text()).startsWith("note: 2 other nodes are on").contains("\n    fix: ", "--direct-routing");
+        assertThat(DoctorCommand.json(List.of(), List.of(), List.of(), new NodeVersions(), note))
+                .startsWith("{\"findings\":[],\"notSeen\":[],\"notes\":[{\"what\":")
+                .endsWith("\"peers\":[\"node02\",\"node03\"]}]}");
+        assertThat(DirectRoutingNote.NONE.text()).isEmpty();
     }
 
     private static PeerRpcClient.Reply reply(String node, String... addresses) {

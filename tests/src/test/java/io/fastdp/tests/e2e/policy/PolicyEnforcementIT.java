@@ -91,7 +91,10 @@ class PolicyEnforcementIT {
 
             // A peer that does not answer, so that there is a connection to count.
             agent.request("POST", "/connect?peer=127.0.0.1:9").orFail();
-            Set<String> asked = Monitoring.ours().metrics();
+            // Only an agent with --direct-routing has its metrics; DirectRoutingMetricsTest checks their names.
+            Set<String> asked = Monitoring.ours().metrics().stream()
+                    .filter(name -> !name.startsWith("fastdp_direct_"))
+                    .collect(Collectors.toSet());
             assertThat(asked).isNotEmpty();
             Await.until(
                     "all that alerts and dashboard ask for: " + asked,
