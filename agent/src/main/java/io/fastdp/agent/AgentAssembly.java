@@ -144,10 +144,20 @@ final class AgentAssembly {
         } catch (IOException | RuntimeException e) {
             if (fresh) {
                 parts.close();
-                NetworkTeardown.rollBack(kernel, plan, e);
+                rollBack(plan, e);
             }
             encryption.undo(e);
             throw e;
+        }
+    }
+
+    /** Removes everything after a failed first start. A failure to do so is added to {@code reason}. */
+    private void rollBack(BridgePlan plan, Exception reason) {
+        NetworkTeardown.rollBack(kernel, plan, reason);
+        try {
+            DirectRoutingRemoval.removeAll(kernel, plan.bridge());
+        } catch (IOException e) {
+            reason.addSuppressed(e);
         }
     }
 
@@ -257,6 +267,7 @@ final class AgentAssembly {
                         () -> host.node().selector().restartIfWeaveNpcChanged(restart(mesh)),
                         allocator,
                         config.ipam().ipv6(),
+                        host.directRouting()::probeAddress,
                         mesh,
                         state,
                         api),
@@ -322,13 +333,14 @@ final class AgentAssembly {
                 forwarder.loop()::state,
                 addresses.map(IpamIntegration::host),
                 services::ranges,
+                forwarder.programmer()::keepLocalNeighbours,
                 clock);
         direct.onContainers(adopted.attached());
         attached.follow(direct::onContainers);
         direct.start(kernel, forwarder.mesh(), parts);
         HostGateway gateway = HostGateway.open(config, attacher);
         Optional<HostRulesReconciler> firewall = FirewallAssembly.start(
-                        config, self, kernel, gateway, addresses.map(IpamIntegration::host), services)
+                        config, self, kernel, gateway, addresses.map(IpamIntegration::host), services, direct)
                 .map(parts::add);
         return new HostComponents(bridge, devices, node, attacher, attached, gateway, firewall, addresses, direct);
     }

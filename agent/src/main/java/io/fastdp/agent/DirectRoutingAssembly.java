@@ -12,6 +12,7 @@ import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.path.OwnedRange;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.firewall.ExternalPolicyMode;
+import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.service.AddressControl;
@@ -24,7 +25,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Connects {@link DirectRouting} to the rest of the agent. With {@code --direct-routing} it starts direct routing.
@@ -36,21 +39,27 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     private final Supplier<ForwardingState> state;
     private final Optional<AddressControl> allocator;
     private final Optional<ProbeAddress> probeAddress;
+    private final Consumer<Boolean> localNeighbours;
     private volatile Optional<DirectRouting> running = Optional.empty();
     private volatile List<Attachment> containers = List.of();
     private volatile Ring ring = new Ring(List.of(), List.of());
+    private volatile Optional<HostRulesReconciler> firewall = Optional.empty();
     private volatile boolean mayAllocate;
+    private volatile boolean mayArrive;
 
     /** The allocator's ring, and its translation. */
     private record Ring(List<AllocatorStatus.Entry> entries, List<OwnedRange> ranges) {}
 
+    /** @param localNeighbours is told whether the bridge needs neighbour entries for this node's containers */
     DirectRoutingAssembly(
             LaunchConfig config,
             BridgeType bridge,
             Supplier<ForwardingState> state,
             Optional<AddressControl> allocator,
             Supplier<? extends Collection<IpPrefix>> serviceRanges,
+            Consumer<Boolean> localNeighbours,
             Supplier<Duration> clock) {
+        this.localNeighbours = localNeighbours;
         this.config = config;
         this.bridge = bridge;
         this.state = state;
@@ -58,7 +67,10 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
         this.probeAddress = allocator.map(it -> new ProbeAddress(it, serviceRanges, clock));
     }
 
-    /** Starts or retires direct routing. Call this before the mesh starts. */
+    /**
+     * Starts or retires direct routing. Call this before the mesh starts, and before the firewall and the bridge's neighbours
+     * are first reconciled, so that a restart does not remove their entries for direct packets.
+     */
     void start(NetlinkKernel kernel, Mesh mesh, Closer parts) {
         if (config.datapath().directRouting()) {
             running = Optional.of(parts.add(DirectRouting.start(config, kernel, mesh, this)));
@@ -70,6 +82,21 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     /** Call this when the allocator knows the addresses that are already in use, so that the probes get none of them. */
     void allowAllocation() {
         mayAllocate = true;
+        var unused = probeAddress(); // Sends the request now, so that the network policies soon know the address.
+    }
+
+    /** Sets the firewall that reads {@link #receivingRanges}. */
+    void useFirewall(HostRulesReconciler rules) {
+        firewall = Optional.of(rules);
+    }
+
+    /** The container ranges within which the firewall must forward packets to the bridge. */
+    List<IpPrefix> receivingRanges() {
+        return config.ipam().range().filter(range -> mayArrive).stream()
+                .flatMap(range -> Stream.concat(
+                        Stream.of(range.prefix()), config.ipam().ipv6().map(ipv6 -> ipv6.derive(range)).stream()))
+                .map(IpPrefix::subnet)
+                .toList();
     }
 
     /** Takes the list of the attached containers. One thread at a time may call this. */
@@ -132,14 +159,20 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
         if (allocator.isEmpty()) {
             return Optional.of(TunnelReason.NO_ADDRESS_RANGE);
         }
-        return config.datapath().hooks() == ExternalPolicyMode.ON
+        return firewall.map(HostRulesReconciler::hasPolicyController)
+                        .orElse(config.datapath().hooks() == ExternalPolicyMode.ON)
                 ? Optional.of(TunnelReason.WEAVE_NPC)
                 : Optional.empty();
     }
 
     @Override
-    public void receiving(boolean mayArrive) {
-        if (!mayArrive && !config.datapath().directRouting()) {
+    public synchronized void receiving(boolean now) {
+        if (now != mayArrive) {
+            mayArrive = now;
+            localNeighbours.accept(now);
+            firewall.ifPresent(HostRulesReconciler::changed);
+        }
+        if (!now && !config.datapath().directRouting()) {
             probeAddress.ifPresent(ProbeAddress::release);
         }
     }

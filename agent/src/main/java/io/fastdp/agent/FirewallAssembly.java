@@ -48,7 +48,8 @@ final class FirewallAssembly {
             NetlinkKernel kernel,
             HostGateway gateway,
             Optional<AllocatorService> addresses,
-            ServiceRangeReconciler services) {
+            ServiceRangeReconciler services,
+            DirectRoutingAssembly direct) {
         DatapathOptions options = config.datapath();
         HostRulesReconciler.recordMode(config.identity().dbPrefix(), options.rules());
         if (options.rules() == FirewallMode.OFF) {
@@ -67,8 +68,11 @@ final class FirewallAssembly {
                 options.rules(),
                 ruleOptions(config),
                 options.hooks(),
-                () -> gateway.facts(owned.get(), docker.dnsAccess()).withServices(Cidr.ipv4(services.ranges())));
+                () -> gateway.facts(owned.get(), docker.dnsAccess())
+                        .withServices(Cidr.ipv4(services.ranges()))
+                        .withDirect(direct.receivingRanges()));
         gateway.onChange(firewall::changed);
+        direct.useFirewall(firewall);
         return Optional.of(firewall);
     }
 

@@ -46,6 +46,7 @@ public final class HostRulesReconciler implements AutoCloseable {
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-rules"));
     private volatile RulesStatus status = new RulesStatus("not in place yet", "");
+    private volatile boolean hasPolicyController;
     /** Confined to the reconciler's thread, like all fields below. */
     private RuleOptions options;
 
@@ -68,6 +69,7 @@ public final class HostRulesReconciler implements AutoCloseable {
         this.ipv6Factory = () -> new FamilyReconciler(ofIpv6, IpFamily.IPV6, requested, options);
         this.options = options;
         this.hooks = hooks;
+        this.hasPolicyController = options.expectPolicy();
         this.state = state;
     }
 
@@ -183,6 +185,11 @@ public final class HostRulesReconciler implements AutoCloseable {
         return done;
     }
 
+    /** Whether container traffic passes the chains of an external policy controller, as of the last check. */
+    public boolean hasPolicyController() {
+        return hasPolicyController;
+    }
+
     /** Returns the backend in use and its problem, if any. */
     public RulesStatus status() {
         return status;
@@ -207,6 +214,7 @@ public final class HostRulesReconciler implements AutoCloseable {
         isSettled = false;
         try {
             boolean waits = hooks == ExternalPolicyMode.AS_FOUND && WeaveNpcLeftovers.isInPacketPath(tools);
+            hasPolicyController = waits || options.expectPolicy();
             State now = state.get();
             Duration delay = waits
                     ? FamilyReconciler.RETRY_DELAY
@@ -245,8 +253,8 @@ public final class HostRulesReconciler implements AutoCloseable {
         if (now.ipv6().isPresent()) {
             rules = rules == null ? ipv6Factory.get() : rules;
             ipv6 = rules;
-            return Optional.of(
-                    rules.reconcile(HostRulesPlanner.ipv6(wanted, now.ipv6().get(), now.joined()), () -> {}));
+            return Optional.of(rules.reconcile(
+                    HostRulesPlanner.ipv6(wanted, now.ipv6().get(), now.joined(), now.direct()), () -> {}));
         }
         if (rules != null && rules.remove()) {
             ipv6 = null;
@@ -279,6 +287,7 @@ public final class HostRulesReconciler implements AutoCloseable {
      * @param ipv6 empty if there must be no IPv6 rules
      * @param dns where queries to the DNS server are accepted
      * @param services the Service ranges of Kubernetes that lie inside the container network
+     * @param direct the container ranges, of both IP versions, in which directly routed packets may arrive
      */
     public record State(
             List<ExposedAddress> exposures,
@@ -286,15 +295,16 @@ public final class HostRulesReconciler implements AutoCloseable {
             boolean joined,
             Optional<Ipv6State> ipv6,
             List<DnsAllowRules> dns,
-            List<Cidr> services) {
-        /** A state without Service ranges. */
+            List<Cidr> services,
+            List<IpPrefix> direct) {
+        /** A state without Service ranges and direct routing. */
         public State(
                 List<ExposedAddress> exposures,
                 List<Cidr> owned,
                 boolean joined,
                 Optional<Ipv6State> ipv6,
                 List<DnsAllowRules> dns) {
-            this(exposures, owned, joined, ipv6, dns, List.of());
+            this(exposures, owned, joined, ipv6, dns, List.of(), List.of());
         }
 
         State(List<ExposedAddress> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6State> ipv6) {
@@ -310,11 +320,17 @@ public final class HostRulesReconciler implements AutoCloseable {
             owned = List.copyOf(owned);
             dns = List.copyOf(dns);
             services = List.copyOf(services);
+            direct = List.copyOf(direct);
         }
 
         /** The same state with these Service ranges. */
         public State withServices(List<Cidr> ranges) {
-            return new State(exposures, owned, joined, ipv6, dns, ranges);
+            return new State(exposures, owned, joined, ipv6, dns, ranges, direct);
+        }
+
+        /** The same state with direct routing in these ranges. */
+        public State withDirect(List<IpPrefix> ranges) {
+            return new State(exposures, owned, joined, ipv6, dns, services, ranges);
         }
     }
 

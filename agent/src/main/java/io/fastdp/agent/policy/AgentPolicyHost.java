@@ -12,6 +12,8 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Span;
+import io.fastdp.ipam.address.Spans;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
@@ -22,6 +24,7 @@ import io.fastdp.policy.enforcement.ContainerBridgePort;
 import io.fastdp.policy.enforcement.PolicyHost;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -45,6 +48,7 @@ import java.util.stream.Stream;
  *     listeners of {@code attached} have received the result
  * @param controllerChanged called when the host's firewall rules may have started or stopped passing traffic to Weave
  *     Net's policy controller, {@code weave-npc}
+ * @param probeAddress the address from which direct routing sends its probes, if it does
  */
 public record AgentPolicyHost(
         NetlinkKernel kernel,
@@ -55,6 +59,7 @@ public record AgentPolicyHost(
         Runnable controllerChanged,
         Optional<AllocatorService> addresses,
         Optional<Ipv6Range> ipv6,
+        Supplier<Optional<Inet4Address>> probeAddress,
         Mesh mesh,
         Supplier<ForwardingState> state,
         HttpApi api)
@@ -86,10 +91,21 @@ public record AgentPolicyHost(
 
     @Override
     public List<IpPrefix> ownNetworks() {
-        return withIpv6(addresses
+        List<Cidr> owned = addresses
                 .map(host ->
                         IpamIntegration.ownedRanges(host.status(), state.get().self()))
-                .orElse(List.of()));
+                .orElse(List.of());
+        return withIpv6(probeAddress.get().map(probe -> without(owned, probe)).orElse(owned));
+    }
+
+    /**
+     * Takes the probe address out of this node's ranges, in which an address without a known pod is blocked. Policies
+     * then treat it like an address outside the cluster: it reaches no isolated pod that does not allow it.
+     */
+    static List<Cidr> without(List<Cidr> ranges, Inet4Address probe) {
+        return Spans.subtract(ranges.stream().map(Span::of).toList(), List.of(Span.of(new Cidr(probe, 32)))).stream()
+                .flatMap(span -> span.cidrs().stream())
+                .toList();
     }
 
     @Override

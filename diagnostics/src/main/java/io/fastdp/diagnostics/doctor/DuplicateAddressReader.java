@@ -11,6 +11,7 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.NeighbourSocket;
 import io.fastdp.netlink.packet.PacketPoll;
+import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -107,7 +108,7 @@ final class DuplicateAddressReader {
                     && each.mac().isPresent()) {
                 remote.put(each.address(), each.mac().get());
                 String user = here.get(each.address());
-                if (user != null) {
+                if (user != null && isRemote(each.mac().get())) {
                     found.add(new Duplicate(
                             InetAddresses.toAddrString(each.address()),
                             user,
@@ -115,6 +116,18 @@ final class DuplicateAddressReader {
                 }
             }
         }
+    }
+
+    /** With direct routing, a Linux bridge has neighbour entries for the local pods too. */
+    private boolean isRemote(MacAddress mac) throws NetlinkException {
+        if (!bridge.isOfKind("bridge")) {
+            return true;
+        }
+        Optional<FdbEntry> entry = route.fdb().get(bridge.index(), mac);
+        Optional<Link> port = entry.isEmpty()
+                ? Optional.empty()
+                : route.links().get(entry.get().port());
+        return port.filter(link -> !DeviceNames.isContainerPort(link)).isPresent();
     }
 
     private static String node(MacAddress mac, Function<MacAddress, Optional<String>> nodes) {

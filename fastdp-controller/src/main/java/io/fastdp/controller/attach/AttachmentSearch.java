@@ -1,6 +1,7 @@
 package io.fastdp.controller.attach;
 
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -65,6 +66,7 @@ public final class AttachmentSearch {
                 .filter(port -> DeviceNames.isOurs(port)
                         && !port.name().equals(DeviceNames.ROUTER_PORT)
                         && !port.name().equals(DeviceNames.SLEEVE_PORT)
+                        && !port.name().equals(DirectRoutingResources.PORT)
                         && !DeviceNames.isJoin(port)
                         && !DeviceNames.isTunnel(port))
                 .toList();

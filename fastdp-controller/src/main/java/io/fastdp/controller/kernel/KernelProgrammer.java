@@ -7,9 +7,9 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
+import io.fastdp.controller.neighbour.BridgeEndpoint;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.BridgeNotifications;
-import io.fastdp.controller.neighbour.RemoteEndpoint;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -77,6 +77,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private ReachableEndpoints wantedEndpoints = ReachableEndpoints.NONE;
     private ReachableEndpoints currentEndpoints = ReachableEndpoints.NONE;
     private boolean lostNeighbours;
+    private boolean keepsLocalNeighbours;
 
     /**
      * Frames that will be sent together. Other work closes the batch, since a frame must not overtake the encryption
@@ -154,6 +155,15 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Restores IPsec policies that another program removed; queued behind other work. */
     void repairEncryption() {
         run("IPsec", this::auditEncryption);
+    }
+
+    /** Sets whether the bridge has permanent neighbour entries for the containers on this node; queued. */
+    public void keepLocalNeighbours(boolean wanted) {
+        run("neighbours", () -> {
+            keepsLocalNeighbours = wanted;
+            wantedEndpoints = wantedEndpoints.withLocal(wanted);
+            convergeNeighbours();
+        });
     }
 
     /** Counters of the work done. */
@@ -273,7 +283,8 @@ public final class KernelProgrammer implements AutoCloseable {
         }
         // Encryption comes first, so that no frame leaves by a path that is not encrypted yet.
         protect(want.get());
-        wantedEndpoints = want.get().endpoints().behind(wantedEndpoints.tunnels());
+        wantedEndpoints =
+                want.get().endpoints().behind(wantedEndpoints.tunnels()).withLocal(keepsLocalNeighbours);
         want.get().tables().apply();
         followPeerPorts();
     }
@@ -345,8 +356,8 @@ public final class KernelProgrammer implements AutoCloseable {
 
     private void convergeNeighbours() throws NetlinkException {
         Set<MacAddress> changed = wantedEndpoints.changedSince(currentEndpoints);
-        List<RemoteEndpoint> put = wantedEndpoints.among(changed);
-        List<RemoteEndpoint> removed = currentEndpoints.among(changed);
+        List<BridgeEndpoint> put = wantedEndpoints.among(changed);
+        List<BridgeEndpoint> removed = currentEndpoints.among(changed);
         if (!put.equals(removed) && !neighbours.change(put, removed)) {
             neighbours.converge(wantedEndpoints.all());
         }

@@ -6,8 +6,9 @@ import com.google.common.collect.Sets;
 import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.LocalEndpoint;
 import io.fastdp.controller.forwarding.learning.LearnedMacs;
-import io.fastdp.controller.neighbour.RemoteEndpoint;
+import io.fastdp.controller.neighbour.BridgeEndpoint;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The MAC and IP addresses on other, currently reachable peers, for which the Linux bridge should have neighbour and
@@ -26,12 +28,19 @@ import java.util.Set;
  *     data path, where the bridge's port {@code vethwe-bridge} does not learn them itself
  * @param tunnels the VXLAN device of each peer that has one; all other peers are behind the bridge's port
  *     {@code vethwe-bridge}
+ * @param bridge the MAC address of this node's bridge
+ * @param withLocal whether the containers on this node get neighbour entries too
  */
 public record ReachableEndpoints(
-        EndpointTable table, Set<PeerName> peers, Map<MacAddress, PeerName> learned, Map<PeerName, LinkIndex> tunnels) {
+        EndpointTable table,
+        Set<PeerName> peers,
+        Map<MacAddress, PeerName> learned,
+        Map<PeerName, LinkIndex> tunnels,
+        MacAddress bridge,
+        boolean withLocal) {
     /** No endpoints. */
     public static final ReachableEndpoints NONE =
-            new ReachableEndpoints(EndpointTable.EMPTY, Set.of(), Map.of(), Map.of());
+            new ReachableEndpoints(EndpointTable.EMPTY, Set.of(), Map.of(), Map.of(), MacAddress.ZERO, false);
 
     /** The reachable endpoints of a state, without their tunnel ports yet. */
     public static ReachableEndpoints of(ForwardingState state, boolean withLearned) {
@@ -39,15 +48,24 @@ public record ReachableEndpoints(
                 ? Maps.transformValues(state.learning().macs().byMac(), LearnedMacs.Entry::location)
                 : Map.of();
         return new ReachableEndpoints(
-                state.endpoints(), state.routingTable().peers().keySet(), learned, Map.of());
+                state.endpoints(),
+                state.routingTable().peers().keySet(),
+                learned,
+                Map.of(),
+                MacAddress.of(state.self().value()),
+                false);
     }
 
     ReachableEndpoints behind(Map<PeerName, LinkIndex> ports) {
-        return new ReachableEndpoints(table, peers, learned, ports);
+        return new ReachableEndpoints(table, peers, learned, ports, bridge, withLocal);
     }
 
-    List<RemoteEndpoint> all() {
-        return among(Sets.union(table.remote().keySet(), learned.keySet()));
+    ReachableEndpoints withLocal(boolean wanted) {
+        return new ReachableEndpoints(table, peers, learned, tunnels, bridge, wanted);
+    }
+
+    List<BridgeEndpoint> all() {
+        return among(Sets.union(Sets.union(table.remote().keySet(), learned.keySet()), local().keySet()));
     }
 
     /** The addresses whose endpoint may have come, changed or gone. */
@@ -58,17 +76,32 @@ public record ReachableEndpoints(
         Set<MacAddress> changed = table.changedSince(before.table, otherwise);
         changed.addAll(learned.keySet());
         changed.addAll(before.learned.keySet());
+        Sets.symmetricDifference(local().entrySet(), before.local().entrySet())
+                .forEach(entry -> changed.add(entry.getKey()));
         return changed;
     }
 
-    List<RemoteEndpoint> among(Set<MacAddress> macs) {
+    List<BridgeEndpoint> among(Set<MacAddress> macs) {
+        Stream<BridgeEndpoint> here = local().entrySet().stream()
+                .filter(entry ->
+                        macs.contains(entry.getKey()) && !entry.getKey().equals(bridge))
+                .filter(entry -> entry.getValue().origin() != LocalEndpoint.Origin.BRIDGE)
+                .map(entry ->
+                        BridgeEndpoint.ofLocal(entry.getKey(), entry.getValue().addresses()));
+        return Stream.concat(remoteAmong(macs), here).toList();
+    }
+
+    private Map<MacAddress, LocalEndpoint> local() {
+        return withLocal ? table.local() : Map.of();
+    }
+
+    private Stream<BridgeEndpoint> remoteAmong(Set<MacAddress> macs) {
         return macs.stream()
                 .flatMap(mac -> endpoint(mac).stream())
                 .filter(endpoint ->
                         peers.contains(endpoint.peer()) && !table.local().containsKey(endpoint.mac()))
-                .map(endpoint -> new RemoteEndpoint(
-                        endpoint.mac(), endpoint.addresses(), tunnels.getOrDefault(endpoint.peer(), LinkIndex.NONE)))
-                .toList();
+                .map(endpoint -> new BridgeEndpoint(
+                        endpoint.mac(), endpoint.addresses(), tunnels.getOrDefault(endpoint.peer(), LinkIndex.NONE)));
     }
 
     private Optional<Endpoint> endpoint(MacAddress mac) {

@@ -1,9 +1,11 @@
 package io.fastdp.controller.neighbour;
 
+import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.FdbEntry;
+import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -17,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each remote container gets a permanent neighbour entry on the bridge, and a static forwarding entry on the port
  * towards its peer: either {@code vethwe-bridge} or that peer's VXLAN device. Neighbour suppression on that port keeps
  * ARP for known addresses on this node.
+ *
+ * <p>With direct routing, the host routes packets to the local containers, so they get neighbour entries too. The
+ * bridge does not answer ARP for them, because their ports have no neighbour suppression.
  *
  * <p>Entries of an earlier run are taken over. Neighbour entries are recognised by their protocol number, and
  * forwarding entries by being static, since no other program adds static ones on those ports. Confined to one thread;
@@ -124,7 +130,7 @@ public final class BridgeNeighbours {
      * @throws NetlinkException if the kernel refused some; the others were changed, and the next call reads the tables
      * again
      */
-    public int converge(Collection<RemoteEndpoint> desired) throws NetlinkException {
+    public int converge(Collection<BridgeEndpoint> desired) throws NetlinkException {
         NeighbourTable wanted = NeighbourTable.of(desired);
         int changed = send(wanted.from(known()));
         actual = wanted;
@@ -138,7 +144,7 @@ public final class BridgeNeighbours {
      * @param removed as they were added
      * @return false if nothing was done, because the change needs the full list of endpoints
      */
-    public boolean change(Collection<RemoteEndpoint> put, Collection<RemoteEndpoint> removed) throws NetlinkException {
+    public boolean change(Collection<BridgeEndpoint> put, Collection<BridgeEndpoint> removed) throws NetlinkException {
         NeighbourTable table = actual;
         NeighbourTable before = NeighbourTable.of(removed);
         NeighbourTable after = NeighbourTable.of(put);
@@ -149,6 +155,24 @@ public final class BridgeNeighbours {
         table.replace(before, after);
         actual = table;
         return true;
+    }
+
+    /** Deletes the agent's neighbour entries for containers on this node. No agent may run. */
+    public static void removeLocal(RouteNetlink route, LinkIndex bridge) throws NetlinkException {
+        Set<LinkIndex> toPeers = route.links().portsOf(bridge).stream()
+                .filter(port -> DeviceNames.isShared(port) || DeviceNames.isTunnel(port))
+                .map(Link::index)
+                .collect(Collectors.toSet());
+        Set<MacAddress> remote = route.fdb().of(bridge).stream()
+                .filter(entry -> toPeers.contains(entry.port()))
+                .map(FdbEntry::mac)
+                .collect(Collectors.toSet());
+        route.neighbours()
+                .deleteAll(route.neighbours().of(bridge).stream()
+                        .filter(entry -> ownMac(entry)
+                                .filter(mac -> !remote.contains(mac))
+                                .isPresent())
+                        .toList());
     }
 
     /** Lets the next change read the kernel's tables again, as other programs may have changed them. */
@@ -220,7 +244,7 @@ public final class BridgeNeighbours {
         return entry.isPermanent() && entry.protocol() == PROTOCOL ? entry.mac() : Optional.empty();
     }
 
-    /** The {@linkplain RemoteEndpoint#port port} of a forwarding entry that is the agent's. */
+    /** The {@linkplain BridgeEndpoint#port port} of a forwarding entry that is the agent's. */
     private Optional<LinkIndex> ownPort(FdbEntry entry) {
         if (!entry.isStatic() || entry.isLocal() || entry.vlan().isPresent() || !ports.contains(entry.port())) {
             return Optional.empty();

@@ -2,6 +2,7 @@ package io.fastdp.controller.neighbour;
 
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.FdbEntry;
@@ -75,13 +76,14 @@ final class LocalEndpointTracker {
         tunnels.remove(link);
     }
 
-    /** Ignores addresses of the ports themselves, entries for single VLANs, and those of other bridges. */
+    /** Ignores addresses of the ports themselves, the probes' address, entries for single VLANs, and other bridges. */
     private boolean concerns(FdbEntry entry) {
         return entry.master().filter(bridge::equals).isPresent()
                 && entry.vlan().isEmpty()
                 && !entry.isLocal()
                 && !entry.mac().isGroup()
-                && !entry.mac().equals(bridgeMac);
+                && !entry.mac().equals(bridgeMac)
+                && !entry.mac().equals(DirectRoutingResources.PROBE_MAC);
     }
 
     /** A port was removed, with all addresses behind it. The kernel may not report each of them. */

@@ -11,23 +11,34 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A set of the bridge's neighbour (IP to MAC) and forwarding (MAC to port) entries for containers on other nodes. It
- * represents either the desired entries or those in the kernel, and computes the changes that lead from one to the
+ * A set of the bridge's neighbour (IP to MAC) and forwarding (MAC to port) entries for containers. It represents either the desired entries or those in the kernel, and computes the changes that lead from one to the
  * other. Confined to one thread.
  *
  * @param neighbours MAC by IP address
- * @param remote the {@linkplain RemoteEndpoint#port bridge port} of each MAC address, including those without an IP
+ * @param remote the {@linkplain BridgeEndpoint#port bridge port} of each MAC address on another node, including those without an IP
  *     address
  * @param contested the IP addresses that several containers are announced to have
  */
 record NeighbourTable(
         Map<InetAddress, MacAddress> neighbours, Map<MacAddress, LinkIndex> remote, Set<InetAddress> contested) {
-    /** If two endpoints claim one IP address, the lower MAC gets it, so that all nodes choose alike. */
-    static NeighbourTable of(Collection<RemoteEndpoint> endpoints) {
+    /**
+     * If two remote endpoints claim one IP address, the lower MAC gets it, so that all nodes choose alike. A local
+     * endpoint gets only the addresses that no other endpoint has, so that it never hides a move or a conflict.
+     */
+    static NeighbourTable of(Collection<BridgeEndpoint> endpoints) {
         Map<InetAddress, MacAddress> neighbours = new HashMap<>(2 * endpoints.size());
         Map<MacAddress, LinkIndex> remote = new HashMap<>(2 * endpoints.size());
         Set<InetAddress> contested = new HashSet<>();
-        for (RemoteEndpoint endpoint : endpoints) {
+        Map<InetAddress, MacAddress> local = new HashMap<>();
+        for (BridgeEndpoint endpoint : endpoints) {
+            if (endpoint.local()) {
+                for (InetAddress address : endpoint.addresses()) {
+                    if (local.put(address, endpoint.mac()) != null) {
+                        contested.add(address);
+                    }
+                }
+                continue;
+            }
             remote.put(endpoint.mac(), endpoint.port());
             for (InetAddress address : endpoint.addresses()) {
                 if (neighbours.containsKey(address)) {
@@ -36,12 +47,19 @@ record NeighbourTable(
                 neighbours.merge(address, endpoint.mac(), (a, b) -> a.compareTo(b) <= 0 ? a : b);
             }
         }
+        local.forEach((address, mac) -> {
+            if (!contested.contains(address) && neighbours.putIfAbsent(address, mac) != null) {
+                contested.add(address);
+            }
+        });
         return new NeighbourTable(neighbours, remote, contested);
     }
 
     /** Whether these entries can be replaced without checking all endpoints: no other one claims their addresses. */
     boolean mayReplace(NeighbourTable removed, NeighbourTable put) {
         return put.contested.isEmpty()
+                && removed.contested.isEmpty()
+                && put.neighbours.keySet().stream().noneMatch(contested::contains)
                 && removed.neighbours.keySet().stream().noneMatch(contested::contains)
                 && put.neighbours.keySet().stream()
                         .allMatch(

@@ -94,7 +94,7 @@ class BridgeWatchKernelTest {
         node.namespace.call(() -> Sysctl.write("ipv6/conf/weave/disable_ipv6", 1));
         BridgeNeighbours neighbours = node.neighbours();
 
-        int added = neighbours.converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99"), ip("fd00::99")))));
+        int added = neighbours.converge(List.of(new BridgeEndpoint(REMOTE, Set.of(ip("10.32.0.99"), ip("fd00::99")))));
         int removed = neighbours.converge(List.of());
 
         assertThat(added).as("forwarding entry and neighbour").isEqualTo(2);
@@ -193,7 +193,7 @@ class BridgeWatchKernelTest {
 
     @Test
     void aRemoteMacThatShowsUpHereHasMoved() throws Exception {
-        node.neighbours().converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
+        node.neighbours().converge(List.of(new BridgeEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
         long container = node.container();
         try (LocalEndpointWatch endpoints = watch()) {
             assertThat(endpoints).isNotNull();
@@ -209,7 +209,7 @@ class BridgeWatchKernelTest {
     void theBridgeAnswersForRemoteAddresses() throws Exception {
         long container = node.container();
         attach(container, "10.32.0.5/12");
-        node.neighbours().converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
+        node.neighbours().converge(List.of(new BridgeEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
 
         try (NetworkNamespace inside = NetworkNamespace.ofProcess(container);
                 RouteNetlink route = RouteNetlink.open(inside.kernel());
@@ -232,8 +232,8 @@ class BridgeWatchKernelTest {
 
     @Test
     void anEarlierRunsNeighboursAreTakenOver() throws Exception {
-        RemoteEndpoint kept = new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99")));
-        RemoteEndpoint stale = new RemoteEndpoint(MacAddress.parse("0a:58:0a:20:00:64"), Set.of(ip("10.32.0.100")));
+        BridgeEndpoint kept = new BridgeEndpoint(REMOTE, Set.of(ip("10.32.0.99")));
+        BridgeEndpoint stale = new BridgeEndpoint(MacAddress.parse("0a:58:0a:20:00:64"), Set.of(ip("10.32.0.100")));
         node.neighbours().converge(List.of(kept, stale));
 
         int steps = node.neighbours().converge(List.of(kept));
@@ -263,7 +263,7 @@ class BridgeWatchKernelTest {
         try (LocalEndpointWatch endpoints = watch(neighbours)) {
             assertThat(endpoints).isNotNull();
             await(AgentEvent.LocalsListed.class::isInstance);
-            neighbours.converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99"))), endpoint(1)));
+            neighbours.converge(List.of(new BridgeEndpoint(REMOTE, Set.of(ip("10.32.0.99"))), endpoint(1)));
             awaitNotifications("192.0.2.1");
             assertThat(neighbours.isIntact()).as("by a dump").isTrue();
             neighbours.change(List.of(endpoint(2)), List.of(endpoint(1)));
@@ -281,7 +281,7 @@ class BridgeWatchKernelTest {
     void tablesAreReadOnlyIfNotificationsWereMissed() throws Exception {
         BridgeNeighbours neighbours = node.neighbours();
         neighbours.notifications().onSubscribed();
-        neighbours.converge(List.of(new RemoteEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
+        neighbours.converge(List.of(new BridgeEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
         assertThat(neighbours.isIntact()).isTrue();
         shell("ip neighbour delete 10.32.0.99 dev weave");
         assertThat(neighbours.isIntact()).isTrue();
@@ -318,7 +318,7 @@ class BridgeWatchKernelTest {
 
     @Test
     void tenThousandEndpointsBecomeNeighboursAndForwardingEntries() throws Exception {
-        List<RemoteEndpoint> endpoints =
+        List<BridgeEndpoint> endpoints =
                 IntStream.range(0, 10_000).mapToObj(i -> endpoint(i)).toList();
         BridgeNeighbours neighbours = node.neighbours();
 
@@ -333,9 +333,9 @@ class BridgeWatchKernelTest {
                 .hasSize(10_000);
     }
 
-    private static RemoteEndpoint endpoint(int i) {
+    private static BridgeEndpoint endpoint(int i) {
         try {
-            return new RemoteEndpoint(MacAddress.of(0x0a58_0a21_0000L + i), Set.of(InetAddress.getByAddress(new byte[] {
+            return new BridgeEndpoint(MacAddress.of(0x0a58_0a21_0000L + i), Set.of(InetAddress.getByAddress(new byte[] {
                 10, 33, (byte) (i >> 8), (byte) i
             })));
         } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.fastdp.controller.neighbour;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.FdbEntry;
@@ -45,6 +46,7 @@ class LocalEndpointTrackerTest {
                 entry(POD_PORT, MacAddress.of(8), FdbEntry.LOCAL, OptionalInt.empty()),
                 entry(POD_PORT, MacAddress.of(9), FdbEntry.STATIC, OptionalInt.of(1)),
                 entry(POD_PORT, BRIDGE_MAC, FdbEntry.LEARNT, OptionalInt.empty()),
+                entry(OTHER_POD_PORT, DirectRoutingResources.PROBE_MAC, FdbEntry.STATIC, OptionalInt.empty()),
                 entry(POD_PORT, MacAddress.BROADCAST, FdbEntry.STATIC, OptionalInt.empty()));
 
         assertThat(snapshot)

@@ -110,7 +110,7 @@ class LocalEndpointWatchTest {
     @Test
     void aRemoteMacThatSendsFromHereHasMoved() throws Exception {
         new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort)))
-                .converge(List.of(new RemoteEndpoint(MAC, Set.of())));
+                .converge(List.of(new BridgeEndpoint(MAC, Set.of())));
         try (LocalEndpointWatch endpoints = start(changes::add)) {
             assertThat(endpoints).isNotNull();
             next();
@@ -164,8 +164,8 @@ class LocalEndpointWatchTest {
 
     @Test
     void neighboursAreAdoptedChangedAndRemoved() throws Exception {
-        RemoteEndpoint one = new RemoteEndpoint(MAC, Set.of(InetAddress.getByName("10.32.0.5")));
-        RemoteEndpoint two = new RemoteEndpoint(OTHER, Set.of(InetAddress.getByName("10.32.0.6")));
+        BridgeEndpoint one = new BridgeEndpoint(MAC, Set.of(InetAddress.getByName("10.32.0.5")));
+        BridgeEndpoint two = new BridgeEndpoint(OTHER, Set.of(InetAddress.getByName("10.32.0.6")));
         new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort))).converge(List.of(one, two));
         BridgeNeighbours restarted = new BridgeNeighbours(route, bridge, new PeerPorts(Optional.of(routerPort)));
 
@@ -182,7 +182,7 @@ class LocalEndpointWatchTest {
 
     @Test
     void afterARefusalTheKernelIsReadAgain() throws Exception {
-        RemoteEndpoint one = new RemoteEndpoint(MAC, Set.of(InetAddress.getByName("10.32.0.5")));
+        BridgeEndpoint one = new BridgeEndpoint(MAC, Set.of(InetAddress.getByName("10.32.0.5")));
         neighbours.converge(List.of());
         kernel.refuseNext(io.fastdp.netlink.Errno.ENOMEM);
 

@@ -29,8 +29,8 @@ class NeighbourTableTest {
 
     @Test
     void theLowerMacGetsAnAddressThatTwoEndpointsClaim() {
-        RemoteEndpoint low = new RemoteEndpoint(LOW, Set.of(ip(5)));
-        RemoteEndpoint high = new RemoteEndpoint(HIGH, Set.of(ip(5)));
+        BridgeEndpoint low = new BridgeEndpoint(LOW, Set.of(ip(5)));
+        BridgeEndpoint high = new BridgeEndpoint(HIGH, Set.of(ip(5)));
 
         assertThat(NeighbourTable.of(List.of(low, high)))
                 .isEqualTo(NeighbourTable.of(List.of(high, low)))
@@ -39,9 +39,38 @@ class NeighbourTableTest {
     }
 
     @Test
+    void aLocalEndpointGetsANeighbourEntryAndNoForwardingEntry() {
+        NeighbourTable table = NeighbourTable.of(List.of(BridgeEndpoint.ofLocal(LOW, Set.of(ip(5)))));
+
+        assertThat(table.neighbours()).isEqualTo(Map.of(ip(5), LOW));
+        assertThat(table.remote()).isEmpty();
+    }
+
+    @Test
+    void aLocalEndpointDoesNotHideAnAddressThatAnotherNodeClaims() {
+        BridgeEndpoint local = BridgeEndpoint.ofLocal(LOW, Set.of(ip(5)));
+
+        NeighbourTable table = NeighbourTable.of(List.of(local, new BridgeEndpoint(HIGH, Set.of(ip(5)))));
+
+        assertThat(table.neighbours()).isEqualTo(Map.of(ip(5), HIGH));
+        assertThat(table.mayReplace(NeighbourTable.of(List.of(local)), NeighbourTable.of(List.of())))
+                .isFalse();
+    }
+
+    @Test
+    void anAddressOfTwoLocalEndpointsIsLeftToArp() {
+        NeighbourTable table = NeighbourTable.of(List.of(
+                BridgeEndpoint.ofLocal(LOW, Set.of(ip(5))), BridgeEndpoint.ofLocal(HIGH, Set.of(ip(5), ip(6)))));
+        NeighbourTable third = NeighbourTable.of(List.of(BridgeEndpoint.ofLocal(MacAddress.of(3), Set.of(ip(5)))));
+
+        assertThat(table.neighbours()).isEqualTo(Map.of(ip(6), HIGH));
+        assertThat(table.mayReplace(NeighbourTable.of(List.of()), third)).isFalse();
+    }
+
+    @Test
     void anAddressThatChangesItsMacIsPutAndNotDeleted() {
-        NeighbourTable before = NeighbourTable.of(List.of(new RemoteEndpoint(LOW, Set.of(ip(5)))));
-        NeighbourTable after = NeighbourTable.of(List.of(new RemoteEndpoint(HIGH, Set.of(ip(5)))));
+        NeighbourTable before = NeighbourTable.of(List.of(new BridgeEndpoint(LOW, Set.of(ip(5)))));
+        NeighbourTable after = NeighbourTable.of(List.of(new BridgeEndpoint(HIGH, Set.of(ip(5)))));
 
         NeighbourTable.Steps steps = after.from(before);
 
@@ -53,8 +82,8 @@ class NeighbourTableTest {
 
     @Test
     void anEndpointThatLosesOneAddressKeepsTheOther() {
-        RemoteEndpoint both = new RemoteEndpoint(LOW, Set.of(ip(5), ip(6)));
-        RemoteEndpoint one = new RemoteEndpoint(LOW, Set.of(ip(6)));
+        BridgeEndpoint both = new BridgeEndpoint(LOW, Set.of(ip(5), ip(6)));
+        BridgeEndpoint one = new BridgeEndpoint(LOW, Set.of(ip(6)));
 
         NeighbourTable table = NeighbourTable.of(List.of(both));
         table.replace(NeighbourTable.of(List.of(both)), NeighbourTable.of(List.of(one)));
@@ -64,8 +93,8 @@ class NeighbourTableTest {
 
     @Test
     void anAddressThatAnotherEndpointClaimsIsNotChangedApart() {
-        RemoteEndpoint low = new RemoteEndpoint(LOW, Set.of(ip(5)));
-        RemoteEndpoint high = new RemoteEndpoint(HIGH, Set.of(ip(5)));
+        BridgeEndpoint low = new BridgeEndpoint(LOW, Set.of(ip(5)));
+        BridgeEndpoint high = new BridgeEndpoint(HIGH, Set.of(ip(5)));
         NeighbourTable none = NeighbourTable.of(List.of());
 
         assertThat(NeighbourTable.of(List.of(low)).mayReplace(none, NeighbourTable.of(List.of(high))))
@@ -97,15 +126,15 @@ class NeighbourTableTest {
         }
     }
 
-    private static List<RemoteEndpoint> endpoints(Random random) {
-        List<RemoteEndpoint> endpoints = new ArrayList<>();
+    private static List<BridgeEndpoint> endpoints(Random random) {
+        List<BridgeEndpoint> endpoints = new ArrayList<>();
         for (int i = random.nextInt(12); i > 0; i--) {
             Set<InetAddress> addresses = new HashSet<>();
             for (int j = random.nextInt(3); j > 0; j--) {
                 addresses.add(ip(random.nextInt(16)));
             }
             endpoints.add(
-                    new RemoteEndpoint(MacAddress.of(random.nextInt(16)), addresses, new LinkIndex(random.nextInt(3))));
+                    new BridgeEndpoint(MacAddress.of(random.nextInt(16)), addresses, new LinkIndex(random.nextInt(3))));
         }
         return endpoints;
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param input the rules for packets to this host, in any order
  * @param forward the rules for forwarded packets, in order
  * @param expose the rules of the chain {@link #EXPOSE}, which accepts packets to the container subnets in which the
- *     host has an address; absent if the chain must not exist
+ *     host has an address, and directly routed packets; absent if the chain must not exist
  * @param bridged the rules that exempt bridged frames from the NAT rules of other programs, such as Docker. They work
  *     only if they precede those rules, so they have no effect in the agent's separate nftables table
  * @param nat the rules of the chain {@link #NAT}, in order

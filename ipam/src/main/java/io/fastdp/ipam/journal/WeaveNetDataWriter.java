@@ -1,6 +1,7 @@
 package io.fastdp.ipam.journal;
 
 import io.fastdp.ipam.AddressAssignment;
+import io.fastdp.ipam.AddressAssignments;
 import io.fastdp.ipam.AllocatorSnapshot;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
@@ -79,6 +80,9 @@ public final class WeaveNetDataWriter {
     }
 
     private void add(String identifier, AddressAssignment has) {
+        if (identifier.equals(AddressAssignments.PROBE)) {
+            return; // Weave Net has no direct routing, and would never release this address.
+        }
         List<Cidr> kept = new ArrayList<>();
         for (Cidr address : has.addresses()) {
             long number = Ipv4.toLong(address.address());

@@ -54,6 +54,15 @@ class WeaveNetDataWriterTest {
     }
 
     @Test
+    void theProbeAddressIsFreeForWeaveNet() throws MalformedSavedException {
+        DataFile made = make(RING, Map.of(AddressAssignments.PROBE, assignment("10.32.0.2/12")));
+
+        assertThat(read(made).snapshot().orElseThrow().assignments().asMap()).isEmpty();
+        assertThat(made.addresses()).isZero();
+        assertThat(made.leftOut()).isEmpty();
+    }
+
+    @Test
     void freeCountsFitTheAddressesInTheFile() throws MalformedSavedException {
         DataFile made = make(RING, Map.of("web", assignment("10.32.0.1/12", "10.32.0.2/12")));
 

@@ -29,7 +29,7 @@ public interface PolicyHost {
      */
     CompletionStage<Boolean> subscribe(Consumer<List<ContainerBridgePort>> listener);
 
-    /** The ranges from which only this node allocates addresses. */
+    /** The ranges from which only this node allocates pod addresses. An address in them without a pod is blocked. */
     List<IpPrefix> ownNetworks();
 
     /** The networks in which the pods of all nodes have their addresses, if this agent knows them. */

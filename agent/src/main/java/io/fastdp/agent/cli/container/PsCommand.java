@@ -13,6 +13,7 @@ import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.LocalInterface;
+import io.fastdp.ipam.AddressAssignments;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -108,6 +109,9 @@ public final class PsCommand {
         List<Row> rows = new ArrayList<>();
         Set<Port> recorded = new HashSet<>();
         allocations.byIdentifier().forEach((identifier, addresses) -> {
+            if (identifier.equals(AddressAssignments.PROBE)) {
+                return;
+            }
             List<Port> of = ports.stream().filter(port -> has(port, addresses)).toList();
             recorded.addAll(of);
             rows.add(row(identifier, addresses, of));

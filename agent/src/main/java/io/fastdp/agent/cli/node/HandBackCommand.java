@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.node;
 
+import io.fastdp.agent.DirectRoutingRemoval;
 import io.fastdp.agent.WeaveNetHandBackResult;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
@@ -64,6 +65,7 @@ public final class HandBackCommand {
         public List<String> release(String bridge, String datapath) throws IOException {
             NetlinkKernel kernel = NetlinkKernel.host();
             List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
+            DirectRoutingRemoval.removeAll(kernel, bridge);
             removed.addAll(RulesRemoval.removeAll(kernel, bridge));
             removed.addAll(PolicyRemoval.removeAll(kernel));
             return removed;

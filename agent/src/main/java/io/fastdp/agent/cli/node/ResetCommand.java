@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.node;
 
+import io.fastdp.agent.DirectRoutingRemoval;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
@@ -44,6 +45,7 @@ public final class ResetCommand {
     static List<String> removeAll(String bridge, String datapath) throws IOException {
         NetlinkKernel kernel = NetlinkKernel.host();
         List<String> removed = new ArrayList<>(NetworkTeardown.removeAll(kernel, bridge, datapath));
+        DirectRoutingRemoval.removeAll(kernel, bridge);
         removed.addAll(RulesRemoval.removeAll(kernel, bridge));
         removed.addAll(PolicyRemoval.removeAll(kernel));
         return removed;

@@ -24,6 +24,7 @@ class PsCommandTest {
     private static final String OWNED = """
             {"owned":[
               {"containerid":"b07565b06c53aa00b07565b06c53aa00b07565b06c53aa00b07565b06c53aa00","addrs":["10.32.0.2/12"]},
+              {"containerid":"fastdp:probe","addrs":["10.32.0.3/12"]},
               {"containerid":"netns:gone","addrs":["10.32.0.9/12"]},
               {"containerid":"pid:4711","addrs":["10.32.0.4/12"]},
               {"containerid":"weave:expose","addrs":["10.32.0.1/12"]}]}

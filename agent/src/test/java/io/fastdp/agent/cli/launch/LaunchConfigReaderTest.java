@@ -224,6 +224,19 @@ class LaunchConfigReaderTest {
                 .isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true", "True, true", "0, false", "false, false", "'', false"})
+    void theVariableTurnsDirectRoutingOnOrOff(String value, boolean on) throws FlagException {
+        assertThat(read(Map.of("DIRECT_ROUTING", value)).datapath().directRouting())
+                .isEqualTo(on);
+    }
+
+    @Test
+    void anUnclearValueOfDirectRoutingIsRefused() {
+        assertThatThrownBy(() -> read(Map.of("DIRECT_ROUTING", "auto")))
+                .hasMessage("environment variable DIRECT_ROUTING is \"auto\": set it to 1 or 0");
+    }
+
     private static LaunchConfig read(Map<String, String> environment, String... arguments) throws FlagException {
         FlagValues values = FlagParser.parse(List.of(arguments));
         LaunchVariable.apply(environment, values);

@@ -2,9 +2,9 @@ package io.fastdp.tests.bench.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.neighbour.BridgeEndpoint;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.PeerPorts;
-import io.fastdp.controller.neighbour.RemoteEndpoint;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
@@ -73,7 +73,7 @@ class LargeClusterBench {
 
     @Test
     void neighboursOfBridge() {
-        List<RemoteEndpoint> endpoints = IntStream.range(0, ENDPOINTS)
+        List<BridgeEndpoint> endpoints = IntStream.range(0, ENDPOINTS)
                 .mapToObj(LargeClusterBench::endpoint)
                 .toList();
         try (Lab lab = Lab.open()) {
@@ -98,11 +98,11 @@ class LargeClusterBench {
         }
     }
 
-    private static RemoteEndpoint endpoint(int number) {
+    private static BridgeEndpoint endpoint(int number) {
         try {
             byte[] address = {10, 33, (byte) (number >> 8), (byte) number};
             MacAddress mac = MacAddress.of(0x0a58_0a21_0000L + number);
-            return new RemoteEndpoint(mac, Set.of(InetAddress.getByAddress(address)));
+            return new BridgeEndpoint(mac, Set.of(InetAddress.getByAddress(address)));
         } catch (UnknownHostException e) {
             throw new AssertionError(e);
         }

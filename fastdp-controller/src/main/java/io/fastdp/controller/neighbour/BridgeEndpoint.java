@@ -1,0 +1,36 @@
+package io.fastdp.controller.neighbour;
+
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.LinkIndex;
+import java.net.InetAddress;
+import java.util.Set;
+
+/**
+ * A container interface, as the local bridge needs to know it. Immutable.
+ *
+ * @param addresses its IP addresses; if there are none, frames still reach it, but the bridge does not answer ARP for
+ *     it
+ * @param port the bridge port that leads to a container on another node: the VXLAN device of its peer, or
+ *     {@link LinkIndex#NONE} for {@code vethwe-bridge}
+ * @param local whether it is on this node. It then gets only neighbour entries, and {@code port} has no meaning
+ */
+public record BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkIndex port, boolean local) {
+    public BridgeEndpoint {
+        addresses = Set.copyOf(addresses);
+    }
+
+    /** Creates an endpoint on another node. */
+    public BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkIndex port) {
+        this(mac, addresses, port, false);
+    }
+
+    /** Creates an endpoint on another node that is reached through the router port. */
+    public BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses) {
+        this(mac, addresses, LinkIndex.NONE);
+    }
+
+    /** Returns an endpoint on this node. */
+    public static BridgeEndpoint ofLocal(MacAddress mac, Set<InetAddress> addresses) {
+        return new BridgeEndpoint(mac, addresses, LinkIndex.NONE, true);
+    }
+}
