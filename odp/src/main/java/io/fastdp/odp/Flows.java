@@ -1,5 +1,7 @@
 package io.fastdp.odp;
 
+import java.util.HashMap;
+import java.util.Map;
 import static io.fastdp.odp.uapi.OvsUapi.*;
 
 import io.fastdp.netlink.Errno;
@@ -165,11 +167,10 @@ public final class Flows {
     /** All flows with everything about them. While flows are being installed one can be missed or seen twice. */
     public List<Flow> dump(DatapathIndex dp) throws NetlinkException {
         String operation = "dump flows of datapath " + dp;
+SharedParts shared = new SharedParts();
         List<FlowCodec.Entry> entries = OvsRequests.decode(
                 operation,
-                netlink.dump(operation, OvsRequests.flow(OVS_CMD_GET, 0, dp, attributes -> {})),
-                FlowCodec::read);
-        List<Flow> flows = new ArrayList<>(entries.size());
+                netlink.dump(operation, OvsRequests.flow(OVS_CMD_GET, 0, dp, attributes -> {})), message -> shared.of(FlowCodec.read(message))); List<Flow> flows = new ArrayList<>(entries.size());
         for (FlowCodec.Entry entry : entries) {
             if (entry.complete()) {
                 flows.add(entry.flow());
@@ -179,6 +180,25 @@ public final class Flows {
             }
         }
         return flows;
+    }
+
+    /** Lets the flows of one dump share equal actions and fields. Most differ only in their Ethernet addresses. */
+    private static final class SharedParts {
+        private final Map<List<Action>, List<Action>> actions = new HashMap<>();
+        private final Map<FlowMatch.Field, FlowMatch.Field> fields = new HashMap<>();
+
+        FlowCodec.Entry of(FlowCodec.Entry entry) {
+            Flow flow = entry.flow();
+            List<FlowMatch.Field> match = new ArrayList<>(flow.match().fields());
+            match.replaceAll(field -> field.key() instanceof FlowKey.Ethernet ? field : first(fields, field));
+            return new FlowCodec.Entry(
+                    new Flow(new FlowMatch(match), first(actions, flow.actions()), flow.ufid(), flow.stats()),
+                    entry.complete());
+        }
+
+        private static <T> T first(Map<T, T> seen, T value) {
+            return seen.computeIfAbsent(value, Function.identity());
+        }
     }
 
     private Optional<Flow> again(DatapathIndex dp, Flow flow) throws NetlinkException {
