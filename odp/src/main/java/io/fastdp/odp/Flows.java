@@ -1,7 +1,5 @@
 package io.fastdp.odp;
 
-import java.util.HashMap;
-import java.util.Map;
 import static io.fastdp.odp.uapi.OvsUapi.*;
 
 import io.fastdp.netlink.Errno;
@@ -9,8 +7,10 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.generic.GenericNetlink;
 import io.fastdp.netlink.generic.GenericRequest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -167,10 +167,12 @@ public final class Flows {
     /** All flows with everything about them. While flows are being installed one can be missed or seen twice. */
     public List<Flow> dump(DatapathIndex dp) throws NetlinkException {
         String operation = "dump flows of datapath " + dp;
-SharedParts shared = new SharedParts();
+        SharedParts shared = new SharedParts();
         List<FlowCodec.Entry> entries = OvsRequests.decode(
                 operation,
-                netlink.dump(operation, OvsRequests.flow(OVS_CMD_GET, 0, dp, attributes -> {})), message -> shared.of(FlowCodec.read(message))); List<Flow> flows = new ArrayList<>(entries.size());
+                netlink.dump(operation, OvsRequests.flow(OVS_CMD_GET, 0, dp, attributes -> {})),
+                message -> shared.of(FlowCodec.read(message)));
+        List<Flow> flows = new ArrayList<>(entries.size());
         for (FlowCodec.Entry entry : entries) {
             if (entry.complete()) {
                 flows.add(entry.flow());

@@ -115,10 +115,12 @@ final class FlowTable {
     private void compare(FlowMatch match, List<Action> actions, List<FlowPut> puts, Set<Installed> kept) {
         FlowMatch normal = match.normalised();
         if (!adopted.isEmpty() && adopted.remove(normal)) {
-// The planned match replaces the equal one from the dump, so that only one of them stays in memory.
-Installed dumped = installed.remove(normal);
-if (dumped != null) { installed.put(normal, dumped); }
-}
+            // The planned match replaces the equal one from the dump, so that only one of them stays in memory.
+            Installed dumped = installed.remove(normal);
+            if (dumped != null) {
+                installed.put(normal, dumped);
+            }
+        }
         Installed there = installed.get(normal);
         if (there == null) {
             puts.add(FlowPut.of(nextUfid.get(), match, actions));
