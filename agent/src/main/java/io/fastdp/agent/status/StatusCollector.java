@@ -84,7 +84,8 @@ public record StatusCollector(
                 .with(new AgentStatus.Ipv6(ipv6, gateway.formerIpv6()));
         AgentStatus status =
                 firewall.map(HostRulesReconciler::status).map(plain::with).orElse(plain);
-        return addresses.map(host -> status.with(host.status())).orElse(status);
+        AgentStatus routed = directRouting.get().map(status::with).orElse(status);
+        return addresses.map(host -> routed.with(host.status())).orElse(routed);
     }
 
     /** The problem that makes this node unusable, if any. */
