@@ -385,7 +385,13 @@ final class AgentAssembly {
         }
         host.directRouting().allowAllocation();
         BridgeState bridge = host.bridge();
-        parts.add(LocalEndpointWatch.start(kernel, bridge.bridge(), bridge.routerPort(), queue, host.devices()::alarm));
+        parts.add(LocalEndpointWatch.start(
+                kernel,
+                bridge.bridge(),
+                bridge.routerPort(),
+                queue,
+                host.devices()::alarm,
+                forwarder.programmer().notifications()));
         forwarder.loop().start();
         forwarder.dataPath().start();
         forwarder.sleeve().ifPresent(SleeveForwarder::start);

@@ -109,13 +109,6 @@ public final class LocalEndpointWatch implements Closeable {
         return endpoints;
     }
 
-    /** The same for a caller that audits the bridge's tables without notifications. */
-    public static LocalEndpointWatch start(
-            NetlinkKernel kernel, LinkIndex bridge, Optional<LinkIndex> routerPort, EventSink listener, Runnable alarm)
-            throws NetlinkException {
-        return start(kernel, bridge, routerPort, listener, alarm, new BridgeNotifications(bridge));
-    }
-
     private void read() {
         boolean stale = true;
         long lastRead = System.nanoTime();

@@ -32,7 +32,10 @@ record AgentAmongPeers(Variant variant, int nodes) {
     static final String SELECTION = "FASTDP_E2E_SCALE";
 
     private static final Duration PATIENCE = Duration.ofMinutes(10);
-    private static final Duration SETTLING = Duration.ofSeconds(15);
+
+    /** Two audits of a large cluster, which read the tables that the start has filled, and find the paths idle. */
+    private static final Duration SETTLING = Duration.ofSeconds(55);
+
     private static final Duration BETWEEN_PODS = Duration.ofMillis(200);
     private static final int PODS = 100;
     private static final int NEW_PODS = 100;
