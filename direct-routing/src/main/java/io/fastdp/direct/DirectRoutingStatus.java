@@ -1,5 +1,6 @@
 package io.fastdp.direct;
 
+import io.fastdp.direct.kernel.TrafficCounts.Count;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
@@ -16,6 +17,8 @@ import java.util.Optional;
  * @param routes the number of routes to other nodes' containers
  * @param fallbacks how often a direct path has fallen back to the tunnel because its probes were lost
  * @param refusedPackets packets between container addresses that came from the underlay, but not from an agreed peer
+ * @param sent the traffic sent directly since the agent started
+ * @param received the traffic received directly
  */
 public record DirectRoutingStatus(
         Optional<TunnelReason> unavailable,
@@ -24,7 +27,9 @@ public record DirectRoutingStatus(
         List<Path> paths,
         int routes,
         long fallbacks,
-        long refusedPackets) {
+        long refusedPackets,
+        Count sent,
+        Count received) {
     public DirectRoutingStatus {
         paths = List.copyOf(paths);
     }
@@ -43,8 +48,4 @@ public record DirectRoutingStatus(
             Optional<TunnelReason> tunnelled,
             long packets,
             long bytes) {}
-
-    static DirectRoutingStatus unavailable(TunnelReason reason, Optional<String> error) {
-        return new DirectRoutingStatus(Optional.of(reason), error, Optional.empty(), List.of(), 0, 0, 0);
-    }
 }

@@ -8,6 +8,7 @@ import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.DirectRoutingStatus.Path;
+import io.fastdp.direct.kernel.TrafficCounts.Count;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
@@ -43,12 +44,21 @@ final class DirectStatuses {
         Optional<Inet4Address> probeAddress = Optional.of((Inet4Address) InetAddresses.forString("10.32.0.9"));
         return withoutFlag()
                 .with(new DirectRoutingStatus(
-                        Optional.empty(), Optional.empty(), probeAddress, List.of(paths), 3, 2, 5));
+                        Optional.empty(),
+                        Optional.empty(),
+                        probeAddress,
+                        List.of(paths),
+                        3,
+                        2,
+                        5,
+                        new Count(10, 15_000),
+                        new Count(7, 9000)));
     }
 
     static AgentStatus unavailable(TunnelReason reason, Optional<String> error) {
         return withoutFlag()
-                .with(new DirectRoutingStatus(Optional.of(reason), error, Optional.empty(), List.of(), 0, 0, 0));
+                .with(new DirectRoutingStatus(
+                        Optional.of(reason), error, Optional.empty(), List.of(), 0, 0, 0, Count.ZERO, Count.ZERO));
     }
 
     static Path direct(int node, boolean ipv6) {

@@ -9,12 +9,11 @@ import io.fastdp.diagnostics.packetpath.SyntheticPacket;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.direct.kernel.SegmentLookup;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.route.RouteAnswer;
 import io.fastdp.netlink.route.RouteNetlink;
-import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -32,8 +31,6 @@ import java.util.Set;
 final class DirectPathReader {
     private static final int UDP = 17;
     private static final int PROBE_PORT = 9;
-    /** The link flag of devices that resolve no MAC addresses, such as IP tunnels and VPNs. */
-    private static final int IFF_NOARP = 0x80;
 
     private DirectPathReader() {}
 
@@ -67,23 +64,13 @@ final class DirectPathReader {
                 if (connection.state() == ConnectionState.ESTABLISHED
                         && !connection.encrypted()
                         && InetAddresses.isInetAddress(host)
-                        && isOnSegment(route, InetAddresses.forString(host))) {
+                        && SegmentLookup.linkTo(route, InetAddresses.forString(host))
+                                .isPresent()) {
                     peers.add(connection.remote());
                 }
             }
         }
         return peers;
-    }
-
-    private static boolean isOnSegment(RouteNetlink route, InetAddress peer) throws IOException {
-        RouteAnswer answer = route.routes().ask(RouteQuestion.to(peer));
-        return answer.refusal().isEmpty()
-                && !answer.isLocal()
-                && answer.gateway().isEmpty()
-                && route.links()
-                        .get(answer.link())
-                        .filter(link -> (link.flags() & IFF_NOARP) == 0)
-                        .isPresent();
     }
 
     private static Map<DirectRoutingReport.Path, FirewallRuleDescription> dropRules(

@@ -10,8 +10,10 @@ public final class DirectRoutingResources {
     /** The MAC address behind {@link #PORT}. It is the same on every node, so it is never announced. */
     public static final MacAddress PROBE_MAC = MacAddress.parse("02:66:64:70:00:01");
 
-    private static final int FIRST_TABLE = 6783;
-    private static final int LAST_TABLE = 6785;
+    /** The first of three consecutive routing tables. */
+    public static final int FIRST_TABLE = 6783;
+
+    private static final int LAST_TABLE = FIRST_TABLE + 2;
 
     private DirectRoutingResources() {}
 

@@ -38,6 +38,14 @@ final class ElementCodec {
         }
     }
 
+    /** Writes an element of a map of counters. */
+    static void writeCounter(FieldValue key, String counter, AttributeWriter list) {
+        list.nestFlagged(Nft.NFTA_LIST_ELEM, to -> {
+            key(Nft.NFTA_SET_ELEM_KEY, key, to);
+            to.string(Nft.NFTA_SET_ELEM_OBJREF, counter);
+        });
+    }
+
     private static void key(int attribute, FieldValue key, AttributeWriter to) {
         to.nestFlagged(attribute, value -> value.bytes(Nft.NFTA_DATA_VALUE, key.octets()));
     }

@@ -12,6 +12,7 @@ public enum FieldType {
     IPV4_ADDRESS(7, 4),
     IPV6_ADDRESS(8, 16),
     MAC_ADDRESS(9, 6),
+    ETHER_TYPE(10, 2),
     /** The IANA protocol number in the IP header. */
     PROTOCOL(12, 1),
     PORT(13, 2),

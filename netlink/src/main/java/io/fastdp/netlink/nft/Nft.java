@@ -64,10 +64,16 @@ final class Nft {
     static final int NFTA_SET_DATA_TYPE = 6;
     static final int NFTA_SET_DESC = 9;
     static final int NFTA_SET_ID = 10;
+    static final int NFTA_SET_TIMEOUT = 11;
+    static final int NFTA_SET_OBJ_TYPE = 15;
+    static final int NFTA_SET_DESC_SIZE = 1;
     static final int NFTA_SET_DESC_CONCAT = 2;
     static final int NFTA_SET_FIELD_LEN = 1;
     static final int NFT_SET_INTERVAL = 4;
     static final int NFT_SET_MAP = 8;
+    static final int NFT_SET_TIMEOUT = 0x10;
+    static final int NFT_SET_EVAL = 0x20;
+    static final int NFT_SET_OBJECT = 0x40;
     static final int NFT_SET_CONCAT = 0x80;
     static final int NFT_DATA_VERDICT = 0xffffff00;
 
@@ -77,6 +83,7 @@ final class Nft {
     static final int NFTA_SET_ELEM_KEY = 1;
     static final int NFTA_SET_ELEM_DATA = 2;
     static final int NFTA_SET_ELEM_FLAGS = 3;
+    static final int NFTA_SET_ELEM_OBJREF = 9;
     static final int NFTA_SET_ELEM_KEY_END = 10;
     static final int NFT_SET_ELEM_INTERVAL_END = 1;
 
@@ -98,9 +105,17 @@ final class Nft {
     static final int NFTA_LOOKUP_SET = 1;
     static final int NFTA_LOOKUP_DREG = 3;
     static final int NFTA_NAT_TYPE = 1;
+    static final int NFTA_NAT_FAMILY = 2;
     static final int NFTA_NAT_REG_ADDR_MIN = 3;
     static final int NFTA_NAT_REG_PROTO_MIN = 5;
+    static final int NFT_NAT_SNAT = 0;
     static final int NFT_NAT_DNAT = 1;
+    static final int NFTA_DYNSET_SET_NAME = 1;
+    static final int NFTA_DYNSET_OP = 3;
+    static final int NFTA_DYNSET_SREG_KEY = 4;
+    static final int NFT_DYNSET_OP_UPDATE = 1;
+    static final int NFTA_OBJREF_SET_SREG = 3;
+    static final int NFTA_OBJREF_SET_NAME = 4;
     static final int NFTA_DATA_VALUE = 1;
     static final int NFTA_DATA_VERDICT = 2;
     static final int NFTA_VERDICT_CODE = 1;
@@ -126,6 +141,7 @@ final class Nft {
     static final int NFT_META_OIF = 5;
     static final int NFT_META_IIFNAME = 6;
     static final int NFT_META_OIFNAME = 7;
+    static final int NFT_META_IIFTYPE = 8;
     static final int NFT_META_NFPROTO = 15;
     static final int NFT_META_L4PROTO = 16;
     static final int NFT_META_PKTTYPE = 19;

@@ -46,9 +46,17 @@ public record NftExpression(String name, ByteBuffer attributes) {
         return of("meta", to -> to.be32(1, register).be32(2, key));
     }
 
-    /** Sets the packet's mark from the register. */
-    static NftExpression setMark() {
-        return of("meta", to -> to.be32(2, Nft.NFT_META_MARK).be32(3, Nft.NFT_REG_1));
+    /** Sets metadata of the packet from the register; key: {@code enum nft_meta_keys}. */
+    static NftExpression setMeta(int key) {
+        return of("meta", to -> to.be32(2, key).be32(3, Nft.NFT_REG_1));
+    }
+
+    /** Loads a constant into the register. */
+    static NftExpression constant(byte[] value) {
+        return of(
+                "immediate",
+                to -> to.be32(Nft.NFTA_IMMEDIATE_DREG, Nft.NFT_REG_1)
+                        .nestFlagged(Nft.NFTA_IMMEDIATE_DATA, data -> data.bytes(Nft.NFTA_DATA_VALUE, value)));
     }
 
     /** Loads octets of the packet into the register. */
@@ -177,6 +185,34 @@ public record NftExpression(String name, ByteBuffer attributes) {
 
     static NftExpression masquerade() {
         return of("masq", to -> {});
+    }
+
+    /** Translates the source of the packet's connection to the address in the register. */
+    static NftExpression sourceNat(NftFamily family) {
+        return of(
+                "nat",
+                to -> to.be32(Nft.NFTA_NAT_TYPE, Nft.NFT_NAT_SNAT)
+                        .be32(Nft.NFTA_NAT_FAMILY, family.number())
+                        .be32(Nft.NFTA_NAT_REG_ADDR_MIN, Nft.NFT_REG_1));
+    }
+
+    static NftExpression notrack() {
+        return of("notrack", to -> {});
+    }
+
+    /** Adds the key in this and the following registers to a set, or restarts the timeout of its element. */
+    static NftExpression renew(String set) {
+        return of(
+                "dynset",
+                to -> to.string(Nft.NFTA_DYNSET_SET_NAME, set)
+                        .be32(Nft.NFTA_DYNSET_OP, Nft.NFT_DYNSET_OP_UPDATE)
+                        .be32(Nft.NFTA_DYNSET_SREG_KEY, Nft.NFT_REG_1));
+    }
+
+    /** Looks up a counter in a map by the register and those after it, and counts; the rule ends if there is none. */
+    static NftExpression counterFrom(String map) {
+        return of(
+                "objref", to -> to.be32(Nft.NFTA_OBJREF_SET_SREG, Nft.NFT_REG_1).string(Nft.NFTA_OBJREF_SET_NAME, map));
     }
 
     static NftExpression log(int group) {

@@ -2,6 +2,7 @@ package io.fastdp.netlink.nft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -78,6 +79,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         private static final int TCP_CHECKSUM = 16; // RFC 793
         private static final int PORT = 2; // RFC 793, 768: of the destination, and how long
         private static final int RTN_LOCAL = 2; // linux/rtnetlink.h
+        private static final byte PACKET_HOST = 0; // linux/if_packet.h
         /** Bits of NF_CT_STATE_BIT, linux/netfilter/nf_conntrack_common.h. */
         private static final int INVALID = 1;
 
@@ -207,6 +209,11 @@ public record NftRule(List<NftExpression> expressions, String comment) {
                     .add(NftExpression.and(bits.octets()), NftExpression.compare(!is, new byte[bits.length()]));
         }
 
+        /** Matches packets in which the bits of a field that the mask selects have this value. */
+        public Builder masked(PacketField field, FieldValue mask, FieldValue value) {
+            return load(field).add(NftExpression.and(mask.octets()), NftExpression.compare(true, value.octets()));
+        }
+
         /** Matches packets whose concatenated fields are in a set of this table, or those whose fields are not. */
         public Builder in(String set, boolean is, PacketField... fields) {
             return load(fields).add(is ? NftExpression.in(set) : NftExpression.notIn(set));
@@ -231,10 +238,42 @@ public record NftRule(List<NftExpression> expressions, String comment) {
 
         /** Sets bits of the packet's mark, or clears them; the others stay. */
         public Builder mark(int bits, boolean set) {
+            return markBits(bits, set ? bits : 0);
+        }
+
+        /** Replaces the bits of the packet's mark that the mask selects. */
+        public Builder markBits(int mask, int value) {
             return add(
                     NftExpression.meta(Nft.NFT_META_MARK),
-                    NftExpression.andThenXor(host(~bits), host(set ? bits : 0)),
-                    NftExpression.setMark());
+                    NftExpression.andThenXor(host(~mask), host(value & mask)),
+                    NftExpression.setMeta(Nft.NFT_META_MARK));
+        }
+
+        /** Readdresses a frame to this host. It is valid only in the prerouting hook of the family {@code bridge}. */
+        public Builder toHost(MacAddress bridge) {
+            return add(
+                    NftExpression.constant(new byte[] {PACKET_HOST}),
+                    NftExpression.setMeta(Nft.NFT_META_PKTTYPE),
+                    NftExpression.constant(FieldValue.mac(bridge).octets()),
+                    NftExpression.write(Nft.NFT_PAYLOAD_LL_HEADER, 0, MacAddress.BYTES, 0, false));
+        }
+
+        /** Exempts the packet from connection tracking. The chain must run before conntrack does. */
+        public Builder untracked() {
+            return add(NftExpression.notrack());
+        }
+
+        /**
+         * Adds the concatenated fields to a set that {@link TableChanges#addExpiringSet} made, or restarts the timeout
+         * of their element. The rule ends if the set is full.
+         */
+        public Builder renew(String set, PacketField... fields) {
+            return load(fields).add(NftExpression.renew(set));
+        }
+
+        /** Matches packets whose concatenated fields are in a map of counters, and counts each in its counter. */
+        public Builder countIn(String map, PacketField... fields) {
+            return load(fields).add(NftExpression.counterFrom(map));
         }
 
         /** Sets or clears bits of the IPv4 type of service; the other bits are unchanged. */
@@ -323,6 +362,15 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         /** Masquerades the connection behind an address of this host; valid only in a chain of type nat. */
         public NftRule masquerade() {
             return end(NftExpression.masquerade());
+        }
+
+        /**
+         * Binds the connection to its own source address, so that no later NAT rule translates it. It is valid only in
+         * a chain of type nat.
+         */
+        public NftRule keepSource(boolean ipv6) {
+            return load(ipv6 ? PacketField.IPV6_SOURCE : PacketField.IPV4_SOURCE)
+                    .end(NftExpression.sourceNat(ipv6 ? NftFamily.IP6 : NftFamily.IP));
         }
 
         /**

@@ -30,6 +30,10 @@ public final class PacketField {
     public static final PacketField PACKET_TYPE = meta(Nft.NFT_META_PKTTYPE, 1);
 
     public static final PacketField INCOMING_INDEX = meta(Nft.NFT_META_IIF, 4);
+
+    /** Two octets in host order, {@code ARPHRD_} of linux/if_arp.h: 1 = Ethernet. */
+    public static final PacketField INCOMING_TYPE = meta(Nft.NFT_META_IIFTYPE, 2);
+
     public static final PacketField OUTGOING_INDEX = meta(Nft.NFT_META_OIF, 4);
     public static final PacketField INCOMING_NAME = meta(Nft.NFT_META_IIFNAME, 16);
     public static final PacketField OUTGOING_NAME = meta(Nft.NFT_META_OIFNAME, 16);

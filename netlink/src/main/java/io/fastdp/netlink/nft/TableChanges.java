@@ -7,10 +7,13 @@ import io.fastdp.netlink.MessageFlags;
 import io.fastdp.netlink.NetfilterMessage;
 import io.fastdp.netlink.NetlinkMessage;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -143,13 +146,7 @@ public final class TableChanges {
         int flags = (set.ranges() ? Nft.NFT_SET_INTERVAL : 0)
                 | (set.hasRangesOfFields() ? Nft.NFT_SET_CONCAT : 0)
                 | (set.verdicts() ? Nft.NFT_SET_MAP : 0);
-        return change("add set " + set.name() + " to", Nft.NFT_MSG_NEWSET, to -> {
-            to.string(Nft.NFTA_SET_TABLE, table.name())
-                    .string(Nft.NFTA_SET_NAME, set.name())
-                    .be32(Nft.NFTA_SET_FLAGS, flags)
-                    .be32(Nft.NFTA_SET_KEY_TYPE, FieldType.numberOf(set.key()))
-                    .be32(Nft.NFTA_SET_KEY_LEN, set.keyLength())
-                    .be32(Nft.NFTA_SET_ID, SET_ID);
+        return addSet(set, flags, to -> {
             if (set.verdicts()) {
                 to.be32(Nft.NFTA_SET_DATA_TYPE, Nft.NFT_DATA_VERDICT);
             }
@@ -160,6 +157,37 @@ public final class TableChanges {
                                 Nft.NFTA_SET_DESC_CONCAT, fields -> set.key().forEach(field -> length(field, fields))));
             }
         });
+    }
+
+    /**
+     * Adds a set of single keys that rules fill with {@link NftRule.Builder#renew}.
+     *
+     * @param timeout how long an element stays after the last packet that renewed it
+     * @param size the largest number of elements
+     */
+    public NftChange addExpiringSet(NftSet set, Duration timeout, int size) {
+        return addSet(
+                set,
+                Nft.NFT_SET_TIMEOUT | Nft.NFT_SET_EVAL,
+                to -> to.be64(Nft.NFTA_SET_TIMEOUT, timeout.toMillis())
+                        .nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size)));
+    }
+
+    /** Adds a map from single keys to counters of the table, for {@link NftRule.Builder#countIn}. */
+    public NftChange addCounterMap(NftSet map) {
+        return addSet(map, Nft.NFT_SET_OBJECT, to -> to.be32(Nft.NFTA_SET_OBJ_TYPE, Nft.NFT_OBJECT_COUNTER));
+    }
+
+    private NftChange addSet(NftSet set, int flags, Consumer<AttributeWriter> more) {
+        return change(
+                "add set " + set.name() + " to",
+                Nft.NFT_MSG_NEWSET,
+                to -> more.accept(to.string(Nft.NFTA_SET_TABLE, table.name())
+                        .string(Nft.NFTA_SET_NAME, set.name())
+                        .be32(Nft.NFTA_SET_FLAGS, flags)
+                        .be32(Nft.NFTA_SET_KEY_TYPE, FieldType.numberOf(set.key()))
+                        .be32(Nft.NFTA_SET_KEY_LEN, set.keyLength())
+                        .be32(Nft.NFTA_SET_ID, SET_ID)));
     }
 
     private static void length(FieldType field, AttributeWriter fields) {
@@ -176,24 +204,40 @@ public final class TableChanges {
 
     /** Adds elements; an existing one with another verdict is an error. */
     public NftChange addElements(NftSet set, Collection<NftElement> elements) {
-        return elements("add", Nft.NFT_MSG_NEWSETELEM, set, elements);
+        return elements(
+                "add", Nft.NFT_MSG_NEWSETELEM, set, elements, (each, to) -> ElementCodec.write(set, each, true, to));
+    }
+
+    /** Adds elements to a map of counters. Each key maps to the name of an existing counter. */
+    public NftChange addCounterElements(NftSet map, Map<FieldValue, String> counters) {
+        return elements(
+                "add",
+                Nft.NFT_MSG_NEWSETELEM,
+                map,
+                counters.entrySet(),
+                (each, to) -> ElementCodec.writeCounter(each.getKey(), each.getValue(), to));
     }
 
     /** Deletes elements; their verdicts are ignored. */
     public NftChange deleteElements(NftSet set, Collection<NftElement> elements) {
-        return elements("delete", Nft.NFT_MSG_DELSETELEM, set, elements);
+        return elements(
+                "delete",
+                Nft.NFT_MSG_DELSETELEM,
+                set,
+                elements,
+                (each, to) -> ElementCodec.write(set, each, false, to));
     }
 
-    private NftChange elements(String what, int message, NftSet set, Collection<NftElement> elements) {
-        boolean adds = message == Nft.NFT_MSG_NEWSETELEM;
+    private <E> NftChange elements(
+            String what, int message, NftSet set, Collection<E> elements, BiConsumer<E, AttributeWriter> encoder) {
         List<NetlinkMessage> messages = new ArrayList<>();
-        Iterator<NftElement> rest = elements.iterator();
+        Iterator<E> rest = elements.iterator();
         while (rest.hasNext()) {
             messages.add(message(
                     message,
                     to -> ofSet(to, set.name()).nestFlagged(Nft.NFTA_SET_ELEM_LIST_ELEMENTS, list -> {
                         while (rest.hasNext() && list.length() < LIST_OCTETS) {
-                            ElementCodec.write(set, rest.next(), adds, list);
+                            encoder.accept(rest.next(), list);
                         }
                     })));
         }

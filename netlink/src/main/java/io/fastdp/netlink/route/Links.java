@@ -7,6 +7,7 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_GETLINK;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWLINK;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_SETLINK;
 
+import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
@@ -146,6 +147,18 @@ public final class Links {
                 RTM_NEWLINK,
                 payload -> Optional.of(BridgeOption.read(payload)));
         return get(query, LinkWriter.byIndex(bridge)).orElse(Map.of());
+    }
+
+    /** The mode of a bond, {@code BOND_MODE_*} of {@code linux/if_bonding.h}; empty for other links. */
+    public Optional<Integer> bondMode(LinkIndex bond) throws NetlinkException {
+        var query = new TableSocket.Query<>(
+                "get mode of bond " + bond,
+                RTM_GETLINK,
+                RTM_NEWLINK,
+                payload -> LinkReader.kindData(payload, "bond")
+                        .filter(data -> data.seek(Rtnetlink.IFLA_BOND_MODE))
+                        .map(AttributeReader::u8));
+        return get(query, LinkWriter.byIndex(bond));
     }
 
     /** Changes a Linux bridge; options that are not named keep their value. */

@@ -6,6 +6,7 @@ import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -17,21 +18,37 @@ final class RouteCodec {
     /** {@code rtnh_len}, {@code rtnh_flags}, {@code rtnh_hops} and {@code rtnh_ifindex}. */
     private static final int RTNH_IFINDEX = 4;
 
+    private static final int RTNEXTHOP = 8;
+    private static final int RTNH_F_ONLINK = 4;
     private static final int RT_TABLE_COMPAT = 252;
     private static final int MAX_TABLE_BYTE = 255;
 
     private RouteCodec() {}
 
     static AttributeWriter write(Route route) {
-        return body(route, route.protocol(), route.scope());
+        return body(route, route.protocol(), route.scope(), 0);
+    }
+
+    /** A route whose gateway the kernel takes to be on the route's link, without a route that says so. */
+    static AttributeWriter writeOnLink(Route route) {
+        return body(route, route.protocol(), route.scope(), RTNH_F_ONLINK);
+    }
+
+    /** A route with one {@code rtnexthop} without a gateway for each link. */
+    static AttributeWriter writeMultipath(Route route, Collection<LinkIndex> links) {
+        return write(route)
+                .nest(
+                        RTA_MULTIPATH,
+                        hops -> links.forEach(
+                                link -> hops.putU16(RTNEXTHOP).putU8(0).putU8(0).putU32(link.value())));
     }
 
     /** Deletes the route whatever its protocol and scope: the other properties identify it. */
     static AttributeWriter delete(Route route) {
-        return body(route, 0, Route.Scope.NOWHERE);
+        return body(route, 0, Route.Scope.NOWHERE, 0);
     }
 
-    private static AttributeWriter body(Route route, int protocol, Route.Scope scope) {
+    private static AttributeWriter body(Route route, int protocol, Route.Scope scope, int flags) {
         IpPrefix to = route.destination();
         AttributeWriter body = new AttributeWriter()
                 .putU8(AddressCodec.family(to.address()))
@@ -42,7 +59,7 @@ final class RouteCodec {
                 .putU8(protocol)
                 .putU8(scope.number())
                 .putU8(RTN_UNICAST)
-                .putU32(0);
+                .putU32(flags);
         if (to.length() > 0) {
             body.ip(RTA_DST, to.network());
         }
@@ -72,6 +89,24 @@ final class RouteCodec {
                 .ip(Rtnetlink.FRA_SRC, from.network())
                 .u32(Rtnetlink.FRA_PRIORITY, priority)
                 .u32(Rtnetlink.FRA_TABLE, table);
+    }
+
+    static AttributeWriter markRule(MarkRule rule) {
+        AttributeWriter body = new AttributeWriter()
+                .putU8(rule.ipv6() ? AF_INET6 : AF_INET)
+                .putU8(0)
+                .putU8(0)
+                .putU8(0)
+                .putU16(0)
+                .putU8(0)
+                .putU8(RoutingRule.Action.TABLE.number())
+                .putU32(0)
+                .u32(Rtnetlink.FRA_PRIORITY, rule.priority())
+                .u32(Rtnetlink.FRA_FWMARK, rule.mark())
+                .u32(Rtnetlink.FRA_FWMASK, rule.mask())
+                .u32(Rtnetlink.FRA_TABLE, rule.table())
+                .u8(Rtnetlink.FRA_PROTOCOL, rule.protocol());
+        return rule.incoming().isEmpty() ? body : body.string(Rtnetlink.FRA_IIFNAME, rule.incoming());
     }
 
     static AttributeWriter list(int family) {

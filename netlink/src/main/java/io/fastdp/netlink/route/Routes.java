@@ -12,8 +12,10 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWRULE;
 
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.TableSocket;
 import java.net.InetAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -82,6 +84,60 @@ public final class Routes {
         return socket.executeUnless(Errno.ESRCH, operation, RTM_DELROUTE, 0, RouteCodec.delete(route));
     }
 
+    /** The unicast routes of one table, for one IP version. A route with several next hops has no link. */
+    public List<Route> inTable(int table, boolean ipv6) throws NetlinkException {
+        var query =
+                new TableSocket.Query<>("list routing table " + table, RTM_GETROUTE, RTM_NEWROUTE, RouteCodec::read);
+        try {
+            // Kernels before 4.20 ignore the filter.
+            return socket
+                    .dump(
+                            query,
+                            RouteCodec.list(ipv6 ? Rtnetlink.AF_INET6 : AF_INET).u32(Rtnetlink.RTA_TABLE, table))
+                    .stream()
+                    .filter(route ->
+                            route.table() == table && route.destination().isIpv6() == ipv6)
+                    .toList();
+        } catch (NetlinkException e) {
+            if (e.is(Errno.ENOENT)) {
+                return List.of(); // the table has never had a route
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Adds or replaces many routes, each with a link and a gateway. The kernel takes the gateway to be on that link,
+     * whatever the other routes say ({@code onlink}). All are tried.
+     */
+    public void replaceAllOnLink(Collection<Route> routes) throws NetlinkException {
+        socket.batch(
+                "replace " + routes.size() + " routes",
+                routes.stream()
+                        .map(route -> NetlinkMessage.request(
+                                RTM_NEWROUTE,
+                                NLM_F_CREATE | NLM_F_REPLACE,
+                                RouteCodec.writeOnLink(route).toByteBuffer()))
+                        .toList());
+    }
+
+    /** Adds or replaces an IPv4 route, which has no link of its own, with one next hop for each of these links. */
+    public void replaceMultipath(Route route, Collection<LinkIndex> links) throws NetlinkException {
+        String operation = "replace route to " + route.destination();
+        socket.execute(operation, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, RouteCodec.writeMultipath(route, links));
+    }
+
+    /** Deletes many routes; absent ones do not matter. */
+    public void deleteAll(Collection<Route> routes) throws NetlinkException {
+        socket.batch(
+                "delete " + routes.size() + " routes",
+                routes.stream()
+                        .map(route -> NetlinkMessage.request(
+                                RTM_DELROUTE, 0, RouteCodec.delete(route).toByteBuffer()))
+                        .toList(),
+                Errno.ESRCH);
+    }
+
     /** How the kernel would reach the address now; empty if it cannot. */
     public Optional<RoutePath> routeTo(InetAddress destination) throws NetlinkException {
         try {
@@ -143,7 +199,24 @@ public final class Routes {
                 RouteCodec.sourceRule(priority, from, table));
     }
 
-    /** Deletes such a rule; returns whether it existed. */
+    /**
+     * Adds a rule that looks up marked packets in a table.
+     *
+     * @return false if the rule exists
+     */
+    public boolean add(MarkRule rule) throws NetlinkException {
+        String operation = "add routing rule " + rule.priority();
+        return socket.executeUnless(
+                Errno.EEXIST, operation, RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL, RouteCodec.markRule(rule));
+    }
+
+    /** Deletes a rule for marked packets; returns whether it existed. */
+    public boolean delete(MarkRule rule) throws NetlinkException {
+        String operation = "delete routing rule " + rule.priority();
+        return socket.executeUnless(Errno.ENOENT, operation, RTM_DELRULE, 0, RouteCodec.markRule(rule));
+    }
+
+    /** Deletes a rule that {@link #addSourceRule} has added; returns whether it existed. */
     public boolean deleteSourceRule(int priority, IpPrefix from, int table) throws NetlinkException {
         return socket.executeUnless(
                 Errno.ENOENT,

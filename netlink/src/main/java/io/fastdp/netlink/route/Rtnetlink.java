@@ -66,6 +66,8 @@ final class Rtnetlink {
     static final int IFA_FLAGS = 8;
     static final int IFA_TARGET_NETNSID = 10;
 
+    static final int IFLA_BOND_MODE = 1;
+
     static final int RTA_DST = 1;
     static final int RTA_SRC = 2;
     static final int RTA_IIF = 3;

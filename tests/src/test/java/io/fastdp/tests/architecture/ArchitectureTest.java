@@ -133,6 +133,7 @@ class ArchitectureTest {
                 "io.fastdp.sleeve.path..",
                 "io.fastdp.kubernetes.peers..",
                 "io.fastdp.policy",
+                "io.fastdp.direct.path..",
                 "io.fastdp.policy.model..",
                 "io.fastdp.policy.table.."
             })

@@ -1,0 +1,222 @@
+package io.fastdp.direct;
+
+import com.google.common.collect.Sets;
+import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.direct.kernel.DirectKernel;
+import io.fastdp.direct.kernel.TrafficCounts;
+import io.fastdp.direct.path.Agreement;
+import io.fastdp.direct.path.DestinationPlanner;
+import io.fastdp.direct.path.DirectPaths;
+import io.fastdp.direct.path.PathId;
+import io.fastdp.direct.path.Probe;
+import io.fastdp.direct.path.TunnelReason;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs direct routing from one installation of its kernel state until that state must be installed anew. Each tick
+ * feeds the agent's state to the protocol and the planner, programs the kernel, and then sends probes. Probes renew the
+ * kernel's lease, so none is sent unless the kernel has accepted all changes. Not thread-safe.
+ */
+final class DirectSession {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectSession.class);
+
+    /** The ticks between two readings of the counters, which show the paths in use. */
+    private static final int TICKS_PER_READING = 2;
+
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(10);
+    /** How long the routes of an earlier agent stay while its peers reconnect. */
+    private static final Duration ADOPTION_PERIOD = Duration.ofSeconds(30);
+
+    /** More than 500 peers send in one tick. The rest is a flood, which must not occupy a CPU. */
+    private static final int MAX_FRAMES_PER_TICK = 4096;
+
+    /** The source port changes now and then, so that probes meet the current NAT and firewall rules as new flows. */
+    private static final int FIRST_SOURCE_PORT = 49152;
+
+    private static final int SOURCE_PORTS = 32;
+
+    private final DirectRoutingHost host;
+    private final OfferChannel offers;
+    private final NeighbourFinder neighbours;
+    private final DirectKernel kernel;
+    private final DirectPaths paths;
+    private final DestinationPlanner planner;
+    private final Totals totals;
+    private final Supplier<Duration> clock;
+    private final Duration started;
+
+    private TrafficCounts traffic = TrafficCounts.NONE;
+    private Set<PathId> direct = Set.of();
+    private Duration nextAudit;
+    private long ticks;
+
+    /** The counters that outlast a session. */
+    static final class Totals {
+        private long fallbacks;
+        private TrafficCounts.Count sent = TrafficCounts.Count.ZERO;
+        private TrafficCounts latest = TrafficCounts.NONE;
+
+        /** The status while no session runs. */
+        DirectRoutingStatus unavailable(TunnelReason reason, Optional<String> error) {
+            return new DirectRoutingStatus(
+                    Optional.of(reason),
+                    error,
+                    Optional.empty(),
+                    List.of(),
+                    0,
+                    fallbacks,
+                    latest.refused(),
+                    sent,
+                    latest.received());
+        }
+    }
+
+    DirectSession(
+            DirectRoutingHost host,
+            OfferChannel offers,
+            NeighbourFinder neighbours,
+            DirectKernel kernel,
+            DirectPaths paths,
+            DestinationPlanner planner,
+            Totals totals,
+            Supplier<Duration> clock) {
+        this.host = host;
+        this.offers = offers;
+        this.neighbours = neighbours;
+        this.kernel = kernel;
+        this.paths = paths;
+        this.planner = planner;
+        this.totals = totals;
+        this.clock = clock;
+        this.started = clock.get();
+        this.nextAudit = started.plus(AUDIT_INTERVAL);
+    }
+
+    /** Does the work of one tick. Returns false if the kernel's state no longer fits, and must be installed anew. */
+    boolean tick() throws IOException {
+        Duration now = clock.get();
+        List<PathId> lost = paths.expire(now);
+        boolean audits = !lost.isEmpty() || now.compareTo(nextAudit) >= 0;
+        if (audits) {
+            neighbours.forgetSegments();
+        }
+        ForwardingState state = host.state();
+        paths.connected(neighbours.find(state, kernel.segments()));
+        offers.drain(paths::offered);
+        program(state, lost);
+        boolean reads = ++ticks % TICKS_PER_READING == 0;
+        if ((reads || audits) && !kernel.hasValidRules()) {
+            return false;
+        }
+        if (reads) {
+            readTraffic(now);
+        }
+        if (audits) {
+            nextAudit = now.plus(AUDIT_INTERVAL);
+            if (!kernel.audit(now.minus(started).compareTo(ADOPTION_PERIOD) >= 0)) {
+                return false;
+            }
+        }
+        paths.offers(now).forEach(offers::send);
+        for (Probe probe : paths.probes(now)) {
+            send(probe);
+        }
+        return true;
+    }
+
+    private void program(ForwardingState state, List<PathId> lost) throws IOException {
+        Map<PathId, Agreement> agreed = paths.agreed();
+        Set<PathId> before = direct;
+        direct = paths.direct();
+        kernel.update(
+                agreed, planner.update(state.endpoints(), host.ring(), agreed.keySet(), direct), planner.routes());
+        kernel.setContainers(host.containers());
+        totals.fallbacks += lost.size();
+        lost.forEach(path -> LOG.warn(
+                "Direct routing to {} has fallen back to the tunnel, because probes get no reply",
+                describe(path, state)));
+        for (PathId path : Sets.difference(direct, before)) {
+            Optional.ofNullable(agreed.get(path))
+                    .ifPresent(agreement -> LOG.info(
+                            "Routing directly to {} over {}",
+                            describe(path, state),
+                            agreement.segment().name()));
+        }
+    }
+
+    private static String describe(PathId path, ForwardingState state) {
+        String peer = state.links()
+                .to(path.peer())
+                .map(each -> each.peer().toString())
+                .orElse(path.peer().toString());
+        return path.ipv6() ? peer + " (IPv6)" : peer;
+    }
+
+    private void readTraffic(Duration now) throws IOException {
+        TrafficCounts before = traffic;
+        traffic = kernel.traffic();
+        totals.latest = traffic;
+        traffic.sent().forEach((path, count) -> {
+            TrafficCounts.Count added = count.since(before.sentOn(path));
+            if (added.packets() > 0) {
+                totals.sent = totals.sent.plus(added);
+                paths.used(path, now);
+            }
+        });
+    }
+
+    /** Answers probes and records replies until the next tick is due. */
+    void receiveUntil(Duration end) throws IOException, InterruptedException {
+        int frames = 0;
+        while (frames < MAX_FRAMES_PER_TICK) {
+            Duration left = end.minus(clock.get());
+            // Frames that wait are read even if the tick is late, or their paths would seem to have failed.
+            List<Optional<Probe>> batch = kernel.port().receive(left.isNegative() ? Duration.ZERO : left);
+            if (batch.isEmpty() && left.toMillis() <= 0) {
+                return;
+            }
+            frames += Math.max(1, batch.size());
+            for (Optional<Probe> probe : batch) {
+                Optional<Probe> reply = probe.flatMap(paths::received);
+                if (reply.isPresent()) {
+                    send(reply.get());
+                }
+            }
+        }
+        Thread.sleep(Math.max(0, end.minus(clock.get()).toMillis()));
+    }
+
+    private void send(Probe probe) throws IOException {
+        kernel.send(probe, FIRST_SOURCE_PORT + (int) (clock.get().dividedBy(AUDIT_INTERVAL) % SOURCE_PORTS));
+    }
+
+    DirectRoutingStatus status() {
+        List<DirectRoutingStatus.Path> all = paths.states().stream()
+                .map(each -> new DirectRoutingStatus.Path(
+                        each.id().peer(),
+                        each.id().ipv6(),
+                        each.link(),
+                        each.tunnelled(),
+                        traffic.sentOn(each.id()).packets(),
+                        traffic.sentOn(each.id()).bytes()))
+                .toList();
+        return new DirectRoutingStatus(
+                Optional.empty(),
+                Optional.empty(),
+                host.probeAddress(),
+                all,
+                kernel.routeCount(),
+                totals.fallbacks,
+                totals.latest.refused(),
+                totals.sent,
+                totals.latest.received());
+    }
+}

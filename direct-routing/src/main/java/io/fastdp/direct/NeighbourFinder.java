@@ -1,0 +1,57 @@
+package io.fastdp.direct;
+
+import io.fastdp.controller.config.MeshOptions;
+import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.path.NeighbourConnection;
+import io.fastdp.direct.kernel.SegmentLookup;
+import io.fastdp.direct.path.DirectPaths.Neighbour;
+import io.fastdp.direct.path.Segment;
+import io.fastdp.mesh.peer.PeerName;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Derives from the forwarding state which peers are connected, whether their connections are encrypted, and on which
+ * segments they are. It remembers the segments until it is told to look them up again. Not thread-safe.
+ */
+final class NeighbourFinder {
+    private final MeshOptions mesh;
+    private final Map<InetAddress, Optional<Segment>> segments = new HashMap<>();
+
+    NeighbourFinder(MeshOptions mesh) {
+        this.mesh = mesh;
+    }
+
+    void forgetSegments() {
+        segments.clear();
+    }
+
+    Map<PeerName, Neighbour> find(ForwardingState state, SegmentLookup lookup) throws IOException {
+        Map<PeerName, Neighbour> found = new HashMap<>();
+        for (NeighbourConnection connection : state.links().connections().values()) {
+            PeerName peer = connection.peer().name();
+            if (connection.confirmed() || connection.carrier() != NeighbourConnection.Carrier.NONE) {
+                InetAddress address = connection.link().remote();
+                Optional<Segment> segment = segments.get(address);
+                if (segment == null) {
+                    segment = lookup.segmentOf(address);
+                    segments.put(address, segment);
+                }
+                boolean encrypted = connection.isEncrypted() || !mayBeCleartext(address);
+                // While one connection replaces another, the newer one counts.
+                found.merge(
+                        peer,
+                        new Neighbour(connection.connection(), encrypted, segment),
+                        (one, other) -> one.connection() > other.connection() ? one : other);
+            }
+        }
+        return found;
+    }
+
+    private boolean mayBeCleartext(InetAddress peer) {
+        return mesh.password().isEmpty() || mesh.trustedSubnets().stream().anyMatch(subnet -> subnet.contains(peer));
+    }
+}

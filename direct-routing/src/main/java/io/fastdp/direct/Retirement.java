@@ -1,0 +1,71 @@
+package io.fastdp.direct;
+
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.direct.kernel.DirectKernel;
+import io.fastdp.direct.path.DirectPaths;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the kernel state of direct routing after the agent was restarted without the flag. The node stops sending at
+ * once, but goes on receiving for as long as a peer may still send. Thread-safe.
+ */
+final class Retirement implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(Retirement.class);
+
+    private final NetlinkKernel kernel;
+    private final DirectRoutingHost host;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    private Retirement(NetlinkKernel kernel, DirectRoutingHost host) {
+        this.kernel = kernel;
+        this.host = host;
+    }
+
+    /** Returns empty if no earlier agent has left anything. */
+    static Optional<Closeable> start(NetlinkKernel kernel, DirectRoutingHost host) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
+            if (!DirectKernel.isInstalled(route)) {
+                return Optional.empty();
+            }
+            DirectKernel.stopSending(kernel);
+        } catch (IOException e) {
+            // What cannot be read may exist, so it is removed all the same.
+            LOG.warn("Unable to look for the state of direct routing, or to stop it: {}", e.getMessage());
+        }
+        Retirement retirement = new Retirement(kernel, host);
+        host.receiving(true);
+        Threads.start(DirectRouting.THREAD, retirement::run);
+        return Optional.of(retirement);
+    }
+
+    private void run() {
+        try {
+            while (!closed.await(DirectPaths.ACCEPT_LEASE.toMillis(), TimeUnit.MILLISECONDS)) {
+                try {
+                    DirectKernel.remove(kernel);
+                    host.receiving(false);
+                    LOG.info("Removed the rules and routes of direct routing, which is now off");
+                    return;
+                } catch (IOException e) {
+                    LOG.warn("Unable to remove the rules and routes of direct routing; retrying: {}", e.getMessage());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Cancels the removal, which the next agent then starts again. */
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

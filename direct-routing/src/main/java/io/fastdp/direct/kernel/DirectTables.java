@@ -1,0 +1,305 @@
+package io.fastdp.direct.kernel;
+
+import com.google.common.collect.Sets;
+import io.fastdp.direct.path.Agreement;
+import io.fastdp.direct.path.DestinationPlanner.Receiver;
+import io.fastdp.direct.path.PathId;
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftCounter;
+import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.RefusedChangeException;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.route.LinkIndex;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Installs the nftables tables of direct routing ({@link BridgeTable}, {@link HostTable}), and keeps their sets up to
+ * date. It commits nothing while nothing changes, because every commit makes other programs read their tables again.
+ * After an exception, the caller must install the tables anew. Not thread-safe.
+ */
+final class DirectTables {
+    private static final List<NftFamily> FAMILIES = List.of(NftFamily.BRIDGE, NftFamily.IP, NftFamily.IP6);
+
+    /** An address of a local container, and the bridge port from which it may send. */
+    record Sender(LinkIndex port, InetAddress address) {}
+
+    private record SetId(NftFamily family, NftSet set) {}
+
+    private final NftNetlink nft;
+    private final List<IpVersion> versions;
+    private final List<TableLayout> layouts = new ArrayList<>();
+    private final Map<SetId, Set<FieldValue>> elements = new HashMap<>();
+    private Map<String, PathId> counters = Map.of();
+    private int checkedGeneration;
+
+    private DirectTables(NftNetlink nft, NodeSettings node) {
+        this.nft = nft;
+        this.versions =
+                node.networks().stream().map(NodeSettings.Network::version).toList();
+        layouts.add(BridgeTable.layout(node));
+        node.networks().forEach(network -> layouts.add(HostTable.layout(node, network)));
+    }
+
+    /** Installs the tables. Nothing is sent directly afterwards, but peers that were accepted before still are. */
+    static DirectTables install(NftNetlink nft, NodeSettings node) throws NetlinkException {
+        DirectTables tables = new DirectTables(nft, node);
+        try {
+            tables.rewrite();
+        } catch (RefusedChangeException e) {
+            // Another release or program may have left sets of the same names and other types.
+            remove(nft);
+            tables.rewrite();
+        }
+        return tables;
+    }
+
+    private void rewrite() throws NetlinkException {
+        List<NftChange> changes = new ArrayList<>();
+        for (TableLayout layout : layouts) {
+            changes.addAll(layout.install(nft.chains(TableLayout.name(layout.family()))));
+        }
+        for (IpVersion version : IpVersion.values()) {
+            changes.add(BridgeTable.TABLE.flushSet(BridgeTable.senders(version).name()));
+            changes.add(
+                    BridgeTable.TABLE.flushSet(BridgeTable.receivers(version).name()));
+        }
+        for (IpVersion version : versions) {
+            TableChanges table = TableLayout.changes(version.family());
+            changes.add(table.flushSet(HostTable.PEERS.name()));
+            changes.add(table.flushSet(HostTable.receivers(version).name()));
+        }
+        for (TableLayout layout : layouts) {
+            for (NftCounter counter : nft.counters(TableLayout.name(layout.family()))) {
+                if (!Set.of(HostTable.RECEIVED, HostTable.REFUSED).contains(counter.name())) {
+                    changes.add(TableLayout.changes(layout.family()).deleteCounter(counter.name()));
+                }
+            }
+        }
+        nft.commit(changes);
+    }
+
+    /** Whether the tables are as this object has written them, apart from the receivers, whose loss is harmless. */
+    boolean isIntact() throws NetlinkException {
+        int generation = nft.generation();
+        if (generation == checkedGeneration) {
+            return true;
+        }
+        for (TableLayout layout : layouts) {
+            if (!layout.matches(nft.rules(TableLayout.name(layout.family())))) {
+                return false;
+            }
+        }
+        for (Map.Entry<SetId, Set<FieldValue>> set : elements.entrySet()) {
+            if (!read(nft, set.getKey().family(), set.getKey().set()).equals(set.getValue())) {
+                return false;
+            }
+        }
+        checkedGeneration = generation;
+        return true;
+    }
+
+    void setSenders(Collection<Sender> senders) throws NetlinkException {
+        List<NftChange> changes = new ArrayList<>();
+        for (IpVersion version : versions) {
+            replace(
+                    new SetId(NftFamily.BRIDGE, BridgeTable.senders(version)),
+                    senders.stream()
+                            .filter(each -> IpVersion.of(each.address()) == version)
+                            .map(each -> FieldValue.joined(
+                                    FieldValue.u32(each.port().value()), FieldValue.address(each.address())))
+                            .collect(Collectors.toSet()),
+                    changes);
+        }
+        nft.commit(changes);
+    }
+
+    /** Sets the peers whose probes are accepted, and gives each path a counter. Ended paths must have no receivers. */
+    void setAgreed(Map<PathId, Agreement> agreed) throws NetlinkException {
+        List<NftChange> changes = new ArrayList<>();
+        for (IpVersion version : versions) {
+            List<Agreement> all = agreed.values().stream()
+                    .filter(each -> IpVersion.of(each.probeAddress()) == version)
+                    .toList();
+            replace(
+                    new SetId(version.family(), HostTable.PEERS),
+                    all.stream()
+                            .map(each -> key(each.segment().link(), each.mac()))
+                            .collect(Collectors.toSet()),
+                    changes);
+            changes.add(TableLayout.changes(version.family())
+                    .addElements(
+                            HostTable.LINKS,
+                            all.stream()
+                                    .map(Agreement::segment)
+                                    .distinct()
+                                    .map(each -> NftElement.of(key(each.link(), each.mac())))
+                                    .toList()));
+        }
+        Map<String, PathId> wanted =
+                agreed.keySet().stream().collect(Collectors.toMap(DirectTables::counter, Function.identity()));
+        Map<String, PathId> before = counters;
+        wanted.forEach((name, path) -> tablesOf(path).stream()
+                .filter(table -> !before.containsKey(name))
+                .forEach(table -> changes.add(table.addCounter(name))));
+        before.forEach((name, path) -> tablesOf(path).stream()
+                .filter(table -> !wanted.containsKey(name))
+                .forEach(table -> changes.add(table.deleteCounter(name))));
+        counters = wanted;
+        nft.commit(changes);
+    }
+
+    private static List<TableChanges> tablesOf(PathId path) {
+        return List.of(
+                BridgeTable.TABLE, TableLayout.changes(IpVersion.of(path.ipv6()).family()));
+    }
+
+    private static String counter(PathId path) {
+        return "to" + IpVersion.of(path.ipv6()).suffix() + "-"
+                + path.peer().toString().replace(":", "");
+    }
+
+    private static FieldValue key(LinkIndex link, MacAddress mac) {
+        return FieldValue.joined(FieldValue.u32(link.value()), FieldValue.mac(mac));
+    }
+
+    private void replace(SetId id, Set<FieldValue> wanted, List<NftChange> changes) {
+        Set<FieldValue> installed = elements.getOrDefault(id, Set.of());
+        TableChanges table = TableLayout.changes(id.family());
+        changes.add(table.deleteElements(id.set(), elements(Sets.difference(installed, wanted))));
+        changes.add(table.addElements(id.set(), elements(Sets.difference(wanted, installed))));
+        elements.put(id, wanted);
+    }
+
+    private static List<NftElement> elements(Collection<FieldValue> keys) {
+        return keys.stream().map(NftElement::of).toList();
+    }
+
+    /** Adds containers to which packets are diverted, or removes them. */
+    void changeReceivers(List<Receiver> receivers, boolean add) throws NetlinkException {
+        List<NftChange> changes = new ArrayList<>();
+        for (IpVersion version : versions) {
+            Map<FieldValue, String> frames = new HashMap<>();
+            Map<FieldValue, String> packets = new HashMap<>();
+            for (Receiver each : receivers) {
+                if (IpVersion.of(each.address()) == version) {
+                    String counter = counter(each.path());
+                    frames.put(
+                            FieldValue.joined(FieldValue.mac(each.mac()), FieldValue.address(each.address())), counter);
+                    packets.put(FieldValue.address(each.address()), counter);
+                }
+            }
+            changes.add(change(BridgeTable.TABLE, BridgeTable.receivers(version), frames, add));
+            changes.add(change(TableLayout.changes(version.family()), HostTable.receivers(version), packets, add));
+        }
+        nft.commit(changes);
+    }
+
+    private static NftChange change(TableChanges table, NftSet map, Map<FieldValue, String> keys, boolean add) {
+        return add ? table.addCounterElements(map, keys) : table.deleteElements(map, elements(keys.keySet()));
+    }
+
+    TrafficCounts traffic() throws NetlinkException {
+        Map<PathId, TrafficCounts.Count> sent = new HashMap<>();
+        TrafficCounts.Count received = TrafficCounts.Count.ZERO;
+        long refused = 0;
+        for (TableLayout layout : layouts) {
+            for (NftCounter counter : nft.counters(TableLayout.name(layout.family()))) {
+                TrafficCounts.Count count = new TrafficCounts.Count(counter.packets(), counter.octets());
+                PathId path = counters.get(counter.name());
+                if (path != null) {
+                    sent.merge(path, count, TrafficCounts.Count::plus);
+                } else if (counter.name().equals(HostTable.RECEIVED)) {
+                    received = received.plus(count);
+                } else if (counter.name().equals(HostTable.REFUSED)) {
+                    refused += count.packets();
+                }
+            }
+        }
+        return new TrafficCounts(sent, received, refused);
+    }
+
+    /** The interfaces on which IPv4 packets of peers may still arrive, whether or not those peers are agreed now. */
+    Set<LinkIndex> acceptingLinks() throws NetlinkException {
+        return links(read(nft, NftFamily.IP, HostTable.ACCEPTED));
+    }
+
+    /** Records that the agent turns on {@code src_valid_mark} for these interfaces. */
+    void recordValidMark(Set<LinkIndex> links) throws NetlinkException {
+        if (!validMarkLinks(nft).containsAll(links)) {
+            nft.commit(List.of(TableLayout.changes(NftFamily.IP)
+                    .addElements(
+                            HostTable.VALID_MARK,
+                            links.stream()
+                                    .map(link -> NftElement.of(
+                                            FieldValue.joined(FieldValue.u32(link.value()), FieldValue.u32(0))))
+                                    .toList())));
+        }
+    }
+
+    /** The interfaces on which this or an earlier agent has turned on {@code src_valid_mark}. */
+    static Set<LinkIndex> validMarkLinks(NftNetlink nft) throws NetlinkException {
+        return links(read(nft, NftFamily.IP, HostTable.VALID_MARK));
+    }
+
+    private static Set<FieldValue> read(NftNetlink nft, NftFamily family, NftSet set) throws NetlinkException {
+        return nft.elements(TableLayout.name(family), set).stream()
+                .map(NftElement::first)
+                .collect(Collectors.toSet());
+    }
+
+    /** The interfaces with which these keys begin. */
+    private static Set<LinkIndex> links(Set<FieldValue> keys) {
+        Set<LinkIndex> links = new HashSet<>();
+        keys.forEach(key -> links.add(new LinkIndex(
+                ByteBuffer.wrap(key.octets()).order(ByteOrder.nativeOrder()).getInt())));
+        return links;
+    }
+
+    /** Makes all packets take the tunnel at once, instead of at the end of the lease. */
+    static void stopSending(NftNetlink nft) throws NetlinkException {
+        try {
+            nft.commit(List.of(
+                    BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.V4).name()),
+                    BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.V6).name())));
+        } catch (NetlinkException e) {
+            if (!isAbsent(e)) {
+                throw e;
+            }
+        }
+    }
+
+    static void remove(NftNetlink nft) throws NetlinkException {
+        for (NftFamily family : FAMILIES) {
+            try {
+                nft.commit(List.of(TableLayout.changes(family).deleteTable()));
+            } catch (NetlinkException e) {
+                if (!isAbsent(e)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Whether an error means that the table does not exist, or that the kernel cannot have such a table. */
+    static boolean isAbsent(NetlinkException error) {
+        return error.is(Errno.ENOENT, Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EPROTONOSUPPORT, Errno.EINVAL);
+    }
+}

@@ -1,0 +1,265 @@
+package io.fastdp.direct.path;
+
+import io.fastdp.base.retry.Backoff;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.route.IpPrefix;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The protocol of direct routing, for all peers of one node. Two agents first exchange {@linkplain Offer offers}, and
+ * then each sends {@linkplain Probe probes} to decide whether it may send directly. An agreement ends with the mesh
+ * connection on which it was made. The caller sends the messages that the methods return. Not thread-safe.
+ */
+public final class DirectPaths {
+    /** How often the caller must call {@link #probes}, and so how often a path in use is probed. */
+    public static final Duration TICK = Duration.ofMillis(250);
+
+    /** How long the kernel sends directly after the agent's last probe to any peer. */
+    public static final Duration SEND_LEASE = Duration.ofSeconds(5);
+
+    /**
+     * How long the kernel accepts a peer's packets after that peer's last probe. The peer notices a failure at its next
+     * probe, within 11 s. If its agent dies just then, its kernel goes on for {@link #SEND_LEASE}.
+     */
+    public static final Duration ACCEPT_LEASE = Duration.ofSeconds(30);
+
+    private static final Duration RENEWAL = Duration.ofSeconds(2);
+    private static final Backoff OFFERS = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(2));
+
+    /**
+     * A peer with a mesh connection.
+     *
+     * @param connection identifies the connection within this agent
+     * @param segment the interface on the peer's segment, if there is one
+     */
+    public record Neighbour(long connection, boolean encrypted, Optional<Segment> segment) {
+        private Optional<Segment> usableSegment() {
+            return encrypted ? Optional.empty() : segment;
+        }
+    }
+
+    /** The state of one path. */
+    public record State(PathId id, Optional<String> link, Optional<TunnelReason> tunnelled) {}
+
+    private static final class Peer {
+        private final Neighbour neighbour;
+        private Optional<Offer> offer = Optional.empty();
+        private int offersSent;
+        private Duration nextOffer = Duration.ZERO;
+
+        Peer(Neighbour neighbour) {
+            this.neighbour = neighbour;
+        }
+    }
+
+    private record Path(Agreement agreement, long token, PathMonitor monitor) {}
+
+    private final ContainerRanges ranges;
+    private final List<Boolean> versions;
+    private final Inet4Address probeAddress;
+    private final long token;
+    private final Map<PeerName, Peer> peers = new TreeMap<>();
+    private final Map<PathId, Path> paths = new HashMap<>();
+    private final Map<InetAddress, PathId> byProbeAddress = new HashMap<>();
+    private final Set<PeerName> owedReplies = new HashSet<>();
+    /** The time of the last probe, by IP version. */
+    private final Map<Boolean, Duration> renewed = new HashMap<>();
+
+    /** @param token a random number for this node's offers */
+    public DirectPaths(ContainerRanges ranges, Inet4Address probeAddress, long token) {
+        this.ranges = ranges;
+        this.versions = ranges.prefixes().stream().map(IpPrefix::isIpv6).toList();
+        this.probeAddress = probeAddress;
+        this.token = token;
+    }
+
+    /** Replaces the connected peers. A peer whose connection or segment has changed must agree again. */
+    public void connected(Map<PeerName, Neighbour> neighbours) {
+        for (PeerName name : List.copyOf(peers.keySet())) {
+            Peer peer = peers.get(name);
+            if (peer != null && !peer.neighbour.equals(neighbours.get(name))) {
+                peers.remove(name);
+                endPaths(name);
+            }
+        }
+        neighbours.forEach((name, neighbour) -> peers.computeIfAbsent(name, key -> new Peer(neighbour)));
+    }
+
+    private void endPaths(PeerName peer) {
+        for (boolean ipv6 : versions) {
+            PathId id = new PathId(peer, ipv6);
+            Path path = paths.remove(id);
+            if (path != null) {
+                byProbeAddress.remove(path.agreement.probeAddress(), id);
+            }
+        }
+    }
+
+    /** Handles an offer. It is ignored unless this node would make one to that peer, too. */
+    public void offered(PeerName from, Offer offer) {
+        Peer peer = peers.get(from);
+        Optional<Segment> segment = peer == null ? Optional.empty() : peer.neighbour.usableSegment();
+        if (peer == null
+                || segment.isEmpty()
+                || !ranges.ipv4().contains(offer.probeAddress())
+                || offer.probeAddress().equals(probeAddress)) {
+            return;
+        }
+        if (offer.wantsReply()) {
+            owedReplies.add(from);
+        }
+        Optional<Offer> terms = Optional.of(offer.wantingReply(false));
+        if (terms.equals(peer.offer)) {
+            return;
+        }
+        peer.offer = terms;
+        endPaths(from);
+        for (boolean ipv6 : versions) {
+            if (segment.get().forwards(ipv6)) {
+                InetAddress address = ranges.address(offer.probeAddress(), ipv6);
+                PathId id = new PathId(from, ipv6);
+                paths.put(
+                        id,
+                        new Path(new Agreement(segment.get(), offer.mac(), address), offer.token(), new PathMonitor()));
+                byProbeAddress.put(address, id);
+            }
+        }
+    }
+
+    /** Returns the offers to send now: replies, and retries to peers that have not offered anything. */
+    public Map<PeerName, Offer> offers(Duration now) {
+        Map<PeerName, Offer> due = new HashMap<>();
+        peers.forEach((name, peer) -> {
+            boolean asks = peer.offer.isEmpty() && now.compareTo(peer.nextOffer) >= 0;
+            Optional<Segment> segment = peer.neighbour.usableSegment();
+            // The peer's offer may have overtaken our first one, without asking for a reply.
+            if (segment.isPresent() && (asks || peer.offersSent == 0 || owedReplies.contains(name))) {
+                peer.nextOffer = now.plus(OFFERS.delay(peer.offersSent++));
+                due.put(name, new Offer(token, segment.get().mac(), probeAddress, peer.offer.isEmpty()));
+            }
+        });
+        owedReplies.clear();
+        return due;
+    }
+
+    /** Records that the kernel has sent packets on a path. */
+    public void used(PathId id, Duration now) {
+        Path path = paths.get(id);
+        if (path != null) {
+            path.monitor.used(now);
+        }
+    }
+
+    /** Gives up the paths whose probes are unanswered, and returns those that were direct. */
+    public List<PathId> expire(Duration now) {
+        List<PathId> lost = new ArrayList<>();
+        paths.forEach((id, path) -> {
+            boolean wasDirect = path.monitor.isDirect();
+            path.monitor.expire(now);
+            if (wasDirect && !path.monitor.isDirect()) {
+                lost.add(id);
+            }
+        });
+        return lost;
+    }
+
+    /** Returns the probes to send in this tick. */
+    public List<Probe> probes(Duration now) {
+        List<Probe> due = new ArrayList<>();
+        paths.forEach((id, path) -> {
+            if (path.monitor.isDue(now)) {
+                due.add(probe(id, path, now));
+            }
+        });
+        for (boolean ipv6 : versions) {
+            // Probes renew the lease, so one is sent early if all paths are idle.
+            if (now.minus(renewed.getOrDefault(ipv6, Duration.ZERO)).compareTo(RENEWAL) >= 0) {
+                paths.entrySet().stream()
+                        .filter(each -> each.getKey().ipv6() == ipv6
+                                && each.getValue().monitor.isDirect())
+                        .min(Comparator.comparing(
+                                each -> each.getValue().monitor.lastProbe()))
+                        .ifPresent(each -> due.add(probe(each.getKey(), each.getValue(), now)));
+            }
+        }
+        return due;
+    }
+
+    private Probe probe(PathId id, Path path, Duration now) {
+        renewed.put(id.ipv6(), now);
+        return new Probe(
+                ranges.address(probeAddress, id.ipv6()),
+                path.agreement.probeAddress(),
+                false,
+                path.token,
+                path.monitor.probe(now));
+    }
+
+    /** Handles a probe or a reply that has arrived, and returns the reply to send. */
+    public Optional<Probe> received(Probe probe) {
+        PathId id = byProbeAddress.get(probe.source());
+        Path path = id == null ? null : paths.get(id);
+        if (path == null || probe.token() != token) {
+            return Optional.empty();
+        }
+        if (probe.reply()) {
+            path.monitor.reply(probe.sequence());
+            return Optional.empty();
+        }
+        return Optional.of(new Probe(
+                ranges.address(probeAddress, probe.isIpv6()), probe.source(), true, path.token, probe.sequence()));
+    }
+
+    /** The paths that both ends have offered. */
+    public Map<PathId, Agreement> agreed() {
+        Map<PathId, Agreement> agreed = new HashMap<>();
+        paths.forEach((id, path) -> agreed.put(id, path.agreement));
+        return agreed;
+    }
+
+    /** The paths on which this node may send. */
+    public Set<PathId> direct() {
+        Set<PathId> direct = new HashSet<>();
+        paths.forEach((id, path) -> {
+            if (path.monitor.isDirect()) {
+                direct.add(id);
+            }
+        });
+        return direct;
+    }
+
+    /** The state of the paths to all connected peers, in the order of their names. */
+    public List<State> states() {
+        List<State> states = new ArrayList<>();
+        peers.forEach((name, peer) -> versions.forEach(ipv6 -> {
+            PathId id = new PathId(name, ipv6);
+            states.add(new State(id, peer.neighbour.segment().map(Segment::name), whyNot(id, peer.neighbour)));
+        }));
+        return states;
+    }
+
+    private Optional<TunnelReason> whyNot(PathId id, Neighbour neighbour) {
+        Path path = paths.get(id);
+        if (path != null) {
+            return path.monitor.whyNot();
+        }
+        if (neighbour.encrypted()) {
+            return Optional.of(TunnelReason.ENCRYPTED);
+        }
+        return Optional.of(neighbour
+                .segment()
+                .map(segment -> segment.forwards(id.ipv6()) ? TunnelReason.NOT_OFFERED : TunnelReason.FORWARDING_OFF)
+                .orElse(TunnelReason.OTHER_SEGMENT));
+    }
+}

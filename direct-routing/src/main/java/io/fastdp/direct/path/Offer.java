@@ -1,0 +1,49 @@
+package io.fastdp.direct.path;
+
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.packet.InetSocketName;
+import java.net.Inet4Address;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * The message with which an agent offers direct routing to a peer. Two agents start probing once each has the other's
+ * offer. Immutable.
+ *
+ * @param token a random number that probes and replies to the offering agent must contain
+ * @param mac the MAC address of the offering node's interface on the shared segment
+ * @param probeAddress the container address that the offering node uses for probes
+ * @param wantsReply whether the offering agent lacks the peer's offer
+ */
+public record Offer(long token, MacAddress mac, Inet4Address probeAddress, boolean wantsReply) {
+    private static final byte VERSION = 1;
+    private static final int WANTS_REPLY = 1;
+    private static final int BYTES = 2 + Long.BYTES + MacAddress.BYTES + Integer.BYTES;
+
+    public byte[] encode() {
+        ByteBuffer out = ByteBuffer.allocate(BYTES)
+                .put(VERSION)
+                .put((byte) (wantsReply ? WANTS_REPLY : 0))
+                .putLong(token);
+        mac.writeTo(out);
+        return out.put(probeAddress.getAddress()).array();
+    }
+
+    /** Returns empty for another version or a malformed message. Later releases may append fields. */
+    public static Optional<Offer> decode(byte[] payload) {
+        if (payload.length < BYTES || payload[0] != VERSION) {
+            return Optional.empty();
+        }
+        ByteBuffer in = ByteBuffer.wrap(payload).position(2);
+        Offer offer = new Offer(
+                in.getLong(),
+                MacAddress.read(in),
+                InetSocketName.toAddress(in.getInt()),
+                (payload[1] & WANTS_REPLY) != 0);
+        return offer.mac.isGroup() || offer.mac.isZero() ? Optional.empty() : Optional.of(offer);
+    }
+
+    Offer wantingReply(boolean wanted) {
+        return new Offer(token, mac, probeAddress, wanted);
+    }
+}

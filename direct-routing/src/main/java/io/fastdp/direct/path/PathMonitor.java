@@ -1,0 +1,89 @@
+package io.fastdp.direct.path;
+
+import io.fastdp.base.retry.Backoff;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Decides when to probe one direct path, and whether packets may use it. It counts unanswered probes instead of
+ * measuring silence, so an agent that gets no CPU time does not blame the path. Not thread-safe.
+ */
+final class PathMonitor {
+    /** The unanswered probes after which the path has failed. */
+    static final int MAX_UNANSWERED = 4;
+    /** The replies after which the path is used. */
+    static final int PROOFS = 3;
+
+    static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
+    /** A path counts as in use for this long after its last packet. */
+    private static final Duration IN_USE = Duration.ofSeconds(5);
+
+    /** The first probes often fail only because the peer is not ready yet. */
+    private static final Backoff RETRY = new Backoff(Duration.ofMillis(500), IDLE_INTERVAL);
+
+    private int replies;
+    private int unanswered;
+    private int failures;
+    private long sent;
+    private long answered;
+    private Duration lastProbe = Duration.ZERO;
+    private Duration next = Duration.ZERO;
+    private Duration usedUntil = Duration.ZERO;
+
+    boolean isDirect() {
+        return replies >= PROOFS;
+    }
+
+    /** Why the path is not used; empty if it is. */
+    Optional<TunnelReason> whyNot() {
+        if (isDirect()) {
+            return Optional.empty();
+        }
+        return Optional.of(failures > 0 && replies == 0 ? TunnelReason.PROBES_LOST : TunnelReason.PROBING);
+    }
+
+    Duration lastProbe() {
+        return lastProbe;
+    }
+
+    /** Records that the kernel has sent packets on the path. */
+    void used(Duration now) {
+        usedUntil = now.plus(IN_USE);
+    }
+
+    /** Gives the path up if too many probes are unanswered. Call this once per tick, before {@link #isDue}. */
+    void expire(Duration now) {
+        if (unanswered >= MAX_UNANSWERED) {
+            // A path that has lost packets rests for the full interval, so that a flapping one does little harm.
+            next = now.plus(isDirect() ? IDLE_INTERVAL : RETRY.delay(failures));
+            failures++;
+            replies = 0;
+            unanswered = 0;
+            answered = sent;
+        }
+    }
+
+    /** Whether this tick must send a probe. */
+    boolean isDue(Duration now) {
+        boolean undecided = unanswered > 0 || (replies > 0 && !isDirect());
+        return undecided || (isDirect() && now.compareTo(usedUntil) < 0) || now.compareTo(next) >= 0;
+    }
+
+    /** Records a probe, and returns its sequence number. */
+    long probe(Duration now) {
+        lastProbe = now;
+        next = now.plus(IDLE_INTERVAL);
+        unanswered++;
+        return ++sent;
+    }
+
+    /** Records a reply. Duplicates, and replies to probes from before a failure, prove nothing. */
+    void reply(long sequence) {
+        if (sequence > answered && sequence <= sent) {
+            answered = sequence;
+            unanswered = (int) (sent - sequence);
+            replies = Math.min(PROOFS, replies + 1);
+            failures = isDirect() ? 0 : failures;
+        }
+    }
+}
