@@ -26,9 +26,11 @@ import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
+import io.fastdp.diagnostics.trace.NextHopRpcHandler;
 import io.fastdp.diagnostics.trace.TraceRpcHandler;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler;
 import io.fastdp.dns.StandbyForwarderClient;
@@ -293,10 +295,12 @@ public final class AgentLifecycle {
                 LookupRpcHandler.KIND,
                 RpcHandler.Access.MEMBERS,
                 new LookupRpcHandler(parts(config).bridge(), docker));
+        ReportReader.Pages pages = new InProcessDoctorClient(facade)::get;
+        rpc.register(NextHopRpcHandler.KIND, RpcHandler.Access.MEMBERS, new NextHopRpcHandler(pages));
         rpc.register(
                 TraceRpcHandler.KIND,
                 RpcHandler.Access.MEMBERS,
-                new TraceRpcHandler(parts(config), config.mesh().port(), docker, PolicyCounters::drops));
+                new TraceRpcHandler(parts(config), config.mesh().port(), docker, PolicyCounters::drops, pages));
         rpc.register(
                 CaptureRpcHandler.KIND,
                 RpcHandler.Access.WITH_PASSWORD,

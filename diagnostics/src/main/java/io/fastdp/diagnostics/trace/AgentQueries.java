@@ -24,6 +24,7 @@ import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URLEncoder;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -178,7 +179,7 @@ final class AgentQueries {
         Optional<RouterReport.MacOwner> owner = found.flatMap(router ->
                 mac.flatMap(router::ownerOf).filter(each -> !each.name().equals(router.name())));
         if (owner.isEmpty()) {
-            return new Agent(trouble, Optional.empty(), Optional.empty());
+            return new Agent(trouble, Optional.empty(), Optional.empty(), List.of());
         }
         RouterReport router = found.orElseThrow();
         String name = owner.get().name();
@@ -193,19 +194,20 @@ final class AgentQueries {
                 ? InetAddress.getByAddress(new byte[4])
                 : InetAddresses.forString(HostAndPort.fromString(address).getHost());
         Optional<TraceContext.Hop> hop = address.isEmpty() ? Optional.empty() : host.hop(peer);
+        Optional<MeshHop> next = MeshHop.of(router, name);
         PathToPeer path = new PathToPeer(
-                nickname,
+                next.map(MeshHop::nickname).orElse(nickname),
                 peer,
                 connection.map(ConnectionReport::dialledPort).orElse(OptionalInt.empty()),
                 hop.flatMap(TraceContext.Hop::source),
                 connection.map(it -> it.state() == ConnectionState.ESTABLISHED).orElse(!address.isEmpty()),
-                connection.map(AgentQueries::overlay).orElse("fastdp"),
+                connection.map(MeshHop::overlay).orElse(PathToPeer.FAST),
                 connection.filter(ConnectionReport::encrypted).isPresent(),
                 hop.map(TraceContext.Hop::device).orElse(""));
-        return new Agent(trouble, Optional.of(new Owner(name, nickname)), Optional.of(path));
-    }
-
-    private static String overlay(ConnectionReport connection) {
-        return connection.overlay().orElse(connection.fallback().isEmpty() ? "fastdp" : "");
+        return new Agent(
+                trouble,
+                Optional.of(new Owner(name, nickname)),
+                Optional.of(path),
+                next.map(first -> Relay.follow(agent, first, name)).orElse(List.of()));
     }
 }

@@ -9,6 +9,7 @@ import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
 import java.net.InetAddress;
+import java.util.Optional;
 
 /**
  * Factory methods for the decision steps in the output of {@code fastdp trace}. The output lists a packet's path as a
@@ -81,6 +82,13 @@ final class DecisionSteps {
     /** Network policies drop the packet, on either node. */
     static TraceStep blocked(String why) {
         return TraceStep.end(POLICIES, why, "'fastdp policy explain' shows the rule that comes closest to allowing it");
+    }
+
+    /** Network policies drop the packet on the destination's node; empty if they allow it. */
+    static Optional<TraceStep> blockedThere(TraceContext context) {
+        return context.policies()
+                .blockedThere()
+                .map(why -> blocked("on " + context.agent().ownerName() + ": " + why));
     }
 
     /** A firewall rule drops the traffic between nodes. */

@@ -3,21 +3,17 @@ package io.fastdp.diagnostics.trace;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
-import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.StepCounters.Counter;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
 import io.fastdp.diagnostics.trace.TraceContext.Host;
-import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.Link;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,13 +35,9 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         return new Predictor(context, Site.NODE).depart();
     }
 
-    /**
-     * Predicts the path on the destination's node, for a packet from another node.
-     *
-     * @param uplink the device through which that node is reached
-     */
-    static PredictedPath ofArrival(TraceContext context, String uplink) {
-        return new Predictor(context, Site.PEER).arrive(uplink);
+    /** Predicts the path on the destination's node, for a packet that comes in on the context's connection. */
+    static PredictedPath ofArrival(TraceContext context) {
+        return new Predictor(context, Site.PEER).arrive();
     }
 
     /** Returns the points at which the packet should be seen. */
@@ -70,15 +62,14 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         private final Source source;
         private final Target target;
         private final InetAddress destination;
-        private final List<TraceStep> steps = new ArrayList<>();
-        private final Site here;
+        private final PathBuilder path;
+        private final OverlayPredictor overlay;
         private final FirewallDropPredictor filter;
-        private Verdict beyond = Verdict.PASSES;
-        private Optional<TraceStep> lostReply = Optional.empty();
 
         Predictor(TraceContext context, Site here) {
             this.context = context;
-            this.here = here;
+            this.path = new PathBuilder(here);
+            this.overlay = new OverlayPredictor(context, path);
             this.host = context.host();
             this.filter = new FirewallDropPredictor(context);
             this.source = context.source();
@@ -91,85 +82,55 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             return result(arrives);
         }
 
-        PredictedPath arrive(String uplink) {
-            context.agent()
-                    .connection()
-                    .ifPresent(path -> underlay(path, new CapturePoint(here, uplink, false), "from " + source.name()));
-            return result(fromPeer());
+        PredictedPath arrive() {
+            return result(overlay.receive(context.agent().connection().orElseThrow()) && fromPeer());
         }
 
         private boolean fromPeer() {
-            Optional<PathToPeer> path = context.agent().connection();
-            boolean fast = path.filter(PathToPeer::isFast).isPresent();
-            Optional<String> port = host.portFrom(context.question().source(), fast);
-            if ((path.isPresent() && isBlocked(path.get(), true))
-                    || (port.isPresent() && !byPeerPort(port.get(), false, "out of the overlay"))) {
-                return false;
-            }
             if (target.pod().isPresent()) {
                 return hasPort(target.pod().get())
                         && passesFilter(true)
                         && toPod(target.pod().get());
             }
             if (host.own().contains(destination)) {
-                pass(here, host.bridge(), false, "to this host's network stack");
-                return passes(filter.at(Hook.INPUT, host.bridge(), "", false));
+                path.pass(host.bridge(), false, "to this host's network stack");
+                return path.passes(filter.at(Hook.INPUT, host.bridge(), "", false));
             }
-            return stop(
+            return path.stop(
                     host.bridge(),
                     "no pod here has the address " + text(destination),
                     "'fastdp ps' on the nodes shows who has which address");
         }
 
         private PredictedPath result(boolean arrives) {
-            Verdict there = arrives ? beyond : Verdict.STOPS;
-            Verdict answered =
-                    !arrives ? Verdict.STOPS : !context.question().expectsReply() ? Verdict.UNKNOWN : answered(there);
-            return new PredictedPath(steps, there, answered);
-        }
-
-        private Verdict answered(Verdict there) {
-            if (target.pod().isEmpty()) {
-                return lostReply.isPresent() ? Verdict.STOPS : there;
-            }
-            boolean routed = target.returnHop().filter(Hop::isRunning).isPresent();
-            if (!routed) {
-                steps.add(TraceStep.end(
+            boolean expectsReply = context.question().expectsReply();
+            if (arrives
+                    && expectsReply
+                    && target.pod().isPresent()
+                    && target.returnHop().filter(Hop::isRunning).isEmpty()) {
+                path.loseReply(Optional.of(TraceStep.end(
                         target.name(),
                         "has no route back to " + text(context.question().source()),
-                        "add one there, or attach the pod again"));
+                        "add one there, or attach the pod again")));
             }
-            return routed ? there : Verdict.STOPS;
-        }
-
-        private boolean stop(String name, String what, String toDo) {
-            return stop(TraceStep.end(name, what, toDo));
-        }
-
-        private boolean stop(TraceStep end) {
-            steps.add(end);
-            return false;
-        }
-
-        private void pass(Site site, String device, boolean outgoing, String what) {
-            steps.add(TraceStep.at(new CapturePoint(site, device, outgoing), what));
+            return path.build(arrives, expectsReply);
         }
 
         private boolean fromPod(ContainerDevice pod) {
             if (source.hop().isEmpty()) {
-                return stop(
+                return path.stop(
                         source.name(),
                         "has no route to " + text(context.question().destination()),
                         "'ip route' and 'ip -6 route' in the pod list its routes; attach it again, or give this host an address: fastdp expose");
             }
             Hop hop = source.hop().get();
             if (!hop.device().equals(pod.device())) {
-                beyond = Verdict.UNKNOWN;
-                pass(Site.SOURCE, hop.device(), true, "the route leads to a network other than fastdp's");
+                path.makeUncertain();
+                path.pass(Site.SOURCE, hop.device(), true, "the route leads to a network other than fastdp's");
                 return true;
             }
             if (!hop.isRunning()) {
-                return stop(TraceStep.end(
+                return path.stop(TraceStep.end(
                                 hop.device(),
                                 "is down, or the other end " + pod.port() + " is",
                                 "set both up: ip link set dev " + pod.port() + " up")
@@ -177,9 +138,9 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             }
             Optional<MacAddress> mac = hop.mac().or(() -> resolved(hop.address()));
             if (mac.isEmpty()) {
-                return stop(DecisionSteps.unresolved(hop.device(), hop.address()));
+                return path.stop(DecisionSteps.unresolved(hop.device(), hop.address()));
             }
-            pass(
+            path.pass(
                     Site.SOURCE,
                     hop.device(),
                     true,
@@ -187,17 +148,18 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                             ? "the destination is on the same network"
                             : "routed via " + text(hop.address()));
             Optional<Link> port = host.link(pod.port());
-            pass(here, pod.port(), false, "port of " + host.bridge());
+            path.pass(pod.port(), false, "port of " + host.bridge());
             Optional<Link> bridge = host.link(host.bridge());
             if (port.isEmpty()
                     || bridge.isEmpty()
                     || !port.get().master().equals(Optional.of(bridge.get().index()))) {
-                return stop(pod.port(), "is not a port of " + host.bridge(), "attach the pod again: fastdp attach");
+                return path.stop(
+                        pod.port(), "is not a port of " + host.bridge(), "attach the pod again: fastdp attach");
             }
             if (!bridge.get().isUp()) {
-                return stop(host.bridge(), "is down", "ip link set " + host.bridge() + " up");
+                return path.stop(host.bridge(), "is down", "ip link set " + host.bridge() + " up");
             }
-            return passes(filter.byPort(pod.port()))
+            return path.passes(filter.byPort(pod.port()))
                     && (mac.get().equals(bridge.get().mac()) ? byHost() : switched(mac.get()));
         }
 
@@ -217,7 +179,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
 
         private boolean fromHost() {
             if (!translate()
-                    || !passes(filter.at(
+                    || !path.passes(filter.at(
                             Hook.OUTPUT, "", host.hop().map(Hop::device).orElse(""), false))) {
                 return false;
             }
@@ -234,10 +196,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                     && !isIpvs
                     && !target.service().isEmpty();
             if (!isBridged) {
-                pass(here, host.bridge(), false, "to this host's network stack");
+                path.pass(host.bridge(), false, "to this host's network stack");
             }
             boolean isHookDone = host.filtersBridge(); // the bridge has already run this hook
-            if (!isHookDone && !passes(filter.at(Hook.PREROUTING, host.bridge(), "", false))) {
+            if (!isHookDone && !path.passes(filter.at(Hook.PREROUTING, host.bridge(), "", false))) {
                 return false;
             }
             if (!translate()) {
@@ -247,10 +209,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return routed("", false);
             }
             if (host.own().contains(destination)) {
-                return passes(filter.at(Hook.INPUT, host.bridge(), "", false));
+                return path.passes(filter.at(Hook.INPUT, host.bridge(), "", false));
             }
             if (host.refusal().isPresent()) {
-                return stop(DecisionSteps.unrouted(host, destination));
+                return path.stop(DecisionSteps.unrouted(host, destination));
             }
             return isBridged ? passesFilter(true) && toMac() : routed(host.bridge(), false);
         }
@@ -258,10 +220,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         /** Applies service translation. */
         private boolean translate() {
             if (context.isForServiceWithoutEndpoints()) {
-                return stop(DecisionSteps.noEndpoints(target.service()));
+                return path.stop(DecisionSteps.noEndpoints(target.service()));
             }
             if (!target.service().isEmpty()) {
-                steps.add(DecisionSteps.translated(target, context.question()));
+                path.add(DecisionSteps.translated(target, context.question()));
             }
             return true;
         }
@@ -277,42 +239,41 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return true;
             }
             if (host.hop().isEmpty()) {
-                return stop(DecisionSteps.unrouted(host, destination));
+                return path.stop(DecisionSteps.unrouted(host, destination));
             }
             Hop hop = host.hop().get();
             boolean stays = hop.device().equals(host.bridge());
             if (stays && !policies(isOwn)) {
                 return false;
             }
-            if (!passes(
+            if (!path.passes(
                     in.isEmpty()
                             ? filter.at(Hook.POSTROUTING, in, hop.device(), false)
                             : filter.forwarded(in, hop.device(), false))) {
                 return false;
             }
-            if (!passes(filter.at(Hook.EGRESS, in, hop.device(), false))) {
+            if (!path.passes(filter.at(Hook.EGRESS, in, hop.device(), false))) {
                 return false;
             }
             if (!stays) {
-                pass(here, hop.device(), true, "leaves the pod network for " + text(hop.address()));
-                beyond = Verdict.UNKNOWN;
-                lostReply = host.replyFault()
+                path.pass(hop.device(), true, "leaves the pod network for " + text(hop.address()));
+                path.makeUncertain();
+                path.loseReply(host.replyFault()
                         .map(fault -> DecisionSteps.fault(host, fault))
-                        .or(() -> source.pod().isPresent() ? filter.ofReply(hop) : Optional.empty());
-                lostReply.ifPresent(steps::add);
+                        .or(() -> source.pod().isPresent() ? filter.ofReply(hop) : Optional.empty()));
                 return true;
             }
             if (hop.mac().or(() -> resolved(hop.address())).isEmpty()) {
-                return stop(DecisionSteps.unresolved(host.bridge(), hop.address()));
+                return path.stop(DecisionSteps.unresolved(host.bridge(), hop.address()));
             }
-            pass(here, host.bridge(), true, "back to the pod network");
+            path.pass(host.bridge(), true, "back to the pod network");
             return toMac();
         }
 
         private boolean toMac() {
             Optional<MacAddress> mac = host.hop().flatMap(Hop::mac).or(() -> resolved(destination));
             if (mac.isEmpty()) {
-                return stop(
+                return path.stop(
                         host.bridge(),
                         "no node has the address " + text(destination),
                         "'fastdp ps' on the other nodes shows who has which address");
@@ -328,7 +289,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         /** Applies the filters that see bridged packets. */
         private boolean passesFilter(boolean bridged) {
             // Network policies are evaluated first.
-            return policies(false) && passes(filter.acrossBridge(bridged));
+            return policies(false) && path.passes(filter.acrossBridge(bridged));
         }
 
         private boolean policies(boolean own) {
@@ -336,20 +297,11 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return true;
             }
             Optional<String> blocked = context.policies().blockedHere();
-            steps.add(
+            path.add(
                     blocked.isPresent()
                             ? DecisionSteps.blocked(blocked.get()).counted(Counter.POLICIES)
                             : DecisionSteps.allowed(context.policies().summary()));
             return blocked.isEmpty();
-        }
-
-        /** Records a refusal, if any. The packet continues unless the refusal is certain. */
-        private boolean passes(Optional<TraceStep> refusal) {
-            refusal.ifPresent(steps::add);
-            boolean isSure =
-                    refusal.filter(step -> step.verdict() == Verdict.STOPS).isPresent();
-            beyond = refusal.isPresent() && !isSure ? Verdict.UNKNOWN : beyond;
-            return !isSure;
         }
 
         private boolean delivered(MacAddress mac) {
@@ -360,11 +312,11 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             String port = host.ports().getOrDefault(mac, DeviceNames.ROUTER_PORT);
             if (!port.equals(host.portTo(mac))
                     && host.link(DeviceNames.ROUTER_PORT).isPresent()) {
-                pass(here, port, true, "the bridge has " + mac + " there");
-                beyond = Verdict.UNKNOWN;
+                path.pass(port, true, "the bridge has " + mac + " there");
+                path.makeUncertain();
                 return true;
             }
-            return toPeer(host.portTo(mac));
+            return overlay.send(host.portTo(mac));
         }
 
         private Optional<ContainerDevice> local(MacAddress mac) {
@@ -381,114 +333,18 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 String what =
                         isPort ? "is down, or " + pod.device() + " in the pod is" : "is not a port of " + host.bridge();
                 String toDo = isPort ? "ip link set dev " + pod.port() + " up" : "attach the pod again: fastdp attach";
-                return stop(TraceStep.end(pod.port(), what, toDo)
-                        .counted(Counter.of(new CapturePoint(here, pod.port(), true))));
+                return path.stop(
+                        TraceStep.end(pod.port(), what, toDo).counted(Counter.of(path.place(pod.port(), true))));
             }
             return true;
         }
 
         private boolean toPod(ContainerDevice pod) {
-            pass(here, pod.port(), true, "port of " + target.name());
+            path.pass(pod.port(), true, "port of " + target.name());
             // A pod can reach itself through a service.
             boolean isSource = source.pod().equals(Optional.of(pod));
-            pass(isSource ? Site.SOURCE : Site.DESTINATION, pod.device(), false, "arrives");
+            path.pass(isSource ? Site.SOURCE : Site.DESTINATION, pod.device(), false, "arrives");
             return true;
-        }
-
-        private boolean toPeer(String port) {
-            String where = context.agent()
-                    .owner()
-                    .map(owner -> "to " + owner.nickname())
-                    .orElse("to other nodes");
-            if (!byPeerPort(port, true, where)) {
-                return false;
-            }
-            Optional<PathToPeer> path = context.agent().connection();
-            boolean inKernel = host.hasDatapath() || host.isDirect() || DeviceNames.isTunnel(port);
-            if (path.isEmpty() && context.agent().trouble().isPresent() && !inKernel) {
-                return stop("agent", "is not running, and frames for other nodes need it", "start it");
-            }
-            if (path.isEmpty()) {
-                beyond = Verdict.UNKNOWN;
-                steps.add(TraceStep.decision(
-                        "agent",
-                        Verdict.UNKNOWN,
-                        context.agent().trouble().orElse("knows no node that has " + text(destination))));
-                return true;
-            }
-            return byPath(path.get());
-        }
-
-        private boolean isBlocked(PathToPeer path, boolean incoming) {
-            NodeTrafficBlockFinder.Path nodePath = new NodeTrafficBlockFinder.Path(
-                    path.own().orElse(path.address()), path.address(), path.port(), path.device());
-            Optional<Refusal> rule = context.traffic().blocked(nodePath, !path.isFast(), path.encrypted(), incoming);
-            rule.ifPresent(refusal -> steps.add(
-                    DecisionSteps.underlayBlocked(refusal, context.traffic().port(nodePath, incoming))));
-            return rule.isPresent();
-        }
-
-        /**
-         * Follows the packet between the bridge and the overlays. There is no such port if the datapath serves as the
-         * bridge.
-         */
-        private boolean byPeerPort(String port, boolean outgoing, String what) {
-            if (host.isDirect()) {
-                return true;
-            }
-            if (!host.forwardsBy(port)) {
-                String fault = host.link(port).isEmpty() ? "is missing" : "is down, or not a port of " + host.bridge();
-                return stop(port, fault, "start the agent, which repairs it");
-            }
-            pass(here, port, outgoing, what);
-            return true;
-        }
-
-        private boolean byPath(PathToPeer path) {
-            if (!path.established()) {
-                return stop("agent", "has no connection to " + path.peer(), "run 'fastdp doctor' on both nodes");
-            }
-            boolean fast = path.isFast();
-            if (host.hasDatapath()) {
-                Optional<TraceContext.MatchingFlow> flow = host.flow();
-                if (flow.isEmpty()) {
-                    beyond = Verdict.UNKNOWN;
-                    steps.add(TraceStep.decision("datapath", Verdict.UNKNOWN, "has no flow yet: the agent decides"));
-                } else if (flow.get().outputs().isEmpty()) {
-                    return stop(TraceStep.end(
-                                    "datapath", "a flow drops it", "run 'fastdp doctor' here and on " + path.peer())
-                            .counted(Counter.flow(flow.get().identity(), true)));
-                } else {
-                    steps.add(TraceStep.decision(
-                                    "datapath",
-                                    Verdict.PASSES,
-                                    "a flow outputs it to "
-                                            + String.join(", ", flow.get().outputs()))
-                            .counted(Counter.flow(flow.get().identity(), false)));
-                }
-            }
-            if (isBlocked(path, false)) {
-                return false;
-            }
-            String how = (fast ? "VXLAN" : "sleeve") + (path.encrypted() ? ", encrypted," : "");
-            underlay(
-                    path,
-                    new CapturePoint(here, path.device(), true),
-                    how + " to " + path.peer() + " at " + text(path.address()));
-            if (context.policies().blockedThere().isPresent()) {
-                return stop(DecisionSteps.blocked("on " + path.peer() + ": "
-                        + context.policies().blockedThere().get()));
-            }
-            return true;
-        }
-
-        /**
-         * Adds the step for the underlay device. With IPsec it uses the IPsec counter, which is more specific than the
-         * device's.
-         */
-        private void underlay(PathToPeer path, CapturePoint place, String what) {
-            TraceStep step = TraceStep.at(place, what);
-            steps.add(path.isFast() && path.encrypted() ? step.counted(Counter.ipsec(path.address())) : step);
         }
 
         private static String text(InetAddress address) {

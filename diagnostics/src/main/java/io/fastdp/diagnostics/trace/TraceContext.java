@@ -143,7 +143,7 @@ record TraceContext(
         }
 
         /** Returns whether the datapath itself serves as the bridge. */
-        boolean isDirect() {
+        boolean isDatapathTheBridge() {
             return link(bridge).filter(link -> link.isOfKind("openvswitch")).isPresent();
         }
 
@@ -195,8 +195,14 @@ record TraceContext(
      * @param trouble why the agent could not be queried; empty if it responded
      * @param owner the node that has the target; empty if it is this node or unknown
      * @param connection the connection over which that node is reached
+     * @param relays the nodes between this one and the owner, in order
      */
-    record Agent(Optional<String> trouble, Optional<Owner> owner, Optional<PathToPeer> connection) {
+    record Agent(Optional<String> trouble, Optional<Owner> owner, Optional<PathToPeer> connection, List<Relay> relays) {
+
+        /** The owner's name to display; blank if it is unknown. */
+        String ownerName() {
+            return owner.map(Owner::nickname).orElse("");
+        }
 
         /** The address of the next node. */
         Optional<InetAddress> peer() {
@@ -219,7 +225,7 @@ record TraceContext(
      * @param address that peer's underlay address
      * @param port its mesh port, if this node opened the connection
      * @param own this host's address as that peer sees it
-     * @param overlay {@code fastdp} or {@code sleeve}
+     * @param overlay {@code fastdp} or {@code sleeve}; blank if it is unknown
      * @param device the local device through which the peer is reached
      */
     record PathToPeer(
@@ -231,8 +237,11 @@ record TraceContext(
             String overlay,
             boolean encrypted,
             String device) {
+        /** The name of the overlay that uses VXLAN. */
+        static final String FAST = "fastdp";
+
         boolean isFast() {
-            return overlay.equals("fastdp");
+            return overlay.equals(FAST);
         }
     }
 

@@ -10,6 +10,7 @@ import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.TraceContext.Agent;
@@ -45,6 +46,7 @@ public final class TraceRpcHandler implements RpcHandler {
     private final int meshPort;
     private final ContainerRuntime docker;
     private final Supplier<Optional<Long>> policyDrops;
+    private final ReportReader.Pages agent;
 
     /**
      * Creates the handler.
@@ -52,9 +54,15 @@ public final class TraceRpcHandler implements RpcHandler {
      * @param meshPort the TCP port of the mesh
      * @param docker gives containers their names
      * @param policyDrops reads the same counter as {@link Tracer.Agent#policyDrops}
+     * @param agent the status pages of this node's agent
      */
     public TraceRpcHandler(
-            HostResourceNames parts, int meshPort, ContainerRuntime docker, Supplier<Optional<Long>> policyDrops) {
+            HostResourceNames parts,
+            int meshPort,
+            ContainerRuntime docker,
+            Supplier<Optional<Long>> policyDrops,
+            ReportReader.Pages agent) {
+        this.agent = agent;
         this.policyDrops = policyDrops;
         this.docker = docker;
         this.parts = parts;
@@ -77,6 +85,16 @@ public final class TraceRpcHandler implements RpcHandler {
             fields.put("encrypted", path.encrypted());
             fields.put("overlay", path.overlay());
         });
+        List<Relay> relays = context.agent().relays();
+        if (!relays.isEmpty()) {
+            Relay last = relays.get(relays.size() - 1);
+            fields.put("relay", last.name());
+            fields.put("relayResponded", last.onward().isPresent());
+            last.onward().ifPresent(hop -> {
+                fields.put("encrypted", hop.encrypted());
+                fields.put("overlay", hop.overlay());
+            });
+        }
         context.policies().blockedThere().ifPresent(why -> fields.put("blocked", why));
         return fields;
     }
@@ -89,9 +107,10 @@ public final class TraceRpcHandler implements RpcHandler {
     @Override
     public Map<String, Object> handle(PeerName requester, Map<String, Object> arguments) throws IOException {
         ProbePacket probe = probe(arguments);
-        InetAddress underlay = address(arguments, "underlay");
-        boolean encrypted = Boolean.TRUE.equals(arguments.get("encrypted"));
-        ProbeMatcher matcher = new ProbeMatcher(probe, encrypted ? Optional.of(underlay) : Optional.empty(), meshPort);
+        MeshHop previous = previousHop(requester, arguments);
+        InetAddress underlay = previous.address();
+        ProbeMatcher matcher =
+                new ProbeMatcher(probe, previous.encrypted() ? Optional.of(underlay) : Optional.empty(), meshPort);
         // Start capturing first, since the probe may arrive while the rest is read.
         try (HostReader host = HostReader.open(parts);
                 ProbeCapture watch = new ProbeCapture(matcher)) {
@@ -110,10 +129,9 @@ public final class TraceRpcHandler implements RpcHandler {
                     .filter(text -> !text.isEmpty());
             FirewallSimulator rules = FirewallSimulator.read(probe.isIpv6());
             Optional<Hop> uplink = host.hop(underlay);
-            String sourceName = LogMessageFormatter.singleLine(Json.text(arguments, "from"));
             TraceContext context = new TraceContext(
                     new TracedConnection(probe.source(), probe.destination(), probe.protocol(), probe.port()),
-                    new Source(sourceName, Optional.empty(), Optional.empty()),
+                    new Source(previous.nickname(), Optional.empty(), Optional.empty()),
                     new Target(
                             new InetSocketAddress(probe.destination(), probe.port()),
                             pod.map(LocalInterface::of)
@@ -128,10 +146,9 @@ public final class TraceRpcHandler implements RpcHandler {
                     host.host("", Optional.empty(), Optional.empty(), probe.destination()),
                     rules,
                     NodeTrafficBlockFinder.of(rules, probe.isIpv6(), Optional.of(underlay), meshPort),
-                    new Agent(Optional.empty(), Optional.empty(), Optional.of(path(arguments, underlay, uplink))),
+                    new Agent(Optional.empty(), Optional.empty(), Optional.of(path(previous, uplink)), List.of()),
                     new Policies(blocked.isPresent(), blocked, Optional.empty(), ""));
-            PredictedPath predicted =
-                    PredictedPath.ofArrival(context, uplink.map(Hop::device).orElse(""));
+            PredictedPath predicted = PredictedPath.ofArrival(context);
             StepCounters before = counters(host, pod, context.rules(), context.traffic());
             ObservedPath observed =
                     watch.arrival(Duration.ofMillis(Math.min(MAX_MILLIS, Json.number(arguments, "milliseconds"))));
@@ -161,16 +178,35 @@ public final class TraceRpcHandler implements RpcHandler {
                 policyDrops.get());
     }
 
-    /** Returns the connection over which the requesting node sends the probe. */
-    private static PathToPeer path(Map<String, Object> arguments, InetAddress underlay, Optional<Hop> uplink) {
+    /**
+     * Returns the connection on which the probe arrives, from the requester or from the last relay. Only the sender knows
+     * the overlay, and only this node knows the address that a NAT router gives the sender.
+     */
+    private MeshHop previousHop(PeerName requester, Map<String, Object> arguments) throws IOException {
+        String relay = Json.text(arguments, "relay");
+        // If a relay has not responded, the best guess is that the probe comes the way that replies go.
+        boolean isGuess = !relay.isEmpty() && !Boolean.TRUE.equals(arguments.get("relayResponded"));
+        String sender = relay.isEmpty() || isGuess ? requester.toString() : relay;
+        Optional<MeshHop> back =
+                MeshHop.of(ReportReader.parse(agent.get(ReportReader.PATH)).router(), sender);
+        return new MeshHop(
+                back.map(MeshHop::name).orElse(sender),
+                back.map(MeshHop::nickname).orElse(LogMessageFormatter.singleLine(Json.text(arguments, "from"))),
+                back.isPresent() ? back.get().address() : address(arguments, "underlay"),
+                true,
+                isGuess ? "" : Json.text(arguments, "overlay"),
+                back.map(MeshHop::encrypted).orElse(Boolean.TRUE.equals(arguments.get("encrypted"))));
+    }
+
+    private static PathToPeer path(MeshHop previous, Optional<Hop> uplink) {
         return new PathToPeer(
-                "",
-                underlay,
+                previous.nickname(),
+                previous.address(),
                 OptionalInt.empty(),
                 uplink.flatMap(Hop::source),
                 true,
-                Json.text(arguments, "overlay"),
-                Boolean.TRUE.equals(arguments.get("encrypted")),
+                previous.overlay(),
+                previous.encrypted(),
                 uplink.map(Hop::device).orElse(""));
     }
 

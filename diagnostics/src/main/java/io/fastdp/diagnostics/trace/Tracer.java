@@ -170,6 +170,7 @@ public final class Tracer {
     /** Detects a switch between VXLAN and sleeve during the trace, which must not be blamed on a rule. */
     private static boolean isSamePath(TraceContext before, TraceContext after) {
         return before.agent().connection().equals(after.agent().connection())
+                && before.agent().relays().equals(after.agent().relays())
                 && PredictedPath.of(before)
                         .places()
                         .equals(PredictedPath.of(after).places());
@@ -216,7 +217,7 @@ public final class Tracer {
         if (!leaves(context)) {
             return Optional.empty();
         }
-        String node = context.agent().owner().map(Owner::nickname).orElse("");
+        String node = context.agent().ownerName();
         try {
             PeerResponse answer = agent.request(
                     context.agent().owner().map(Owner::name).orElse(""),

@@ -63,6 +63,7 @@ class PredictedPathTest {
     private Optional<Hop> outside = Optional.empty();
     private Optional<HostFault> refusal = Optional.empty();
     private Optional<HostFault> answers = Optional.empty();
+    private List<Relay> relays = List.of();
     private boolean hasDatapath;
     private boolean isConnected = true;
 
@@ -135,7 +136,8 @@ class PredictedPathTest {
                                 isConnected,
                                 "fastdp",
                                 false,
-                                "eth0"))),
+                                "eth0")),
+                        relays),
                 policies);
     }
 
@@ -160,6 +162,35 @@ class PredictedPathTest {
         assertThat(devices(predicted)).containsExactly("eth0", "vethweplweb", "vethwepldb", "eth0");
         assertThat(predicted.arrives()).isEqualTo(Verdict.PASSES);
         assertThat(predicted.answered()).isEqualTo(Verdict.PASSES);
+    }
+
+    @Test
+    void relayIsAStepWithItsOwnOverlay() {
+        dial(FAR);
+        MeshHop onward = new MeshHop("00:00:00:00:00:02", "node02", address("203.0.113.2"), true, "sleeve", false);
+        relays = List.of(new Relay("00:00:00:00:00:03", "cloud", Optional.of(onward), Optional.empty()));
+
+        assertThat(predicted().steps())
+                .last()
+                .extracting(TraceStep::what)
+                .isEqualTo("cloud forwards it over sleeve to node02 at 203.0.113.2");
+        assertThat(predicted().arrives()).isEqualTo(Verdict.PASSES);
+    }
+
+    @Test
+    void relayWithoutARouteEndsThePath() {
+        dial(FAR);
+        relays = List.of(new Relay("00:00:00:00:00:03", "cloud", Optional.empty(), Optional.empty()));
+
+        assertThat(end()).isEqualTo("relay cloud has no connection to node02");
+    }
+
+    @Test
+    void relayThatDoesNotRespondLeavesTheArrivalOpen() {
+        dial(FAR);
+        relays = List.of(new Relay("00:00:00:00:00:03", "cloud", Optional.empty(), Optional.of("it runs Weave Net")));
+
+        assertThat(predicted().arrives()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test

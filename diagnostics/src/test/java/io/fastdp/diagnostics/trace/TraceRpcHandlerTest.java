@@ -13,7 +13,11 @@ import org.junit.jupiter.api.Test;
 
 class TraceRpcHandlerTest {
     private final TraceRpcHandler witness = new TraceRpcHandler(
-            new HostResourceNames("weave", "datapath", "/weave"), 6783, ContainerRuntime.NONE, Optional::empty);
+            new HostResourceNames("weave", "datapath", "/weave"),
+            6783,
+            ContainerRuntime.NONE,
+            Optional::empty,
+            page -> "");
     private final Map<String, Object> question = new HashMap<>(Map.of(
             "source", "10.32.0.1",
             "destination", "10.32.0.2",

@@ -1,0 +1,66 @@
+package io.fastdp.diagnostics.trace;
+
+import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.Json;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The connection on which one node sends the frames for another node. It leads to that node or to a relay. Immutable.
+ *
+ * @param name the peer name of the node at the other end of the connection
+ * @param nickname that node's name to display
+ * @param address that node's address as the sender sees it, which may be that of a NAT router
+ * @param overlay {@code fastdp} or {@code sleeve}; each direction of a connection has its own
+ */
+record MeshHop(
+        String name, String nickname, InetAddress address, boolean established, String overlay, boolean encrypted) {
+
+    /** Returns the next hop from the reporting node to a peer, or empty if it has no route. */
+    static Optional<MeshHop> of(RouterReport router, String peer) {
+        return router.connectionTo(router.nextHops().getOrDefault(peer, peer))
+                .map(connection -> new MeshHop(
+                        connection.peer().orElseThrow().name(),
+                        LogMessageFormatter.singleLine(
+                                connection.peer().orElseThrow().nickName()),
+                        InetAddresses.forString(
+                                HostAndPort.fromString(connection.address()).getHost()),
+                        connection.state() == ConnectionState.ESTABLISHED,
+                        overlay(connection),
+                        connection.encrypted()));
+    }
+
+    static String overlay(ConnectionReport connection) {
+        return connection.overlay().orElse(connection.fallback().isEmpty() ? TraceContext.PathToPeer.FAST : "");
+    }
+
+    /** Parses another node's untrusted response. Returns empty if it names no next hop. */
+    static Optional<MeshHop> read(Map<String, Object> fields) {
+        String address = Json.text(fields, "address");
+        return InetAddresses.isInetAddress(address)
+                ? Optional.of(new MeshHop(
+                        LogMessageFormatter.singleLine(Json.text(fields, "name")),
+                        LogMessageFormatter.singleLine(Json.text(fields, "nickname")),
+                        InetAddresses.forString(address),
+                        Boolean.TRUE.equals(fields.get("established")),
+                        Json.text(fields, "overlay"),
+                        Boolean.TRUE.equals(fields.get("encrypted"))))
+                : Optional.empty();
+    }
+
+    Map<String, Object> fields() {
+        return Map.of(
+                "name", name,
+                "nickname", nickname,
+                "address", InetAddresses.toAddrString(address),
+                "established", established,
+                "overlay", overlay,
+                "encrypted", encrypted);
+    }
+}
