@@ -24,11 +24,11 @@ final class AgentNetworks {
 
     private AgentNetworks() {}
 
-    /** Forwards with VXLAN devices. {@code connectionType} is what {@code status connections} must show. */
-    static Ends kernel(Node one, Node two, String connectionType, String... flags) {
+    /** Forwards with VXLAN devices. */
+    static Ends kernel(Node one, Node two, String... flags) {
         List<Agent> agents = launch(List.of(one, two), "--no-openvswitch", flags);
         Ends pods = new Ends(addPod(one), addPod(two));
-        agents.forEach(agent -> agent.awaitEstablished(connectionType, 1));
+        agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));
         // The agents raise the MTU after they have probed the path.
         for (TestPod pod : List.of(pods.client(), pods.server())) {
             Await.until(
@@ -38,6 +38,25 @@ final class AgentNetworks {
                     () -> pod.mtu() >= StaticNetworks.VXLAN_MTU);
         }
         return pods;
+    }
+
+    /** Returns when the pods' own packets are routed in both directions, which is later than the agents' probes. */
+    static Ends direct(Node one, Node two) {
+        Ends pods = kernel(one, two, "--direct-routing");
+        Await.until(
+                "direct routing between " + one + " and " + two,
+                Lab.COMMAND_LIMIT,
+                () -> one.fastdp("status", "connections").output()
+                        + two.fastdp("status", "connections").output(),
+                () -> isRouted(pods.client(), pods.server()) && isRouted(pods.server(), pods.client()));
+        return pods;
+    }
+
+    /** A reply starts with a TTL of 64. Each node that routes it subtracts one, whereas the tunnel leaves it alone. */
+    private static boolean isRouted(TestPod from, TestPod to) {
+        return to.run("ping", "-n", "-c", "1", "-W", "1", from.address())
+                .output()
+                .contains(" ttl=62 ");
     }
 
     static Ends sleeve(Node one, Node two, String... flags) {

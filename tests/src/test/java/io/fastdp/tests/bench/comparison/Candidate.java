@@ -4,6 +4,7 @@ import io.fastdp.tests.bench.comparison.BarChart.Style;
 
 /** The paths that are compared, in the chart's order. */
 enum Candidate {
+    DIRECT("fastdp, direct routing", Style.PRODUCT, Network.DIRECT_ROUTING),
     VXLAN("fastdp, VXLAN devices", Style.PRODUCT, Network.VXLAN_DEVICES),
     SLEEVE("fastdp, sleeve", Style.PRODUCT, Network.SLEEVE),
     ENCRYPTED_SLEEVE("fastdp, encrypted sleeve", Style.PRODUCT, Network.ENCRYPTED_SLEEVE),
@@ -12,7 +13,8 @@ enum Candidate {
     TUNNEL_COPY("copy of hand-built VXLAN (shows noise)", Style.OTHER, Network.STATIC_VXLAN_COPY),
     ROUTES("hand-built routes (like flannel host-gw)", Style.OTHER, Network.STATIC_ROUTES),
     NODES("node to node, without agents", Style.LIMIT, Network.NONE),
-    VXLAN_NODES("node to node, with agents", Style.LIMIT, Network.VXLAN_DEVICES);
+    VXLAN_NODES("node to node, with agents", Style.LIMIT, Network.VXLAN_DEVICES),
+    DIRECT_NODES("node to node, with agents and direct routing", Style.LIMIT, Network.DIRECT_ROUTING);
 
     private final String label;
     private final Style style;

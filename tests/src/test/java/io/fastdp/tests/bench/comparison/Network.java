@@ -7,7 +7,8 @@ import java.util.function.BiFunction;
 /** The container networks that the benchmark builds. Each gets two nodes of its own, with a pod on each. */
 @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
 enum Network {
-    VXLAN_DEVICES((one, two) -> AgentNetworks.kernel(one, two, "fastdp")),
+    VXLAN_DEVICES(AgentNetworks::kernel),
+    DIRECT_ROUTING(AgentNetworks::direct),
     SLEEVE(AgentNetworks::sleeve),
     ENCRYPTED_SLEEVE((one, two) -> AgentNetworks.sleeve(one, two, SharedPair.PASSWORD)),
     STATIC_VXLAN(StaticNetworks::vxlan),
