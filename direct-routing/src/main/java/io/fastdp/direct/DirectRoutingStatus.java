@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param fallbacks how often a direct path has fallen back to the tunnel because its probes were lost
  * @param refusedPackets packets between container addresses that came from the underlay, but not from an agreed peer
  * @param sent the traffic sent directly since the agent started
- * @param received the traffic received directly
+ * @param received the traffic received directly since the agent started
  */
 public record DirectRoutingStatus(
         Optional<TunnelReason> unavailable,

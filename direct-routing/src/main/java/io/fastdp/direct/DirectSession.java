@@ -62,20 +62,22 @@ final class DirectSession {
     static final class Totals {
         private long fallbacks;
         private TrafficCounts.Count sent = TrafficCounts.Count.ZERO;
-        private TrafficCounts latest = TrafficCounts.NONE;
+        private TrafficCounts.Count received = TrafficCounts.Count.ZERO;
+        private long refused;
+        private Optional<TrafficCounts> latest = Optional.empty();
+
+        /** The first reading is only a baseline, because the kernel's counters of arrivals outlast an agent. */
+        private void addArrivals(TrafficCounts now) {
+            TrafficCounts before = latest.orElse(now);
+            received = received.plus(now.received().since(before.received()));
+            refused += now.refused() < before.refused() ? now.refused() : now.refused() - before.refused();
+            latest = Optional.of(now);
+        }
 
         /** The status while no session runs. */
         DirectRoutingStatus unavailable(TunnelReason reason, Optional<String> error) {
             return new DirectRoutingStatus(
-                    Optional.of(reason),
-                    error,
-                    Optional.empty(),
-                    List.of(),
-                    0,
-                    fallbacks,
-                    latest.refused(),
-                    sent,
-                    latest.received());
+                    Optional.of(reason), error, Optional.empty(), List.of(), 0, fallbacks, refused, sent, received);
         }
     }
 
@@ -103,6 +105,9 @@ final class DirectSession {
     /** Does the work of one tick. Returns false if the kernel's state no longer fits, and must be installed anew. */
     boolean tick() throws IOException {
         Duration now = clock.get();
+        if (totals.latest.isEmpty()) {
+            totals.addArrivals(kernel.traffic());
+        }
         List<PathId> lost = paths.expire(now);
         boolean audits = !lost.isEmpty() || now.compareTo(nextAudit) >= 0;
         if (audits) {
@@ -163,7 +168,7 @@ final class DirectSession {
     private void readTraffic(Duration now) throws IOException {
         TrafficCounts before = traffic;
         traffic = kernel.traffic();
-        totals.latest = traffic;
+        totals.addArrivals(traffic);
         traffic.sent().forEach((path, count) -> {
             TrafficCounts.Count added = count.since(before.sentOn(path));
             if (added.packets() > 0) {
@@ -215,8 +220,8 @@ final class DirectSession {
                 all,
                 kernel.routeCount(),
                 totals.fallbacks,
-                totals.latest.refused(),
+                totals.refused,
                 totals.sent,
-                totals.latest.received());
+                totals.received);
     }
 }

@@ -2,7 +2,7 @@ package io.fastdp.agent.http;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.DirectPaths;
+import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.report.TunnelReasonText;
 import io.fastdp.direct.DirectRoutingStatus;
@@ -34,10 +34,10 @@ final class DirectRoutingFormatter {
     }
 
     /** What {@code fastdp status connections} adds to a connection's line, with a leading space; may be empty. */
-    static String attribute(DirectPaths paths, ConnectionLine connection) {
-        return paths.isDirect(connection)
+    static String attribute(ConnectionRouting routing, ConnectionLine connection) {
+        return routing.isDirect(connection)
                 ? " direct"
-                : paths.whyTunnelled(connection)
+                : routing.whyTunnelled(connection)
                         .map(reason -> " tunnel=" + TunnelReasonText.of(reason))
                         .orElse("");
     }
@@ -51,6 +51,10 @@ final class DirectRoutingFormatter {
         return fields.with("Routes", status.routes())
                 .with("Fallbacks", status.fallbacks())
                 .with("RefusedPackets", status.refusedPackets())
+                .with("SentPackets", status.sent().packets())
+                .with("SentBytes", status.sent().bytes())
+                .with("ReceivedPackets", status.received().packets())
+                .with("ReceivedBytes", status.received().bytes())
                 .with(
                         "Paths",
                         status.paths().stream()

@@ -35,15 +35,19 @@ final class DirectRoutingMetrics {
                 counter(
                         "fastdp_direct_sent_packets",
                         "Packets sent without a tunnel.",
-                        status.paths().stream()
-                                .mapToLong(DirectRoutingStatus.Path::packets)
-                                .sum()),
+                        status.sent().packets()),
                 counter(
                         "fastdp_direct_sent_bytes",
                         "Bytes sent without a tunnel.",
-                        status.paths().stream()
-                                .mapToLong(DirectRoutingStatus.Path::bytes)
-                                .sum()));
+                        status.sent().bytes()),
+                counter(
+                        "fastdp_direct_received_packets",
+                        "Packets received without a tunnel.",
+                        status.received().packets()),
+                counter(
+                        "fastdp_direct_received_bytes",
+                        "Bytes received without a tunnel.",
+                        status.received().bytes()));
     }
 
     /** Includes every state, so that a series does not vanish with its last path. */

@@ -47,7 +47,11 @@ public record MetricsSample(
     private static final List<String> FULL_QUEUES = List.of("queue_full", "frame_overrun");
 
     /** Octets between the bridge and other nodes. */
-    public record Traffic(long received, long sent) {}
+    public record Traffic(long received, long sent) {
+        private Traffic plus(Traffic other) {
+            return new Traffic(received + other.received, sent + other.sent);
+        }
+    }
 
     /** Takes a sample. */
     static MetricsSample of(AgentStatus status, AgentCounters counters, Instant now) {
@@ -72,8 +76,7 @@ public record MetricsSample(
                 fastdp,
                 sleeve,
                 broken,
-                countedTraffic()
-                        .map(tunnelled -> new Traffic(tunnelled.received(), tunnelled.sent() + sentDirectly(status))),
+                countedTraffic().map(tunnelled -> tunnelled.plus(directTraffic(status))),
                 status.policies()
                         .map(PolicyStatus::counts)
                         .map(counts -> sum(counts.dropped()))
@@ -86,11 +89,11 @@ public record MetricsSample(
                 lines);
     }
 
-    private static long sentDirectly(AgentStatus status) {
-        return status.directRouting().stream()
-                .flatMap(routing -> routing.paths().stream())
-                .mapToLong(path -> path.bytes())
-                .sum();
+    static Traffic directTraffic(AgentStatus status) {
+        return status.directRouting()
+                .map(routing ->
+                        new Traffic(routing.received().bytes(), routing.sent().bytes()))
+                .orElse(new Traffic(0, 0));
     }
 
     private static long sum(Map<String, Long> counts) {
@@ -118,7 +121,7 @@ public record MetricsSample(
                     .map(line -> line.substring(line.indexOf(':') + 1).strip().split("\\s+"))
                     .filter(fields -> fields.length > SENT)
                     .map(fields -> new Traffic(Long.parseLong(fields[0]), Long.parseLong(fields[SENT])))
-                    .reduce((one, other) -> new Traffic(one.received() + other.received(), one.sent() + other.sent()));
+                    .reduce(Traffic::plus);
         } catch (IOException | NumberFormatException e) {
             return Optional.empty(); // the page omits the traffic plot
         }

@@ -4,7 +4,7 @@ import com.google.common.collect.Iterators;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionLine;
 import io.fastdp.agent.status.ConnectionLine.State;
-import io.fastdp.agent.status.DirectPaths;
+import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.agent.status.HeldPeerStatus;
 import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.agent.status.RouterSettings;
@@ -132,7 +132,7 @@ final class StatusText {
     static String connections(AgentStatus status) {
         StringBuilder page = new StringBuilder();
         RouterStatus router = status.router();
-        DirectPaths paths = new DirectPaths(status);
+        ConnectionRouting routing = new ConnectionRouting(status);
         for (ConnectionLine connection : router.connections()) {
             page.append(arrow(connection.outbound()));
             padded(page, connection.address(), ADDRESS_WIDTH);
@@ -144,7 +144,7 @@ final class StatusText {
                     page.append(attribute.getKey()).append('=').append(attribute.getValue());
                 }
             }
-            page.append(DirectRoutingFormatter.attribute(paths, connection));
+            page.append(DirectRoutingFormatter.attribute(routing, connection));
             Optional.ofNullable(connection.attributes().get("reason"))
                     .ifPresent(reason -> page.append(" reason=").append(reason));
             page.append('\n');

@@ -2,7 +2,7 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.DirectPaths;
+import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.agent.status.HeldPeerStatus;
 import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.agent.status.RouterStatus;
@@ -29,7 +29,7 @@ final class WebPageNodeTable {
 
     private final AgentStatus status;
     private final MetricsHistory history;
-    private final DirectPaths directPaths;
+    private final ConnectionRouting routing;
     private final Map<String, PeerStatus> peers;
     private final Map<String, String> routes;
     private final Map<String, HeldPeerStatus> held;
@@ -40,7 +40,7 @@ final class WebPageNodeTable {
     WebPageNodeTable(AgentStatus status, MetricsHistory history) {
         this.status = status;
         this.history = history;
-        directPaths = new DirectPaths(status);
+        routing = new ConnectionRouting(status);
         RouterStatus router = status.router();
         peers = byName(router.peers(), PeerStatus::name);
         held = byName(router.held(), HeldPeerStatus::name);
@@ -139,10 +139,10 @@ final class WebPageNodeTable {
                 fields.with(name, value);
             }
         });
-        if (directPaths.isDirect(connection)) {
+        if (routing.isDirect(connection)) {
             fields.with("direct", true);
         }
-        directPaths.whyTunnelled(connection).ifPresent(reason -> fields.with("tunnelled", TunnelReasonText.of(reason)));
+        routing.whyTunnelled(connection).ifPresent(reason -> fields.with("tunnelled", TunnelReasonText.of(reason)));
         history.since(MetricsSample.stateKey(connection))
                 .ifPresent(time -> fields.with("since", time.getEpochSecond()));
     }

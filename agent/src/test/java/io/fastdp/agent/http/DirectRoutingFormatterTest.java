@@ -93,6 +93,12 @@ class DirectRoutingFormatterTest {
                         Optional.of("eth0")));
     }
 
+    @Test
+    void theReportHasTheTrafficOfTheWholeNode() {
+        assertThat(JsonWriter.goCompact(ReportBuilder.of(DirectStatuses.with())))
+                .contains("\"SentPackets\":10,\"SentBytes\":15000,\"ReceivedPackets\":7,\"ReceivedBytes\":9000");
+    }
+
     private static String overview(AgentStatus status) {
         return new StatusText(TimeZone.getTimeZone("UTC")).overview(status);
     }

@@ -25,8 +25,20 @@ class DirectRoutingMetricsTest {
                 .contains(
                         "fastdp_direct_paths{ip_version=\"4\",state=\"direct\"} 2.0",
                         "fastdp_direct_paths{ip_version=\"4\",state=\"probes_lost\"} 0.0",
-                        "fastdp_direct_paths{ip_version=\"6\",state=\"probes_lost\"} 1.0",
-                        "fastdp_direct_sent_bytes_total 30000.0");
+                        "fastdp_direct_paths{ip_version=\"6\",state=\"probes_lost\"} 1.0");
+    }
+
+    @Test
+    void trafficStaysCountedAfterItsPathsHaveEnded() {
+        AgentStatus withoutPaths = DirectStatuses.with();
+
+        assertThat(text(withoutPaths).lines())
+                .contains(
+                        "fastdp_direct_sent_packets_total 10.0",
+                        "fastdp_direct_sent_bytes_total 15000.0",
+                        "fastdp_direct_received_packets_total 7.0",
+                        "fastdp_direct_received_bytes_total 9000.0");
+        assertThat(MetricsSample.directTraffic(withoutPaths)).isEqualTo(new MetricsSample.Traffic(9000, 15_000));
     }
 
     @Test

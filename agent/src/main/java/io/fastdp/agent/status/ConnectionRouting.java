@@ -13,11 +13,11 @@ import java.util.Optional;
  * on the status pages, so the IPv4 path stands for it, or the IPv6 path if the containers have no IPv4 addresses.
  * Immutable.
  */
-public final class DirectPaths {
+public final class ConnectionRouting {
     private final Optional<TunnelReason> unavailable;
     private final Map<PeerName, DirectRoutingStatus.Path> byPeer = new HashMap<>();
 
-    public DirectPaths(AgentStatus status) {
+    public ConnectionRouting(AgentStatus status) {
         boolean ipv6 = status.ipv6().range().filter(Ipv6Range::only).isPresent();
         unavailable = status.directRouting().flatMap(DirectRoutingStatus::unavailable);
         status.directRouting()
