@@ -25,6 +25,7 @@ final class DirectRoutingCheck implements Check {
     private static final Set<TunnelReason> BY_DESIGN = Set.of(TunnelReason.ENCRYPTED, TunnelReason.OTHER_SEGMENT);
 
     private static final String OR_TURN_OFF = "; or remove --direct-routing";
+    private static final String AND_SAVE = ", and add the rule to the firewall's configuration";
     private static final int MAX_EVIDENCE = 5;
 
     /** What the paths of one finding have in common. */
@@ -118,8 +119,8 @@ final class DirectRoutingCheck implements Check {
             case WEAVE_NPC ->
                 "remove weave-npc and --expect-npc, and let the agent enforce network policies" + OR_TURN_OFF;
             case KERNEL_ERROR ->
-                "run 'modprobe -a nf_tables nft_meta_bridge nf_conntrack nft_ct nft_chain_nat veth', or use a kernel"
-                        + " that has these modules; the agent retries by itself" + OR_TURN_OFF;
+                "run 'modprobe -a nf_tables nft_meta_bridge nf_conntrack nft_ct nft_nat nft_chain_nat', or use a"
+                        + " kernel that has these modules; the agent retries by itself" + OR_TURN_OFF;
             case NO_PROBE_ADDRESS ->
                 "run 'fastdp status ipam' to see whether the range is full or its owners are unreachable";
             case ENCRYPTED ->
@@ -135,9 +136,10 @@ final class DirectRoutingCheck implements Check {
             case PROBES_LOST ->
                 cause.rule()
                         .map(rule -> firewallToDo(rule, cause.ipv6(), range(report, cause.ipv6())))
-                        .orElse("let the network carry pod addresses: turn off the cloud's source/destination check or"
-                                + " port security, or the switch's IP source guard, and allow the pods' range in"
-                                + " security groups and in the other node's firewall" + OR_TURN_OFF);
+                        .orElse("run 'fastdp doctor' on the other node, whose firewall or forwarding setting may be the"
+                                + " cause; otherwise let the network carry pod addresses: turn off the cloud's"
+                                + " source/destination check or port security, or the switch's IP source guard, and allow"
+                                + " the pods' range in security groups" + OR_TURN_OFF);
         };
     }
 
@@ -151,18 +153,32 @@ final class DirectRoutingCheck implements Check {
     }
 
     private static String firewallToDo(FirewallRuleDescription rule, boolean ipv6, String range) {
-        String accept = "-s " + range + " -d " + range + " -j ACCEPT";
-        String family = ipv6 ? "ip6" : "ip";
+        String ip = ipv6 ? "ip6" : "ip";
+        String withoutCommand =
+                "change that rule, or insert one before it, to accept packets from " + range + " to " + range;
         return switch (rule.program()) {
             case "firewalld" ->
                 "run 'firewall-cmd --permanent --zone=trusted --add-source=" + range + " && firewall-cmd --reload'";
             case "ufw" -> "run 'ufw route allow from " + range + " to " + range + "'";
             case FirewallRuleDescription.IPTABLES ->
-                "insert a rule before that one, such as '" + family + "tables -I FORWARD " + accept + "'";
+                rule.location()
+                        .map(at -> "run '%stables%s -t %s -I %s -s %s -d %s -j ACCEPT'"
+                                        .formatted(
+                                                ip,
+                                                at.isLegacy() ? "-legacy" : "",
+                                                at.table(),
+                                                at.chain(),
+                                                range,
+                                                range)
+                                + AND_SAVE)
+                        .orElse(withoutCommand);
             case FirewallRuleDescription.NFTABLES ->
-                "insert the rule '" + family + " saddr " + range + " " + family + " daddr " + range
-                        + " accept' at the start of that chain";
-            default -> "change that rule, or insert one before it, to accept packets from " + range + " to " + range;
+                rule.location()
+                        .map(at -> "run 'nft insert rule %s %s %s %s saddr %s %s daddr %s accept'"
+                                        .formatted(at.family(), at.table(), at.chain(), ip, range, ip, range)
+                                + AND_SAVE)
+                        .orElse(withoutCommand);
+            default -> withoutCommand;
         };
     }
 

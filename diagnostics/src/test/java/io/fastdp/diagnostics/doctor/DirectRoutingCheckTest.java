@@ -105,19 +105,37 @@ class DirectRoutingCheckTest {
     @CsvSource({
         "firewalld, firewall-cmd --permanent --zone=trusted --add-source=10.32.0.0/12",
         "ufw, ufw route allow from 10.32.0.0/12 to 10.32.0.0/12",
-        "iptables, iptables -I FORWARD -s 10.32.0.0/12 -d 10.32.0.0/12 -j ACCEPT",
-        "nftables, ip saddr 10.32.0.0/12 ip daddr 10.32.0.0/12 accept",
+        "iptables, iptables -t raw -I PREROUTING -s 10.32.0.0/12 -d 10.32.0.0/12 -j ACCEPT",
+        "nftables, nft insert rule ip raw PREROUTING ip saddr 10.32.0.0/12 ip daddr 10.32.0.0/12 accept",
         "Calico, accept packets from 10.32.0.0/12 to 10.32.0.0/12"
     })
     void aLocalRuleThatDropsProbesIsNamedWithTheCommandOfItsProgram(String program, String command) {
+        dropProbes(program, "ip");
+
+        assertThat(node.first().what()).endsWith(program + " drops forwarded packets between pod addresses");
+        assertThat(node.first().toDo()).contains(command);
+        assertThat(node.first().evidence()).containsExactly("chain PREROUTING: policy drop");
+    }
+
+    @Test
+    void aLegacyRuleIsOverruledWithTheLegacyProgram() {
+        dropProbes("iptables", "");
+
+        assertThat(node.first().toDo()).contains("'iptables-legacy -t raw -I PREROUTING ");
+    }
+
+    private void dropProbes(String program, String family) {
         node.directRouting = routing(path(2, 4, "probes_lost"));
         DirectRoutingReport.Path lost = new DirectRoutingReport.Path(
                 "00:00:00:00:00:02", false, false, Optional.of(TunnelReason.PROBES_LOST), Optional.of("eth0"));
         node.directPaths = new NodeReadings.DirectPaths(
-                List.of(), Map.of(lost, new FirewallRuleDescription(program, "chain forward", "policy drop")));
-
-        assertThat(node.first().what()).endsWith(program + " drops forwarded packets between pod addresses");
-        assertThat(node.first().toDo()).contains(command);
-        assertThat(node.first().evidence()).containsExactly("chain forward: policy drop");
+                List.of(),
+                Map.of(
+                        lost,
+                        new FirewallRuleDescription(
+                                program,
+                                "chain PREROUTING",
+                                "policy drop",
+                                Optional.of(new FirewallRuleDescription.Location(family, "raw", "PREROUTING")))));
     }
 }
