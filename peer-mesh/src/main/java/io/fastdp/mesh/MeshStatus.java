@@ -104,6 +104,13 @@ public record MeshStatus(
         public PeerStatus {
             connections = connections instanceof MeshStatusBuilder.Links ? connections : List.copyOf(connections);
         }
+
+        /** How many of the connections are established. Much cheaper than counting them in the list. */
+        public int establishedCount() {
+            return connections instanceof MeshStatusBuilder.Links links
+                    ? links.establishedCount()
+                    : (int) connections.stream().filter(PeerLink::established).count();
+        }
     }
 
     /** One connection as the peer at one end of it describes it. */

@@ -130,23 +130,27 @@ final class MeshStatusBuilder {
 
     private static List<MeshStatus.PeerStatus> peers(Topology topology) {
         return topology.peers().stream()
-                .map(peer -> new MeshStatus.PeerStatus(peer.summary(), new Links(peer.connections(), topology)))
+                .map(peer -> new MeshStatus.PeerStatus(peer.summary(), new Links(peer, topology)))
                 .toList();
     }
 
     /** A lazy list of a peer's connections: 500 peers have 250 000, and most pages show none. Immutable. */
     static final class Links extends AbstractList<MeshStatus.PeerLink> implements RandomAccess {
-        private final List<ConnectionSummary> connections;
+        private final PeerDescription peer;
         private final Topology topology;
 
-        private Links(List<ConnectionSummary> connections, Topology topology) {
-            this.connections = connections;
+        private Links(PeerDescription peer, Topology topology) {
+            this.peer = peer;
             this.topology = topology;
+        }
+
+        int establishedCount() {
+            return peer.establishedCount();
         }
 
         @Override
         public MeshStatus.PeerLink get(int index) {
-            ConnectionSummary connection = connections.get(index).plain();
+            ConnectionSummary connection = peer.connections().get(index).plain();
             return new MeshStatus.PeerLink(
                     idOf(connection.remote(), topology),
                     connection.address(),
@@ -156,7 +160,7 @@ final class MeshStatusBuilder {
 
         @Override
         public int size() {
-            return connections.size();
+            return peer.connections().size();
         }
     }
 

@@ -223,10 +223,7 @@ final class StatusText {
 
     private static String peerCounts(List<PeerStatus> peers) {
         long all = peers.stream().mapToLong(peer -> peer.links().size()).sum();
-        long established = peers.stream()
-                .flatMap(peer -> peer.links().stream())
-                .filter(PeerStatus.Link::established)
-                .count();
+        long established = peers.stream().mapToLong(PeerStatus::established).sum();
         List<String> counts = new ArrayList<>();
         if (established > 0) {
             counts.add(established + " established");

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionLine;
+import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.agent.status.RouterSettings;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
@@ -12,9 +13,11 @@ import io.fastdp.policy.enforcement.PolicyStatus;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -111,12 +114,19 @@ final class WebPageData {
 
     /** The connection attempts that have reached no peer. */
     private List<JsonObject> attempts() {
-        return status.router().connections().stream()
+        List<ConnectionLine> attempts = status.router().connections().stream()
                 .filter(connection -> connection.attributes().isEmpty())
                 .filter(connection -> !connection.isHarmless())
-                .filter(connection -> status.router().peers().stream()
-                        .flatMap(peer -> peer.links().stream())
-                        .noneMatch(link -> link.address().equals(connection.address())))
+                .toList();
+        Set<String> unreached = new HashSet<>();
+        attempts.forEach(connection -> unreached.add(connection.address()));
+        for (PeerStatus peer : status.router().peers()) {
+            if (!unreached.isEmpty()) {
+                peer.links().forEach(link -> unreached.remove(link.address()));
+            }
+        }
+        return attempts.stream()
+                .filter(connection -> unreached.contains(connection.address()))
                 .map(this::attempt)
                 .toList();
     }

@@ -10,6 +10,7 @@ import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.report.TunnelReasonText;
 import io.fastdp.ipam.AllocatorStatus;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +36,8 @@ final class WebPageNodeTable {
     private final Map<String, HeldPeerStatus> held;
     private final Map<String, Long> addresses = new HashMap<>();
     private final Map<String, String> owners = new HashMap<>();
-    private final Map<String, Set<String>> connected;
+    private final Map<String, Neighbours> neighbours = new HashMap<>();
+    private final Map<String, String> neighbourAddresses = new HashMap<>();
 
     WebPageNodeTable(AgentStatus status, MetricsHistory history) {
         this.status = status;
@@ -51,7 +53,10 @@ final class WebPageNodeTable {
             addresses.merge(entry.peer().toString(), entry.size(), Long::sum);
             owners.put(entry.peer().toString(), entry.nickName());
         });
-        connected = connected(router.peers());
+        router.peers().forEach(this::addConnections);
+        Optional.ofNullable(peers.get(router.settings().name()))
+                .ifPresent(self ->
+                        self.links().forEach(link -> neighbourAddresses.putIfAbsent(link.name(), link.address())));
     }
 
     private static <T> Map<String, T> byName(List<T> all, Function<T, String> name) {
@@ -59,21 +64,31 @@ final class WebPageNodeTable {
     }
 
     /** A connection counts if either end reports it, so one end's gossip may lag. */
-    private static Map<String, Set<String>> connected(List<PeerStatus> peers) {
-        Map<String, Set<String>> connected = new HashMap<>();
-        for (PeerStatus peer : peers) {
-            for (PeerStatus.Link link : peer.links()) {
-                if (link.established()) {
-                    connected
-                            .computeIfAbsent(peer.name(), key -> new HashSet<>())
-                            .add(link.name());
-                    connected
-                            .computeIfAbsent(link.name(), key -> new HashSet<>())
-                            .add(peer.name());
-                }
+    private void addConnections(PeerStatus peer) {
+        Neighbours ours = neighbours(peer.name());
+        for (PeerStatus.Link link : peer.links()) {
+            if (link.established()) {
+                Neighbours theirs = neighbours(link.name());
+                ours.connected().set(theirs.number());
+                theirs.connected().set(ours.number());
             }
         }
-        return connected;
+    }
+
+    private Neighbours neighbours(String name) {
+        Neighbours known = neighbours.get(name);
+        if (known == null) {
+            known = new Neighbours(neighbours.size(), new BitSet());
+            neighbours.put(name, known);
+        }
+        return known;
+    }
+
+    /** A node's number, and the numbers of the nodes that it is connected to. 500 nodes have 250 000 such pairs. */
+    private record Neighbours(int number, BitSet connected) {
+        int count() {
+            return connected.cardinality();
+        }
     }
 
     /** All nodes, including held peers and departed peers that still own addresses. */
@@ -93,12 +108,12 @@ final class WebPageNodeTable {
         if (peer.name().equals(self)) {
             fields.with("way", "self");
         } else {
-            connection(peer.name(), self)
+            connection(peer.name())
                     .ifPresentOrElse(connection -> neighbour(fields, connection), () -> relayed(fields, peer));
         }
-        Set<String> to = connected.getOrDefault(peer.name(), Set.of());
+        Neighbours to = neighbours(peer.name());
         List<String> missing = missing(peer);
-        fields.with("connected", to.size()).with("missing", missing.size());
+        fields.with("connected", to.count()).with("missing", missing.size());
         if (!missing.isEmpty()) {
             fields.with("missingNames", missing.subList(0, Math.min(SHOWN, missing.size())));
         }
@@ -110,24 +125,23 @@ final class WebPageNodeTable {
      * fewer connections, so that one isolated node does not flag all others.
      */
     private List<String> missing(PeerStatus peer) {
-        Set<String> to = connected.getOrDefault(peer.name(), Set.of());
+        Neighbours to = neighbours(peer.name());
         boolean isSelf = peer.name().equals(status.router().settings().name()); // shown in the other nodes' rows
-        if (isSelf || !status.router().settings().peerDiscovery() || to.size() == peers.size() - 1) {
+        if (isSelf || !status.router().settings().peerDiscovery() || to.count() == peers.size() - 1) {
             return List.of();
         }
         return status.router().peers().stream()
-                .filter(other -> !other.name().equals(peer.name()) && !to.contains(other.name()))
-                .filter(other -> connected.getOrDefault(other.name(), Set.of()).size() >= to.size())
+                .filter(other -> !other.name().equals(peer.name())
+                        && !to.connected().get(neighbours(other.name()).number()))
+                .filter(other -> neighbours(other.name()).count() >= to.count())
                 .map(WebPageNodeTable::shown)
                 .toList();
     }
 
-    private Optional<ConnectionLine> connection(String peer, String self) {
-        return Optional.ofNullable(peers.get(self)).stream()
-                .flatMap(ours -> ours.links().stream())
-                .filter(link -> link.name().equals(peer))
-                .flatMap(link -> status.router().connections().stream()
-                        .filter(connection -> connection.address().equals(link.address())))
+    private Optional<ConnectionLine> connection(String peer) {
+        String address = neighbourAddresses.get(peer);
+        return status.router().connections().stream()
+                .filter(connection -> connection.address().equals(address))
                 .findFirst();
     }
 

@@ -12,8 +12,16 @@ import java.util.List;
  * @param version the version of the topology information about this peer, an unsigned number that grows with each
  *     change
  * @param links its connections; not copied, since the list may be lazy
+ * @param established how many of them are established; the readiness probe must not walk the lists of all peers
  */
-public record PeerStatus(String name, String nickName, long uid, int shortId, long version, List<Link> links) {
+public record PeerStatus(
+        String name, String nickName, long uid, int shortId, long version, List<Link> links, int established) {
+    /** Counts the established connections. */
+    public PeerStatus(String name, String nickName, long uid, int shortId, long version, List<Link> links) {
+        this(name, nickName, uid, shortId, version, links, (int)
+                links.stream().filter(Link::established).count());
+    }
+
     /**
      * One connection of a peer.
      *

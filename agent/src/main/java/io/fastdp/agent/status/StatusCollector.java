@@ -252,7 +252,8 @@ public record StatusCollector(
                                 link.remote().nickName(),
                                 link.address(),
                                 link.outbound(),
-                                link.established())));
+                                link.established())),
+                peer.establishedCount());
     }
 
     private DatapathStatus datapath(List<MacStatus> macs) {

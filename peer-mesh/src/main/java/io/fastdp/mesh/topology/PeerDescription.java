@@ -36,6 +36,16 @@ public record PeerDescription(PeerSummary summary, List<ConnectionSummary> conne
         return packed().replacing(wanted.negate(), List.of());
     }
 
+    /** How many of the connections are established. */
+    public int establishedCount() {
+        ConnectionList all = packed();
+        int count = 0;
+        for (int i = 0; i < all.size(); i++) {
+            count += all.isEstablished(i) ? 1 : 0;
+        }
+        return count;
+    }
+
     ConnectionList packed() {
         return ConnectionList.of(connections);
     }

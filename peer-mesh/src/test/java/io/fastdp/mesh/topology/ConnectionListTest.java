@@ -64,6 +64,15 @@ class ConnectionListTest {
                 .isNotEqualTo(ConnectionList.of(List.of(to(1, "a:1").asEstablished())));
     }
 
+    @Test
+    void descriptionCountsOnlyEstablishedConnections() {
+        PeerDescription peer = new PeerDescription(
+                PeerSummary.placeholder(HIGHEST),
+                List.of(to(1, "a:1").asEstablished(), to(2, "b:1"), to(3, "c:1").asEstablished()));
+
+        assertThat(peer.establishedCount()).isEqualTo(2);
+    }
+
     private static ConnectionSummary to(int peer, String address) {
         return new ConnectionSummary(PeerName.of(peer), address, true, false);
     }
