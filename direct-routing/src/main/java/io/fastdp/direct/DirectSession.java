@@ -56,6 +56,7 @@ final class DirectSession {
     private TrafficCounts traffic = TrafficCounts.NONE;
     private Set<PathId> direct = Set.of();
     private Duration nextAudit;
+    private Duration lastTick = Duration.ZERO;
     private long ticks;
 
     /** The counters that outlast a session. */
@@ -108,13 +109,14 @@ final class DirectSession {
         if (totals.latest.isEmpty()) {
             totals.addArrivals(kernel.traffic());
         }
+        lastTick = now;
         List<PathId> lost = paths.expire(now);
         boolean audits = !lost.isEmpty() || now.compareTo(nextAudit) >= 0;
         if (audits) {
             neighbours.forgetSegments();
         }
         ForwardingState state = host.state();
-        paths.connected(neighbours.find(state, kernel.segments()));
+        paths.connected(neighbours.find(state.links(), kernel.segments()::segmentOf));
         offers.drain(paths::offered);
         program(state, lost);
         boolean reads = ++ticks % TICKS_PER_READING == 0;
@@ -200,7 +202,11 @@ final class DirectSession {
     }
 
     private void send(Probe probe) throws IOException {
-        kernel.send(probe, FIRST_SOURCE_PORT + (int) (clock.get().dividedBy(AUDIT_INTERVAL) % SOURCE_PORTS));
+        Duration now = clock.get();
+        // After a stall, the lease must not be renewed until the next tick has withdrawn the outdated paths.
+        if (now.minus(lastTick).compareTo(DirectPaths.SEND_LEASE) < 0) {
+            kernel.send(probe, FIRST_SOURCE_PORT + (int) (now.dividedBy(AUDIT_INTERVAL) % SOURCE_PORTS));
+        }
     }
 
     DirectRoutingStatus status() {

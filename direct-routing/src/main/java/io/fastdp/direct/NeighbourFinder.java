@@ -1,9 +1,8 @@
 package io.fastdp.direct;
 
 import io.fastdp.controller.config.MeshOptions;
-import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
-import io.fastdp.direct.kernel.SegmentLookup;
+import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.direct.path.DirectPaths.Neighbour;
 import io.fastdp.direct.path.Segment;
 import io.fastdp.mesh.peer.PeerName;
@@ -25,13 +24,18 @@ final class NeighbourFinder {
         this.mesh = mesh;
     }
 
+    /** Looks up this host's interface on the segment of an address. */
+    interface Segments {
+        Optional<Segment> segmentOf(InetAddress peer) throws IOException;
+    }
+
     void forgetSegments() {
         segments.clear();
     }
 
-    Map<PeerName, Neighbour> find(ForwardingState state, SegmentLookup lookup) throws IOException {
+    Map<PeerName, Neighbour> find(NeighbourPaths links, Segments lookup) throws IOException {
         Map<PeerName, Neighbour> found = new HashMap<>();
-        for (NeighbourConnection connection : state.links().connections().values()) {
+        for (NeighbourConnection connection : links.connections().values()) {
             PeerName peer = connection.peer().name();
             if (connection.confirmed() || connection.carrier() != NeighbourConnection.Carrier.NONE) {
                 InetAddress address = connection.link().remote();
@@ -40,7 +44,7 @@ final class NeighbourFinder {
                     segment = lookup.segmentOf(address);
                     segments.put(address, segment);
                 }
-                boolean encrypted = connection.isEncrypted() || !mayBeCleartext(address);
+                boolean encrypted = connection.isEncrypted() || mesh.encryptsTo(address);
                 // While one connection replaces another, the newer one counts.
                 found.merge(
                         peer,
@@ -49,9 +53,5 @@ final class NeighbourFinder {
             }
         }
         return found;
-    }
-
-    private boolean mayBeCleartext(InetAddress peer) {
-        return mesh.password().isEmpty() || mesh.trustedSubnets().stream().anyMatch(subnet -> subnet.contains(peer));
     }
 }

@@ -19,6 +19,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Maintains the routing rules, routes and neighbour entries of direct routing. Only marked packets see its three
@@ -55,6 +57,10 @@ final class DirectRoutes {
     private static final long LINK_LOCAL = 0xfe80L << 48;
     /** The upper half of the interface identifier of IPv6 gateways: ASCII "fdp" in a locally administered form. */
     private static final long GATEWAY_PREFIX = 0x00666470L << 32;
+
+    /** Routes are deleted in this order and added in reverse, so that none briefly captures another peer's address. */
+    private static final Comparator<Route> SHORTEST_FIRST =
+            Comparator.comparingInt(each -> each.destination().length());
 
     private final RouteNetlink route;
     private final NodeSettings node;
@@ -162,7 +168,15 @@ final class DirectRoutes {
                 .collect(Collectors.toSet());
         route.neighbours().putAll(Sets.difference(gateways, known));
         addMissing();
-        delete(Sets.difference(before.keySet(), planned.keySet()));
+        // An adopted route may be outdated, so it must not take precedence over a planned one.
+        delete(Sets.filter(
+                Sets.difference(installed.keySet(), planned.keySet()),
+                prefix -> before.containsKey(prefix) || isInsidePlannedRoute(prefix)));
+    }
+
+    private boolean isInsidePlannedRoute(IpPrefix prefix) {
+        return IntStream.range(Math.max(0, prefix.length() - Integer.SIZE), prefix.length())
+                .anyMatch(length -> planned.containsKey(new IpPrefix(prefix.address(), length).subnet()));
     }
 
     private static Route via(IpPrefix prefix, Agreement peer) {
@@ -188,6 +202,7 @@ final class DirectRoutes {
     private void addMissing() throws NetlinkException {
         List<Route> missing = planned.values().stream()
                 .filter(each -> !each.equals(installed.get(each.destination())))
+                .sorted(SHORTEST_FIRST.reversed())
                 .toList();
         route.routes().replaceAllOnLink(missing);
         missing.forEach(each -> installed.put(each.destination(), each));
@@ -197,6 +212,7 @@ final class DirectRoutes {
         List<Route> stale = new ArrayList<>();
         List.copyOf(prefixes)
                 .forEach(prefix -> Optional.ofNullable(installed.remove(prefix)).ifPresent(stale::add));
+        stale.sort(SHORTEST_FIRST);
         route.routes().deleteAll(stale);
         route.neighbours().deleteAll(Sets.difference(gatewaysOf(stale), gatewaysOf(installed.values())));
     }

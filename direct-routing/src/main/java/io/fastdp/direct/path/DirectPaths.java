@@ -55,8 +55,8 @@ public final class DirectPaths {
     private static final class Peer {
         private final Neighbour neighbour;
         private Optional<Offer> offer = Optional.empty();
-        private int offersSent;
-        private Duration nextOffer = Duration.ZERO;
+        private int requests;
+        private Duration nextRequest = Duration.ZERO;
 
         Peer(Neighbour neighbour) {
             this.neighbour = neighbour;
@@ -100,8 +100,9 @@ public final class DirectPaths {
         for (boolean ipv6 : versions) {
             PathId id = new PathId(peer, ipv6);
             Path path = paths.remove(id);
-            if (path != null) {
-                byProbeAddress.remove(path.agreement.probeAddress(), id);
+            if (path != null && byProbeAddress.remove(path.agreement.probeAddress(), id)) {
+                // Two peers have one address if a removed peer still runs after its addresses were given away.
+                paths.forEach((otherId, other) -> byProbeAddress.putIfAbsent(other.agreement.probeAddress(), otherId));
             }
         }
     }
@@ -137,20 +138,37 @@ public final class DirectPaths {
         }
     }
 
-    /** Returns the offers to send now: replies, and retries to peers that have not offered anything. */
+    /**
+     * Returns the offers to send now: replies, and retries to peers without a direct path. Offers can be lost or
+     * outdated, and only answered probes show that both agents have the current ones.
+     */
     public Map<PeerName, Offer> offers(Duration now) {
         Map<PeerName, Offer> due = new HashMap<>();
-        peers.forEach((name, peer) -> {
-            boolean asks = peer.offer.isEmpty() && now.compareTo(peer.nextOffer) >= 0;
-            Optional<Segment> segment = peer.neighbour.usableSegment();
-            // The peer's offer may have overtaken our first one, without asking for a reply.
-            if (segment.isPresent() && (asks || peer.offersSent == 0 || owedReplies.contains(name))) {
-                peer.nextOffer = now.plus(OFFERS.delay(peer.offersSent++));
-                due.put(name, new Offer(token, segment.get().mac(), probeAddress, peer.offer.isEmpty()));
+        peers.forEach((name, peer) -> peer.neighbour.usableSegment().ifPresent(segment -> {
+            if (hasDirectPath(name)) {
+                peer.requests = 0;
+                peer.nextRequest = now.plus(OFFERS.initial());
             }
-        });
+            boolean asks = now.compareTo(peer.nextRequest) >= 0;
+            if (asks) {
+                peer.nextRequest = now.plus(OFFERS.delay(peer.requests++));
+            }
+            if (asks || owedReplies.contains(name)) {
+                due.put(name, new Offer(token, segment.mac(), probeAddress, asks));
+            }
+        }));
         owedReplies.clear();
         return due;
+    }
+
+    private boolean hasDirectPath(PeerName peer) {
+        for (boolean ipv6 : versions) {
+            Path path = paths.get(new PathId(peer, ipv6));
+            if (path != null && path.monitor.isDirect()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Records that the kernel has sent packets on a path. */
@@ -161,7 +179,7 @@ public final class DirectPaths {
         }
     }
 
-    /** Gives up the paths whose probes are unanswered, and returns those that were direct. */
+    /** Gives up the paths that lack recent replies, and returns those that were direct. */
     public List<PathId> expire(Duration now) {
         List<PathId> lost = new ArrayList<>();
         paths.forEach((id, path) -> {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param token a random number that probes and replies to the offering agent must contain
  * @param mac the MAC address of the offering node's interface on the shared segment
  * @param probeAddress the container address that the offering node uses for probes
- * @param wantsReply whether the offering agent lacks the peer's offer
+ * @param wantsReply whether the peer must answer with its own offer
  */
 public record Offer(long token, MacAddress mac, Inet4Address probeAddress, boolean wantsReply) {
     private static final byte VERSION = 1;

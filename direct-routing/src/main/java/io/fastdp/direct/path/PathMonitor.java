@@ -18,8 +18,17 @@ final class PathMonitor {
     /** A path counts as in use for this long after its last packet. */
     private static final Duration IN_USE = Duration.ofSeconds(5);
 
+    /**
+     * How long a reply proves that the peer accepts packets. The rest of the peer's lease covers a late probe, and the
+     * lease of our kernel that this probe renews. Only an agent that was stalled reaches this limit.
+     */
+    static final Duration PROOF_LIFETIME = DirectPaths.ACCEPT_LEASE.minus(DirectPaths.SEND_LEASE.multipliedBy(2));
+
     /** The first probes often fail only because the peer is not ready yet. */
     private static final Backoff RETRY = new Backoff(Duration.ofMillis(500), IDLE_INTERVAL);
+
+    /** When the probes that may still be answered were sent, by sequence number. */
+    private final Duration[] sentAt = new Duration[MAX_UNANSWERED];
 
     private int replies;
     private int unanswered;
@@ -27,6 +36,7 @@ final class PathMonitor {
     private long sent;
     private long answered;
     private Duration lastProbe = Duration.ZERO;
+    private Duration lastAnsweredProbe = Duration.ZERO;
     private Duration next = Duration.ZERO;
     private Duration usedUntil = Duration.ZERO;
 
@@ -51,16 +61,26 @@ final class PathMonitor {
         usedUntil = now.plus(IN_USE);
     }
 
-    /** Gives the path up if too many probes are unanswered. Call this once per tick, before {@link #isDue}. */
+    /**
+     * Gives the path up if too many probes are unanswered, or if its proof is too old. Call this once per tick, before
+     * {@link #isDue}.
+     */
     void expire(Duration now) {
         if (unanswered >= MAX_UNANSWERED) {
             // A path that has lost packets rests for the full interval, so that a flapping one does little harm.
             next = now.plus(isDirect() ? IDLE_INTERVAL : RETRY.delay(failures));
             failures++;
-            replies = 0;
-            unanswered = 0;
-            answered = sent;
+            forgetProbes();
+        } else if (replies > 0 && now.minus(lastAnsweredProbe).compareTo(PROOF_LIFETIME) >= 0) {
+            next = now;
+            forgetProbes();
         }
+    }
+
+    private void forgetProbes() {
+        replies = 0;
+        unanswered = 0;
+        answered = sent;
     }
 
     /** Whether this tick must send a probe. */
@@ -74,13 +94,15 @@ final class PathMonitor {
         lastProbe = now;
         next = now.plus(IDLE_INTERVAL);
         unanswered++;
-        return ++sent;
+        sentAt[(int) (++sent % MAX_UNANSWERED)] = now;
+        return sent;
     }
 
     /** Records a reply. Duplicates, and replies to probes from before a failure, prove nothing. */
     void reply(long sequence) {
         if (sequence > answered && sequence <= sent) {
             answered = sequence;
+            lastAnsweredProbe = sentAt[(int) (sequence % MAX_UNANSWERED)];
             unanswered = (int) (sent - sequence);
             replies = Math.min(PROOFS, replies + 1);
             failures = isDirect() ? 0 : failures;

@@ -1,0 +1,164 @@
+package io.fastdp.direct.path;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the protocol among three nodes. Every run also checks that receivers accept for as long as peers may send. */
+class DirectPathsSimulationTest {
+    private final SimulatedSegment network = new SimulatedSegment(1, 3);
+    private final SimulatedSegment.Node a = network.nodes.get(0);
+    private final SimulatedSegment.Node b = network.nodes.get(1);
+    private final SimulatedSegment.Node c = network.nodes.get(2);
+
+    @BeforeEach
+    void agree() {
+        network.run(2);
+        assertThat(network.isAllDirect()).isTrue();
+    }
+
+    @Test
+    void idleNodesKeepTheirLeasesWithFewProbesAndNoOffers() {
+        network.offersSent = 0;
+        network.probesSent = 0;
+
+        for (int second = 0; second < 60; second++) {
+            network.run(1);
+            assertThat(network.isAllDirect()).isTrue();
+        }
+
+        assertThat(network.offersSent).isZero();
+        // Each of 3 nodes sends a probe for each of 2 IP versions every 2 s, and gets a reply.
+        assertThat(network.probesSent).isLessThanOrEqualTo(3 * 2 * 30 * 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void pathInUseFallsBackWithinTwoSecondsIfEitherDirectionFails(boolean forward) {
+        a.busy = true;
+        network.run(3);
+
+        network.broken.add(forward ? new SimulatedSegment.Direction(a, b) : new SimulatedSegment.Direction(b, a));
+        network.run(2);
+
+        assertThat(a.versionsSentTo(b)).isZero();
+        assertThat(a.versionsSentTo(c)).isEqualTo(2);
+    }
+
+    @Test
+    void pathThatFailedWhileIdleFallsBackWithinTwoSecondsOfItsFirstUse() {
+        network.broken.add(new SimulatedSegment.Direction(a, b));
+
+        a.busy = true;
+        network.run(2);
+
+        assertThat(a.versionsSentTo(b)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 13, 300})
+    void repairedPathIsDirectAgainWithinFifteenSeconds(int outage) {
+        a.busy = true;
+        network.broken.add(new SimulatedSegment.Direction(a, b));
+        network.run(outage);
+
+        network.broken.clear();
+        network.run(15);
+
+        assertThat(network.isAllDirect()).isTrue();
+    }
+
+    @Test
+    void deadAgentAndItsPeersStopSending() {
+        a.running = false;
+
+        network.run(DirectPaths.SEND_LEASE);
+        assertThat(a.versionsSentTo(b)).isZero();
+
+        network.run(7);
+        assertThat(b.versionsSentTo(a)).isZero();
+        assertThat(b.versionsSentTo(c)).isEqualTo(2);
+    }
+
+    @Test
+    void stalledAgentDoesNotResumeSendingToAPeerThatHasStoppedAccepting() {
+        a.running = false;
+        b.restartSession();
+        network.run(40);
+
+        network.broken.add(new SimulatedSegment.Direction(a, c));
+        a.running = true;
+        network.run(DirectPaths.TICK);
+
+        assertThat(a.versionsSentTo(c)).isZero();
+    }
+
+    @Test
+    void restartedSessionAgreesAgainAtOnce() {
+        a.restartSession();
+        network.run(2);
+
+        assertThat(network.isAllDirect()).isTrue();
+    }
+
+    @Test
+    void lostReplyToAnOfferIsMadeUpFor() {
+        a.restartSession();
+        b.restartSession();
+        a.running = false;
+        network.run(1);
+
+        // Node a now gets the offer of b, but b does not get the answer.
+        network.offerLoss = 1;
+        a.running = true;
+        network.run(1);
+        network.offerLoss = 0;
+        network.run(10);
+
+        assertThat(network.isAllDirect()).isTrue();
+    }
+
+    @Test
+    void randomFaultsLeaveNoPathStuck() {
+        for (long seed = 0; seed < 30; seed++) {
+            SimulatedSegment faulty = new SimulatedSegment(seed, 2 + (int) (seed % 2));
+            faulty.offerLoss = 0.4;
+            faulty.offerDelayMillis = 3000;
+            for (int step = 0; step < 25; step++) {
+                injectFault(faulty);
+                faulty.run(DirectPaths.TICK.multipliedBy(faulty.random.nextInt(step % 5 == 0 ? 120 : 8)));
+            }
+
+            faulty.offerLoss = 0;
+            faulty.probeLoss = 0;
+            faulty.broken.clear();
+            faulty.nodes.forEach(node -> {
+                node.running = true;
+                node.busy = false;
+            });
+            faulty.run(140); // The longest pause between offers is two minutes.
+
+            assertThat(faulty.isAllDirect()).as("seed %d", seed).isTrue();
+        }
+    }
+
+    private static void injectFault(SimulatedSegment faulty) {
+        Random random = faulty.random;
+        SimulatedSegment.Node node = faulty.nodes.get(random.nextInt(faulty.nodes.size()));
+        switch (random.nextInt(7)) {
+            case 0 -> node.restartSession();
+            case 1 -> node.reconnect();
+            case 2 -> node.running = !node.running;
+            case 3 -> node.busy = !node.busy;
+            case 4 ->
+                faulty.broken.add(
+                        new SimulatedSegment.Direction(node, faulty.nodes.get(random.nextInt(faulty.nodes.size()))));
+            case 5 -> faulty.broken.clear();
+            default -> faulty.probeLoss = random.nextInt(3) * 0.2;
+        }
+    }
+}

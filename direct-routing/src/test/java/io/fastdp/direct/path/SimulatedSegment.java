@@ -1,0 +1,191 @@
+package io.fastdp.direct.path;
+
+import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.direct.path.DirectPaths.Neighbour;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.LinkIndex;
+import java.net.Inet4Address;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Runs the {@link DirectPaths} of several nodes on a virtual clock, with a model of the kernel's two leases. After each
+ * tick it checks that no node can send to a peer that would refuse the packets.
+ */
+final class SimulatedSegment {
+    static final ContainerRanges RANGES = new ContainerRanges(
+            Cidr.parse("10.32.0.0/12"), Optional.of(new Ipv6Range(IpPrefix.parse("fd00::/96"), false, true)));
+
+    /** One direction between two nodes. */
+    record Direction(Node from, Node to) {}
+
+    private record Message(Duration due, Runnable delivery) {}
+
+    final List<Node> nodes = new ArrayList<>();
+    final Set<Direction> broken = new HashSet<>();
+    final Random random;
+    double probeLoss;
+    double offerLoss;
+    /** The longest delay of an offer. Delays reorder offers. */
+    int offerDelayMillis;
+
+    int offersSent;
+    int probesSent;
+
+    private final long seed;
+    private final List<Message> inFlight = new ArrayList<>();
+    private Duration now = Duration.ZERO;
+
+    SimulatedSegment(long seed, int size) {
+        this.seed = seed;
+        this.random = new Random(seed);
+        for (int i = 1; i <= size; i++) {
+            nodes.add(new Node(i));
+        }
+    }
+
+    /** An agent and its kernel. */
+    final class Node {
+        final PeerName name;
+        /** Whether the agent gets CPU time. The kernel keeps its state meanwhile. */
+        boolean running = true;
+        /** Whether containers send to all peers. */
+        boolean busy;
+
+        private final Segment segment;
+        private final Inet4Address address;
+        private final Map<PeerName, Offer> waiting = new TreeMap<>();
+        private final Map<Boolean, Duration> sendsUntil = new HashMap<>();
+        private final Map<PathId, Duration> acceptsUntil = new HashMap<>();
+        private Set<PathId> agreed = Set.of();
+        private Set<PathId> diverted = Set.of();
+        private DirectPaths paths;
+        private long connection;
+
+        private Node(int number) {
+            name = PeerName.of(number);
+            segment = new Segment(new LinkIndex(2), "eth0", MacAddress.of(number), true, true);
+            address = Cidr.parseAddress("10.32.0." + number);
+            paths = new DirectPaths(RANGES, address, random.nextLong());
+        }
+
+        /** Starts a new session, which the peers' mesh connections do not show. */
+        void restartSession() {
+            paths = new DirectPaths(RANGES, address, random.nextLong());
+            agreed = Set.of();
+            diverted = Set.of();
+        }
+
+        /** Replaces the mesh connections, before the peers notice. */
+        void reconnect() {
+            connection++;
+        }
+
+        /** The number of IP versions that the kernel sends directly to a peer. */
+        long versionsSentTo(Node peer) {
+            return diverted.stream()
+                    .filter(path -> path.peer().equals(peer.name) && hasLease(path))
+                    .count();
+        }
+
+        private boolean hasLease(PathId path) {
+            return now.compareTo(sendsUntil.getOrDefault(path.ipv6(), Duration.ZERO)) < 0;
+        }
+
+        private void tick() {
+            paths.expire(now);
+            Map<PeerName, Neighbour> neighbours = new HashMap<>();
+            nodes.forEach(peer -> neighbours.put(peer.name, new Neighbour(connection, false, Optional.of(segment))));
+            neighbours.remove(name);
+            paths.connected(neighbours);
+            waiting.forEach(paths::offered);
+            waiting.clear();
+            agreed = paths.agreed().keySet();
+            diverted = paths.direct();
+            // The agent reads the counters in every second tick.
+            if (busy && now.dividedBy(DirectPaths.TICK) % 2 == 0) {
+                diverted.forEach(path -> paths.used(path, now));
+            }
+            paths.offers(now).forEach(this::offer);
+            paths.probes(now).forEach(this::send);
+        }
+
+        private void offer(PeerName to, Offer offer) {
+            offersSent++;
+            if (random.nextDouble() >= offerLoss) {
+                inFlight.add(new Message(
+                        now.plusMillis(random.nextInt(offerDelayMillis + 1)),
+                        () -> node(to).waiting.put(name, offer)));
+            }
+        }
+
+        private void send(Probe probe) {
+            probesSent++;
+            sendsUntil.put(probe.isIpv6(), now.plus(DirectPaths.SEND_LEASE));
+            Node to = nodes.stream()
+                    .filter(each -> each.address.equals(ContainerRanges.allocated(probe.destination())))
+                    .findFirst()
+                    .orElseThrow();
+            if (!broken.contains(new Direction(this, to)) && random.nextDouble() >= probeLoss) {
+                to.receive(new PathId(name, probe.isIpv6()), probe);
+            }
+        }
+
+        private void receive(PathId path, Probe probe) {
+            if (agreed.contains(path)) {
+                acceptsUntil.put(path, now.plus(DirectPaths.ACCEPT_LEASE));
+                if (running) {
+                    paths.received(probe).ifPresent(this::send);
+                }
+            }
+        }
+
+        private void checkThatPeersAccept() {
+            for (PathId path : diverted) {
+                Duration until =
+                        node(path.peer()).acceptsUntil.getOrDefault(new PathId(name, path.ipv6()), Duration.ZERO);
+                if (hasLease(path) && now.compareTo(until) >= 0) {
+                    throw new AssertionError("seed " + seed + ": at " + now + ", " + name + " sends on " + path
+                            + ", but the peer accepts only until " + until);
+                }
+            }
+        }
+    }
+
+    private Node node(PeerName name) {
+        return nodes.get((int) name.value() - 1);
+    }
+
+    void run(Duration period) {
+        for (long tick = period.dividedBy(DirectPaths.TICK); tick > 0; tick--) {
+            now = now.plus(DirectPaths.TICK);
+            Predicate<Message> due = message -> message.due.compareTo(now) <= 0;
+            inFlight.stream().filter(due).forEach(message -> message.delivery.run());
+            inFlight.removeIf(due);
+            nodes.stream().filter(node -> node.running).forEach(Node::tick);
+            nodes.forEach(Node::checkThatPeersAccept);
+        }
+    }
+
+    void run(int seconds) {
+        run(Duration.ofSeconds(seconds));
+    }
+
+    /** Whether every node sends both IP versions directly to every other. */
+    boolean isAllDirect() {
+        return nodes.stream()
+                .allMatch(from -> nodes.stream().allMatch(to -> from.equals(to) || from.versionsSentTo(to) == 2));
+    }
+}
