@@ -106,15 +106,13 @@ class DirectPathsSimulationTest {
     }
 
     @Test
-    void lostReplyToAnOfferIsMadeUpFor() {
+    void lostOfferIsRepeatedAlthoughThePeersOfferHasArrived() {
         a.restartSession();
-        b.restartSession();
-        a.running = false;
-        network.run(1);
+        network.run(DirectPaths.TICK.multipliedBy(2));
 
-        // Node a now gets the offer of b, but b does not get the answer.
+        // The next session gets the replies to the previous one, while the peers keep the previous token.
+        a.restartSession();
         network.offerLoss = 1;
-        a.running = true;
         network.run(1);
         network.offerLoss = 0;
         network.run(10);
