@@ -13,6 +13,7 @@ import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
@@ -140,6 +141,17 @@ public final class DirectKernel implements Closeable {
             tables.setAgreed(agreed);
         }
         tables.changeReceivers(changes.added(), true);
+        if (!agreed.isEmpty() && !hasProbeNeighbour()) {
+            routes.reconcile(false);
+        }
+    }
+
+    /** The kernel flushes the bridge's neighbours when an address is exposed. Probes cannot wait for the next audit. */
+    private boolean hasProbeNeighbour() throws NetlinkException {
+        return route.neighbours()
+                .get(node.bridge(), node.networks().get(0).probeAddress())
+                .filter(Neighbour::isPermanent)
+                .isPresent();
     }
 
     /** Makes the reverse path filter pass direct packets, in both directions. */
