@@ -47,6 +47,9 @@ final class DirectTables {
     private final List<IpVersion> versions;
     private final List<TableLayout> layouts = new ArrayList<>();
     private final Map<SetId, Set<FieldValue>> elements = new HashMap<>();
+    /** One key of each map of receivers. The maps are too large to be read after every commit of another program. */
+    private final Map<SetId, FieldValue> samples = new HashMap<>();
+
     private Map<String, PathId> counters = Map.of();
     private int checkedGeneration;
 
@@ -96,7 +99,7 @@ final class DirectTables {
         nft.commit(changes);
     }
 
-    /** Whether the tables are as this object has written them, apart from the receivers, whose loss is harmless. */
+    /** Whether the tables are as this object has written them. Of the receivers, only a sample is checked. */
     boolean isIntact() throws NetlinkException {
         int generation = nft.generation();
         if (generation == checkedGeneration) {
@@ -109,6 +112,12 @@ final class DirectTables {
         }
         for (Map.Entry<SetId, Set<FieldValue>> set : elements.entrySet()) {
             if (!read(nft, set.getKey().family(), set.getKey().set()).equals(set.getValue())) {
+                return false;
+            }
+        }
+        for (Map.Entry<SetId, FieldValue> sample : samples.entrySet()) {
+            SetId map = sample.getKey();
+            if (!nft.contains(TableLayout.name(map.family()), map.set(), sample.getValue())) {
                 return false;
             }
         }
@@ -194,7 +203,7 @@ final class DirectTables {
 
     /** Adds containers to which packets are diverted, or removes them. */
     void changeReceivers(List<Receiver> receivers, boolean add) throws NetlinkException {
-        List<NftChange> changes = new ArrayList<>();
+        Map<SetId, Map<FieldValue, String>> keys = new HashMap<>();
         for (IpVersion version : versions) {
             Map<FieldValue, String> frames = new HashMap<>();
             Map<FieldValue, String> packets = new HashMap<>();
@@ -206,14 +215,26 @@ final class DirectTables {
                     packets.put(FieldValue.address(each.address()), counter);
                 }
             }
-            changes.add(change(BridgeTable.TABLE, BridgeTable.receivers(version), frames, add));
-            changes.add(change(TableLayout.changes(version.family()), HostTable.receivers(version), packets, add));
+            keys.put(new SetId(NftFamily.BRIDGE, BridgeTable.receivers(version)), frames);
+            keys.put(new SetId(version.family(), HostTable.receivers(version)), packets);
         }
-        nft.commit(changes);
+        nft.commit(keys.entrySet().stream()
+                .map(each -> change(each.getKey(), each.getValue(), add))
+                .toList());
+        for (Map.Entry<SetId, Map<FieldValue, String>> changed : keys.entrySet()) {
+            SetId map = changed.getKey();
+            Set<FieldValue> present = add ? changed.getValue().keySet() : Set.of();
+            if (!add && changed.getValue().containsKey(samples.get(map))) {
+                samples.remove(map);
+                present = read(nft, map.family(), map.set());
+            }
+            present.stream().findFirst().ifPresent(key -> samples.putIfAbsent(map, key));
+        }
     }
 
-    private static NftChange change(TableChanges table, NftSet map, Map<FieldValue, String> keys, boolean add) {
-        return add ? table.addCounterElements(map, keys) : table.deleteElements(map, elements(keys.keySet()));
+    private static NftChange change(SetId map, Map<FieldValue, String> keys, boolean add) {
+        TableChanges table = TableLayout.changes(map.family());
+        return add ? table.addCounterElements(map.set(), keys) : table.deleteElements(map.set(), elements(keys.keySet()));
     }
 
     TrafficCounts traffic() throws NetlinkException {

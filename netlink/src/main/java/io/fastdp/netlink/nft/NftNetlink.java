@@ -203,6 +203,24 @@ public final class NftNetlink implements Closeable {
         }
     }
 
+    /** Whether a set or map without ranges has this key. It is false if there is no such table or set. */
+    public boolean contains(TableName table, NftSet set, FieldValue key) throws NetlinkException {
+        AttributeWriter question = NftCodec.elements(table.family().number(), table.name(), set.name());
+        question.nestFlagged(
+                Nft.NFTA_SET_ELEM_LIST_ELEMENTS, list -> ElementCodec.write(set, NftElement.of(key), false, list));
+        try {
+            socket.query(
+                    "look up an element of set " + set.name() + " of table " + table,
+                    get(Nft.NFT_MSG_GETSETELEM, question.toByteBuffer()));
+            return true;
+        } catch (NetlinkException e) {
+            if (e.is(Errno.ENOENT)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
     /** The values of the named counters of a table. */
     public List<NftCounter> counters(TableName table) throws NetlinkException {
         return read("counters", table, Nft.NFT_MSG_GETOBJ, Nft.NFTA_OBJ_TABLE, NftCodec::readCounter);
