@@ -38,6 +38,13 @@ final class BridgeTable {
     private static final PacketField VERSION_AND_LENGTH = PacketField.network(0, 1);
     private static final FieldValue IPV4_WITHOUT_OPTIONS = FieldValue.u8(0x45);
 
+    private static final PacketField NEXT_HEADER = PacketField.network(6, 1);
+    /**
+     * br_netfilter reassembles fragments, and the host then cuts them to the MTU of the underlay. The receiving host
+     * may not cut IPv6 fragments further, so they would not fit its bridge.
+     */
+    private static final FieldValue IPV6_FRAGMENT = FieldValue.u8(44);
+
     /** Both hosts decrement the TTL. */
     private static final FieldValue MIN_TTL = FieldValue.u8(3);
     /** Receivers take a TTL of 255 as proof that the sender is on their link. */
@@ -92,6 +99,8 @@ final class BridgeTable {
         NftRule.Builder rule = NftRule.builder().equal(OUTER_TYPE, version.etherType(), true);
         if (version == IpVersion.V4) {
             rule.equal(VERSION_AND_LENGTH, IPV4_WITHOUT_OPTIONS, true);
+        } else {
+            rule.equal(NEXT_HEADER, IPV6_FRAGMENT, false);
         }
         return rule.between(version.ttl(), MIN_TTL, MAX_TTL, true)
                 .in(senders(version).name(), true, PacketField.INCOMING_INDEX, version.source())
