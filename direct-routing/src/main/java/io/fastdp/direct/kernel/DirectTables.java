@@ -234,7 +234,9 @@ final class DirectTables {
 
     private static NftChange change(SetId map, Map<FieldValue, String> keys, boolean add) {
         TableChanges table = TableLayout.changes(map.family());
-        return add ? table.addCounterElements(map.set(), keys) : table.deleteElements(map.set(), elements(keys.keySet()));
+        return add
+                ? table.addCounterElements(map.set(), keys)
+                : table.deleteElements(map.set(), elements(keys.keySet()));
     }
 
     TrafficCounts traffic() throws NetlinkException {

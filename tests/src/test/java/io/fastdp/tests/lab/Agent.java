@@ -63,6 +63,9 @@ public final class Agent {
         if (Environment.avoidsOpenvswitch()) {
             command.add("--no-openvswitch");
         }
+        if (Environment.routesDirectly()) {
+            command.add("--direct-routing");
+        }
         command.addAll(List.of(more));
         peers.forEach(peer -> command.add(peer.address()));
         return new Agent(node, node.lab().start(node.name(), "agent", command));
@@ -98,6 +101,7 @@ public final class Agent {
                         "env",
                         "INIT_CONTAINER=true",
                         "EXPECT_NPC=0",
+                        "DIRECT_ROUTING=" + Environment.routesDirectly(),
                         "HOSTNAME=" + node.name(),
                         "FASTDP_KUBE_API=" + apiServer,
                         "DB_PREFIX=" + node.lab().directory(node.name()).resolve("weave"),

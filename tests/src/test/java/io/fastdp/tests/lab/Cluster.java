@@ -58,8 +58,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Nodes 1, 2 and 3, where 1 and 3 reach only 2. */
-    public static Cluster startLine() {
-        return start(new Cluster(Lab.open(), 3), cluster -> {
+    public static Cluster startLine(String... flags) {
+        return start(new Cluster(Lab.open(), 3, flags), cluster -> {
             cluster.lab.cut(cluster.node(1), cluster.node(3));
             cluster.launchAll();
             cluster.agent(1).awaitEstablished("fastdp", 1);

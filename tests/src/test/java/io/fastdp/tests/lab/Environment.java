@@ -39,6 +39,11 @@ public final class Environment {
         return "yes".equals(variable("FASTDP_E2E_NO_OPENVSWITCH", "no"));
     }
 
+    /** Whether all agents get {@code --direct-routing}, and all nodes forward packets. */
+    public static boolean routesDirectly() {
+        return "yes".equals(variable("FASTDP_E2E_DIRECT_ROUTING", "no"));
+    }
+
     /** Requires root, which is enough for nodes without openvswitch. */
     public static void requireRoot() {
         require("root".equals(System.getProperty("user.name")), "root");

@@ -107,6 +107,11 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
         return nodes.computeIfAbsent(number, any -> addNode(number, own));
     }
 
+    /** Returns the nodes that have been made so far. */
+    public List<Node> nodes() {
+        return List.copyOf(nodes.values());
+    }
+
     public Underlay underlay() {
         return underlay;
     }
@@ -128,6 +133,9 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
             return own != Underlay.IPV4
                     && route.addresses().addUnique(new InterfaceAddress(link, IpPrefix.parse(node.ipv6() + "/64")));
         });
+        if (Environment.routesDirectly()) {
+            node.enableForwarding();
+        }
         return node;
     }
 

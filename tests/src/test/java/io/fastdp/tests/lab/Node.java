@@ -105,6 +105,12 @@ public final class Node {
         return lab.inside(name(), work);
     }
 
+    /** Turns on IPv4 and IPv6 forwarding, which the agent leaves to the operator. */
+    public void enableForwarding() {
+        run("sysctl", "-qw", "net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
+                .orFail();
+    }
+
     /** Starts the agent with the usual flags, these peers and more arguments. */
     public Agent launch(List<Node> peers, String... more) {
         return Agent.launch(Environment.program(), this, peers, more);
@@ -120,8 +126,9 @@ public final class Node {
     /** A new pod, attached to the network here with an address that the agent hands out. */
     public TestPod pod(String podName) {
         lab.addNamespace(podName);
-        String address = fastdp("attach", podName).orFail().output().strip();
-        TestPod pod = TestPod.existing(lab, podName, address + "/12");
+        String address =
+                fastdp("attach", podName).orFail().output().lines().findFirst().orElseThrow();
+        TestPod pod = TestPod.existing(lab, podName, address + (address.contains(":") ? "/108" : "/12"));
         pods.add(pod);
         return pod;
     }

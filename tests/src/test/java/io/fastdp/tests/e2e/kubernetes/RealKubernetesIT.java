@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.direct.RoundTrip;
 import io.fastdp.tests.lab.kubernetes.PauseImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
@@ -14,6 +16,8 @@ import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,9 +67,15 @@ class RealKubernetesIT {
     private RealKubernetes kubernetes;
 
     @BeforeEach
-    void applyManifest() throws IOException {
+    void startCluster() throws IOException {
         kubernetes = RealKubernetes.start(lab, 2);
-        kubernetes.kubectl("apply", "-f", MANIFEST);
+        applyManifest();
+    }
+
+    private void applyManifest() throws IOException {
+        String variables = "- name: INIT_CONTAINER";
+        String direct = Environment.routesDirectly() ? "- {name: DIRECT_ROUTING, value: '1'}\n" + " ".repeat(12) : "";
+        kubernetes.apply(Files.readString(Path.of(MANIFEST)).replace(variables, direct + variables));
     }
 
     @AfterEach
@@ -80,6 +90,7 @@ class RealKubernetesIT {
         TestPod stranger = kubernetes.pod("stranger");
         TestPod client = kubernetes.pod("client");
         Service service = new Service(SERVICE, web);
+        RoundTrip.awaitDirectIfRequested(lab, client, web, kubernetes::logs);
         kubernetes.awaitVerdicts(
                 new ConnectionAttempts(lab).allowed(client, service).allowed(stranger, service));
 
@@ -95,6 +106,7 @@ class RealKubernetesIT {
         kubernetes.kubectl("-n", "kube-system", "rollout", "restart", "daemonset/weave-net");
         kubernetes.kubectl("-n", "kube-system", "rollout", "status", "daemonset/weave-net");
         acrossNodes.awaitAnswers(20, kubernetes::logs);
+        RoundTrip.awaitDirectIfRequested(lab, client, web, kubernetes::logs);
         kubernetes.awaitVerdicts(isolated);
 
         deleteManifest();
@@ -112,7 +124,9 @@ class RealKubernetesIT {
         kubernetes.restart(2);
 
         kubernetes.await("jsonpath={.status.containerStatuses[0].restartCount}=1", "pod", "client");
-        kubernetes.pod("client").awaitPing(web, kubernetes::logs);
+        TestPod client = kubernetes.pod("client");
+        client.awaitPing(web, kubernetes::logs);
+        RoundTrip.awaitDirectIfRequested(lab, client, web, kubernetes::logs);
     }
 
     @Thorough
@@ -122,7 +136,7 @@ class RealKubernetesIT {
         deleteManifest();
         kubernetes.kubectl("delete", "pod", "client");
 
-        kubernetes.kubectl("apply", "-f", MANIFEST);
+        applyManifest();
 
         run(pod("next", 2));
         kubernetes.pod("next").awaitPing(kubernetes.pod("web"), kubernetes::logs);

@@ -7,6 +7,7 @@ import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.direct.RoundTrip;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
@@ -60,6 +61,9 @@ class DatapathPolicyIT {
             TestPod near = first.run("db-0");
             TestPod far = second.run("db-1");
             TestPod free = second.run("free-0");
+            if (!encrypted) {
+                RoundTrip.awaitDirectIfRequested(first.lab(), other, free, first.agent()::log);
+            }
             Service service = new Service("10.96.0.1", far);
             SimulatedKubeProxy.iptables(first.node(), List.of(service));
             Lab.ip("-n %s address add %s/32 dev lo", other, web.address());

@@ -9,6 +9,7 @@ import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.direct.RoundTrip;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -46,8 +47,10 @@ class NodeAddressPolicyIT {
             TestPod hook = here.run("hook-0");
             TestPod db = here.run("db-0");
             TestPod pod = there.run("other-0");
-            pod.awaitPing(here.run("open-0"), here::status);
+            TestPod open = here.run("open-0");
+            pod.awaitPing(open, here::status);
             Lab lab = here.lab();
+            RoundTrip.awaitDirectIfRequested(lab, pod, open, here.agent()::log);
             try (ServerSocket first = lab.inside(hook.toString(), () -> new ServerSocket(PORT));
                     ServerSocket second = lab.inside(db.toString(), () -> new ServerSocket(PORT))) {
                 assertThat(first.isBound() && second.isBound()).isTrue();

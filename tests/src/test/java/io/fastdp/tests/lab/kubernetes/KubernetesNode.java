@@ -98,6 +98,7 @@ public final class KubernetesNode implements Closeable {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "INIT_CONTAINER=true",
+                "DIRECT_ROUTING=" + Environment.routesDirectly(),
                 "HOSTNAME=" + node.name(),
                 "FASTDP_KUBE_API=" + api.uri(),
                 "DB_PREFIX=" + lab.directory(node.name()).resolve("weave")));

@@ -1,0 +1,98 @@
+package io.fastdp.tests.e2e.direct;
+
+import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
+
+import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.direct.DirectCluster;
+import io.fastdp.tests.lab.traffic.TcpStream;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The agent restores direct routing after another program has changed the node. */
+@AnyKernel
+@Thorough
+class DirectRoutingRepairIT {
+    private static DirectCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = DirectCluster.start(
+                Lab.open(), 2, node -> DirectCluster.filterReversePaths(node, 1), "--ipalloc-range6=" + Lab.IPV6_RANGE);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "nft flush ruleset",
+                "nft delete table bridge fastdp-direct",
+                "nft flush table ip fastdp-direct",
+                "nft flush set bridge fastdp-direct senders4",
+                "nft flush set ip fastdp-direct peers; nft flush set ip fastdp-direct accepted",
+                "nft flush map bridge fastdp-direct receivers4",
+                "ip rule del priority 678",
+                "ip rule del priority 679",
+                "ip -6 rule del priority 680",
+                "ip route flush table 6783",
+                "ip route flush table 6784",
+                "ip route flush table 6785",
+                "ip -6 route flush table 6783",
+                "ip neighbour flush dev eth0 nud permanent",
+                "sysctl -qw net.ipv4.conf.eth0.src_valid_mark=0",
+                "ip link del vethwe-direct",
+                "ip link set vethwe-prober down",
+                "ip link set eth0 down; ip link set eth0 up"
+            })
+    void changeIsUndone(String command) {
+        Node node = cluster.node(1);
+        awaitDirectPaths();
+        List<String> before = DirectRoutingState.of(node);
+        try (TcpStream stream = TcpStream.open(cluster.lab(), cluster.pod(1), cluster.pod(2))) {
+
+            node.run("sh", "-ec", command).orFail();
+
+            Await.until(
+                    "state as before",
+                    Lab.COMMAND_LIMIT,
+                    () -> difference(before, DirectRoutingState.of(node)) + cluster.describe(),
+                    () -> DirectRoutingState.of(node).equals(before));
+            awaitDirectPaths();
+            cluster.await(DIRECT, stream, cluster.pod(1), cluster.pod(2));
+        }
+    }
+
+    @Test
+    void newMacAddressOfThePeerIsFollowed() {
+        awaitDirectPaths();
+
+        Lab.ip("-n %s link set eth0 address 02:00:00:00:17:99", cluster.node(2));
+        Lab.ip("-n %s neighbour flush dev eth0", cluster.node(1));
+
+        awaitDirectPaths();
+    }
+
+    private static void awaitDirectPaths() {
+        cluster.await(DIRECT);
+        cluster.await(
+                DIRECT,
+                cluster.pod(1).withDerivedIpv6(Lab.IPV6_RANGE),
+                cluster.pod(2).withDerivedIpv6(Lab.IPV6_RANGE));
+    }
+
+    private static String difference(List<String> before, List<String> now) {
+        return "missing " + before.stream().filter(line -> !now.contains(line)).toList() + ", new "
+                + now.stream().filter(line -> !before.contains(line)).toList() + "\n";
+    }
+}
