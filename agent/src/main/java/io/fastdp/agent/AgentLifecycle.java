@@ -286,16 +286,16 @@ public final class AgentLifecycle {
     /** Registers the handlers for requests from other nodes. */
     private void registerRpcHandlers(RunningAgent agent, DoctorRpcHandler findings, AgentFacade facade) {
         PeerRpc rpc = agent.rpc();
+        ReportReader.Pages pages = new InProcessDoctorClient(facade)::get;
         rpc.register(DoctorRpcHandler.KIND, RpcHandler.Access.MEMBERS, findings);
-        VerifyRpcHandler tests = parts.add(
-                new VerifyRpcHandler(agent.attachments(), () -> externalTargets(facade.status()), rpc::isReachable));
+        VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
+                agent.attachments(), () -> externalTargets(facade.status()), rpc::isReachable, pages));
         rpc.register(VerifyRpcHandler.KIND, RpcHandler.Access.MEMBERS, tests);
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
         rpc.register(
                 LookupRpcHandler.KIND,
                 RpcHandler.Access.MEMBERS,
                 new LookupRpcHandler(parts(config).bridge(), docker));
-        ReportReader.Pages pages = new InProcessDoctorClient(facade)::get;
         rpc.register(NextHopRpcHandler.KIND, RpcHandler.Access.MEMBERS, new NextHopRpcHandler(pages));
         rpc.register(
                 TraceRpcHandler.KIND,
@@ -439,6 +439,7 @@ public final class AgentLifecycle {
             WeaveNetHandBackResult back = WeaveNetHandBackResult.of(parts(config), self(), (bridge, datapath) -> {
                 List<String> all = new ArrayList<>(removed);
                 all.addAll(NetworkTeardown.handBack(kernel, bridge, datapath));
+                DirectRoutingRemoval.removeAll(kernel, bridge);
                 return all;
             });
             back.done().forEach(line -> LOG.info("{}", line));

@@ -34,8 +34,8 @@ import java.util.stream.Stream;
  */
 public final class FirewallSimulator {
     /**
-     * The name prefix of the agent's tables that are skipped: those for network policies and for the bridge's split
-     * horizon.
+     * The name prefix of the agent's tables that are skipped: those for network policies, for the bridge's split
+     * horizon and for direct routing ({@link DirectRoutingSets}).
      */
     private static final String OWN = "fastdp-";
 
@@ -174,24 +174,26 @@ public final class FirewallSimulator {
 
     /** Returns the rule that is certain to refuse a forwarded packet, at any hook from ingress to egress. */
     public Optional<Refusal> ofForwarded(SyntheticPacket packet) {
-        return refusal(packet, Hook.INGRESS, Hook.PREROUTING, Hook.FORWARD, Hook.POSTROUTING, Hook.EGRESS);
+        return traversal().ofForwarded(packet);
     }
 
     /** Returns the rule that is certain to refuse a packet at one of these hooks. */
     public Optional<Refusal> refusal(SyntheticPacket packet, Hook... hooks) {
-        Traversal traversal = traversal();
-        for (Hook hook : hooks) {
-            Optional<Refusal> refusal = traversal.refusal(hook, packet).filter(Refusal::isCertain);
-            if (refusal.isPresent()) {
-                return refusal;
-            }
-        }
-        return Optional.empty();
+        return traversal().certainRefusal(packet, hooks);
     }
 
     /** Starts to follow one packet from hook to hook. */
     public Traversal traversal() {
-        return new Traversal();
+        return traversal(0, true);
+    }
+
+    /**
+     * Starts to follow a packet that direct routing has marked.
+     *
+     * @param tracked whether conntrack sees the packet
+     */
+    public Traversal traversal(int mark, boolean tracked) {
+        return new Traversal(mark, tracked);
     }
 
     /**
@@ -199,9 +201,28 @@ public final class FirewallSimulator {
      * match.
      */
     public final class Traversal {
-        private Value mark = Value.of(new byte[Integer.BYTES]);
+        private final boolean tracked;
+        private Value mark;
 
-        private Traversal() {}
+        private Traversal(int mark, boolean tracked) {
+            this.mark = NftPacketFields.host(mark);
+            this.tracked = tracked;
+        }
+
+        /** Returns the rule that is certain to refuse a forwarded packet, at any hook from ingress to egress. */
+        public Optional<Refusal> ofForwarded(SyntheticPacket packet) {
+            return certainRefusal(packet, Hook.INGRESS, Hook.PREROUTING, Hook.FORWARD, Hook.POSTROUTING, Hook.EGRESS);
+        }
+
+        private Optional<Refusal> certainRefusal(SyntheticPacket packet, Hook... hooks) {
+            for (Hook hook : hooks) {
+                Optional<Refusal> refusal = refusal(hook, packet).filter(Refusal::isCertain);
+                if (refusal.isPresent()) {
+                    return refusal;
+                }
+            }
+            return Optional.empty();
+        }
 
         /**
          * Returns the first rule that is certain to refuse the packet at a hook, or else the first that may refuse it.
@@ -212,7 +233,7 @@ public final class FirewallSimulator {
                 NftablesMatcher matcher = new NftablesMatcher(
                         rules.chains().getOrDefault(chain.table(), Map.of()),
                         set -> set(chain.table(), set),
-                        new NftPacketFields(packet, devices),
+                        new NftPacketFields(packet, devices, tracked),
                         mark);
                 List<Outcome<Chain, Rule>> outcomes = ChainTraversal.outcomes(matcher, chain);
                 mark = matcher.mark();

@@ -16,8 +16,9 @@ import java.util.Map;
  * sent. Bytes that the description leaves open are marked as unknown. Pure.
  *
  * @param devices the indexes of this host's network devices, by name
+ * @param tracked whether conntrack sees the packet
  */
-record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
+record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boolean tracked) {
     private static final int IFNAMSIZ = 16;
     private static final int ETHERTYPE_IPV4 = 0x0800;
     private static final int ETHERTYPE_IPV6 = 0x86dd;
@@ -32,6 +33,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
     // linux/netfilter/nf_conntrack_common.h
     private static final int ESTABLISHED = 2;
     private static final int NEW = 8;
+    private static final int UNTRACKED = 64;
     /** The conntrack status of a reply: seen in both directions, assured, confirmed and source-NATed. */
     private static final int REPLY_STATUS = 2 | 4 | 8 | 16 | 128;
 
@@ -42,7 +44,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
         return packet.isIpv6();
     }
 
-    private static Value host(int value) {
+    static Value host(int value) {
         return Value.of(ByteBuffer.allocate(Integer.BYTES)
                 .order(ByteOrder.nativeOrder())
                 .putInt(value)
@@ -78,6 +80,9 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
     }
 
     Value connection(int key) {
+        if (!tracked) {
+            return key == 0 ? host(UNTRACKED) : host(0);
+        }
         return switch (key) {
             case 0 -> host(packet.isReply() ? ESTABLISHED : NEW);
             case 1 -> u8(packet.isReply() ? 1 : 0);

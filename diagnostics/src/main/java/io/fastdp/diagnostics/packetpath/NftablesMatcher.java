@@ -130,8 +130,12 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
 
         private RuleMatchResult expression(NftExpression each) {
             switch (each.name()) {
-                case "counter", "log", "objref", "last", "notrack", "dup", "flow_offload" -> {
+                case "counter", "log", "last", "notrack", "dup", "flow_offload" -> {
                     return RuleMatchResult.YES;
+                }
+                case "objref" -> {
+                    // With a source register, the object comes from a map, which may lack the key.
+                    return number(each, 3).isPresent() ? RuleMatchResult.MAYBE : RuleMatchResult.YES;
                 }
                 case "meta" -> {
                     return meta(each);

@@ -9,6 +9,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.PolicyExplanation;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -42,6 +43,7 @@ final class AgentQueries {
     private final Tracer.Agent agent;
     private final Optional<AgentReport> report;
     private final Optional<String> trouble;
+    private Optional<AgentReport> latest;
 
     /** Fetches the agent's report. Blocks. */
     AgentQueries(Tracer.Agent agent) {
@@ -61,11 +63,17 @@ final class AgentQueries {
             why = Optional.of("no agent responds here, so the destination's node is unknown");
         }
         this.report = read;
+        this.latest = read;
         this.trouble = why;
     }
 
     HostResourceNames parts(HostResourceNames usual) {
         return report.flatMap(AgentReport::host).orElse(usual);
+    }
+
+    /** The state of direct routing, if it is turned on. */
+    Optional<DirectRoutingReport> directRouting() {
+        return latest.flatMap(AgentReport::directRouting);
     }
 
     Optional<Long> policyDrops() {
@@ -175,7 +183,9 @@ final class AgentQueries {
 
     /** Which node has a container's address, and how it is reached. */
     Agent locate(Optional<MacAddress> mac, HostReader host) throws IOException {
-        Optional<RouterReport> found = mac.flatMap(this::reportWith).map(AgentReport::router);
+        Optional<AgentReport> current = mac.flatMap(this::reportWith);
+        latest = current.or(() -> report);
+        Optional<RouterReport> found = current.map(AgentReport::router);
         Optional<RouterReport.MacOwner> owner = found.flatMap(router ->
                 mac.flatMap(router::ownerOf).filter(each -> !each.name().equals(router.name())));
         if (owner.isEmpty()) {

@@ -44,6 +44,7 @@ public final class Capture implements Closeable {
     private static final int MAX_READS = 100;
 
     private final String node;
+    private final String bridge;
     private final Endpoint pod;
     private final int snapLength;
     private final int vxlanPort;
@@ -72,6 +73,7 @@ public final class Capture implements Closeable {
     private Capture(TraceContextReader reader, Endpoint pod, int snapLength) {
         this.underlay = reader.underlay();
         this.node = reader.nodeName();
+        this.bridge = reader.bridge();
         this.vxlanPort = reader.meshPort() + 1;
         this.pod = pod;
         this.snapLength = snapLength;
@@ -222,6 +224,9 @@ public final class Capture implements Closeable {
         }
         if (pod.pod().filter(end -> end.port().equals(device)).isPresent()) {
             return "host end of the pod's veth pair, on the bridge";
+        }
+        if (device.equals(bridge)) {
+            return "the bridge itself: packets that the host routes, sends or receives";
         }
         if (DeviceNames.isTunnel(device)) {
             return "to one other node over VXLAN, before encapsulation";

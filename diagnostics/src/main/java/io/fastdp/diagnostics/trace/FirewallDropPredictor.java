@@ -20,8 +20,12 @@ final class FirewallDropPredictor {
 
     FirewallDropPredictor(TraceContext context) {
         this.context = context;
-        this.traversal = context.rules().traversal();
+        this.traversal = context.direct().leg().map(this::traversal).orElseGet(context.rules()::traversal);
         this.bridge = context.host().bridge();
+    }
+
+    private FirewallSimulator.Traversal traversal(DirectRoute.Leg leg) {
+        return context.rules().traversal(leg.mark(), leg.tracked());
     }
 
     /** Returns the step at which a rule refuses or may refuse the packet at a hook, or empty if it passes. */
@@ -75,14 +79,22 @@ final class FirewallDropPredictor {
      * translated back to the pod.
      */
     Optional<TraceStep> ofReply(Hop hop) {
+        return ofReply(context.rules().traversal(), hop.device());
+    }
+
+    /** Returns the step that is certain to refuse a reply that is routed directly. */
+    Optional<TraceStep> ofReply(DirectRoute.Leg leg) {
+        return ofReply(traversal(leg), leg.in());
+    }
+
+    private Optional<TraceStep> ofReply(FirewallSimulator.Traversal back, String device) {
         InetSocketAddress from = context.target().address();
-        return context.rules()
-                .ofForwarded(new SyntheticPacket(
+        return back.ofForwarded(new SyntheticPacket(
                         from.getAddress(),
                         context.question().source(),
                         context.question().protocol(),
                         from.getPort(),
-                        hop.device(),
+                        device,
                         bridge,
                         false,
                         context.host().own(),

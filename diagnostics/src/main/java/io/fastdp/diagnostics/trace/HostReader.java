@@ -83,6 +83,15 @@ final class HostReader implements Closeable {
         return hop(route, destination);
     }
 
+    /** Returns this host's next hop for a packet. */
+    Optional<Hop> hop(RouteQuestion question) throws IOException {
+        return hop(route, question.destination(), route.routes().ask(question));
+    }
+
+    HostRoutes routes(List<Link> links) {
+        return new HostRoutes(route, links, FILES);
+    }
+
     /**
      * Returns a pod's next hop. With several interfaces it depends on the source address; if that is empty, the pod
      * chooses it.
@@ -143,7 +152,7 @@ final class HostReader implements Closeable {
                 }
             }
         }
-        HostRoutes routes = new HostRoutes(route, links, FILES);
+        HostRoutes routes = routes(links);
         RouteQuestion there = source.isPresent() && bridge.isPresent()
                 ? RouteQuestion.incoming(bridge.get().index(), from.orElseThrow(), target)
                 : RouteQuestion.to(target);
@@ -177,7 +186,7 @@ final class HostReader implements Closeable {
         return bridge.isEmpty() || incoming.isEmpty()
                 ? seen
                 : seen.withReplyFault(replyFault(
-                        new HostRoutes(route, seen.links(), FILES),
+                        routes(seen.links()),
                         bridge,
                         RouteQuestion.incoming(bridge.get().index(), question.source(), target),
                         question.source(),

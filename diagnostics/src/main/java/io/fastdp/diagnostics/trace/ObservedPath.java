@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The points at which {@code fastdp trace} actually captured its probe packet and the reply. Immutable.
@@ -77,7 +78,7 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
             List<Observation> seen = new ArrayList<>();
             Optional<String> unsent;
             do {
-                unsent = send(source, probe);
+                unsent = send(source, probe, context.direct().ttl());
                 watch.add(
                         seen,
                         unsent.isPresent() ? Duration.ZERO : RESEND_INTERVAL,
@@ -117,6 +118,38 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .findFirst();
     }
 
+    /** Returns whether replies arrived on this device of the host, and on no other, such as the port of a tunnel. */
+    boolean isReplyOnlyOn(String device) {
+        return observations.stream()
+                .filter(each -> each.kind() == Kind.ANSWER || each.kind() == Kind.REFUSAL)
+                .map(Observation::place)
+                .distinct()
+                .toList()
+                .equals(List.of(new CapturePoint(Site.NODE, device, false)));
+    }
+
+    /** Returns whether the host gave the probe another source address. */
+    boolean isMasqueraded(TracedConnection question) {
+        return observations.stream()
+                .anyMatch(each -> each.kind() == Kind.THERE && !each.sender().equals(question.source()));
+    }
+
+    /**
+     * Combines the first packet of a connection with a probe that stands for its later packets. The connection counts as
+     * answered only if both were.
+     */
+    ObservedPath followedBy(ObservedPath later) {
+        boolean isAnswered = later.observations.stream()
+                .anyMatch(each -> each.place().site() == Site.SOURCE && each.kind() != Kind.THERE);
+        return new ObservedPath(
+                Stream.concat(
+                                observations.stream().filter(each -> isAnswered || each.kind() == Kind.THERE),
+                                later.observations.stream()
+                                        .filter(each -> each.place().site() == Site.NODE))
+                        .toList(),
+                sendError);
+    }
+
     private boolean isSeen(CapturePoint place, Kind kind) {
         return observations.stream().anyMatch(each -> each.place().equals(place) && each.kind() == kind);
     }
@@ -140,7 +173,8 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .anyMatch(each -> each.place().site() == site && !each.place().outgoing() && each.kind() == Kind.THERE);
     }
 
-    private static Optional<String> send(Optional<ContainerDevice> source, ProbePacket probe) throws IOException {
+    private static Optional<String> send(Optional<ContainerDevice> source, ProbePacket probe, int ttl)
+            throws IOException {
         try {
             if (source.isEmpty()) {
                 probe.send();
@@ -149,7 +183,7 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
             try (NetworkNamespace namespace =
                     NetworkNamespace.ofPath(source.get().namespace())) {
                 return namespace.call(() -> {
-                    probe.sendBound();
+                    probe.sendBound(ttl);
                     return Optional.empty();
                 });
             }

@@ -65,6 +65,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         private final PathBuilder path;
         private final OverlayPredictor overlay;
         private final FirewallDropPredictor filter;
+        private final DirectRoutePredictor direct;
 
         Predictor(TraceContext context, Site here) {
             this.context = context;
@@ -72,6 +73,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             this.overlay = new OverlayPredictor(context, path);
             this.host = context.host();
             this.filter = new FirewallDropPredictor(context);
+            this.direct = new DirectRoutePredictor(context, path, filter, () -> policies(false));
             this.source = context.source();
             this.target = context.target();
             this.destination = target.address().getAddress();
@@ -83,7 +85,14 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         PredictedPath arrive() {
-            return result(overlay.receive(context.agent().connection().orElseThrow()) && fromPeer());
+            Optional<DirectRoute.Leg> leg = context.direct().leg();
+            return result(
+                    leg.isPresent()
+                            ? direct.receive(leg.get())
+                                    && target.pod()
+                                            .map(pod -> hasPort(pod) && toPod(pod))
+                                            .orElseGet(this::noPod)
+                            : overlay.receive(context.agent().connection().orElseThrow()) && fromPeer());
         }
 
         private boolean fromPeer() {
@@ -96,6 +105,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 path.pass(host.bridge(), false, "to this host's network stack");
                 return path.passes(filter.at(Hook.INPUT, host.bridge(), "", false));
             }
+            return noPod();
+        }
+
+        private boolean noPod() {
             return path.stop(
                     host.bridge(),
                     "no pod here has the address " + text(destination),
@@ -159,8 +172,13 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             if (!bridge.get().isUp()) {
                 return path.stop(host.bridge(), "is down", "ip link set " + host.bridge() + " up");
             }
-            return path.passes(filter.byPort(pod.port()))
-                    && (mac.get().equals(bridge.get().mac()) ? byHost() : switched(mac.get()));
+            if (!path.passes(filter.byPort(pod.port()))) {
+                return false;
+            }
+            if (context.direct().leg().isPresent()) {
+                return translate() && direct.send(context.direct().leg().get());
+            }
+            return mac.get().equals(bridge.get().mac()) ? byHost() : switched(mac.get());
         }
 
         /** Returns the MAC address that ARP or neighbour discovery would yield for an address. */
@@ -316,6 +334,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 path.makeUncertain();
                 return true;
             }
+            direct.explainTunnel();
             return overlay.send(host.portTo(mac));
         }
 

@@ -175,7 +175,8 @@ public final class Trace {
         // If the destination node sent no result, its verdicts are unknown and match any outcome.
         boolean isOpen = predicted.arrives() != Verdict.STOPS && remote.isPresent();
         Verdict arrives = isOpen ? remote.get().arrives() : predicted.arrives();
-        Verdict answers = isOpen ? remote.get().answered() : predicted.answered();
+        Verdict answers =
+                isOpen && predicted.answered() != Verdict.STOPS ? remote.get().answered() : predicted.answered();
         return fits(arrives, arrived)
                 && (!arrived || fits(answers, answered))
                 && firstUnseen().isEmpty();

@@ -28,6 +28,7 @@ import java.util.Set;
  * @param traffic finds the firewall rules that drop traffic between nodes
  * @param agent what the agent reports
  * @param policies the verdict of network policies on the connection
+ * @param direct what direct routing does with the packet
  */
 record TraceContext(
         TracedConnection question,
@@ -38,16 +39,30 @@ record TraceContext(
         FirewallSimulator rules,
         NodeTrafficBlockFinder traffic,
         Agent agent,
-        Policies policies) {
+        Policies policies,
+        DirectRoute direct) {
 
     /** Returns a copy without the remote policy verdict, for when the destination node reports that itself. */
     TraceContext withoutRemotePolicies() {
         Policies here = new Policies(policies.known(), policies.blockedHere(), Optional.empty(), policies.summary());
-        return new TraceContext(question, source, target, pods, host, rules, traffic, agent, here);
+        return new TraceContext(question, source, target, pods, host, rules, traffic, agent, here, direct);
     }
 
     TraceContext with(Host other) {
-        return new TraceContext(question, source, target, pods, other, rules, traffic, agent, policies);
+        return new TraceContext(question, source, target, pods, other, rules, traffic, agent, policies, direct);
+    }
+
+    TraceContext with(DirectRoute other) {
+        return new TraceContext(question, source, target, pods, host, rules, traffic, agent, policies, other);
+    }
+
+    boolean isForService() {
+        return !target.service().isEmpty();
+    }
+
+    /** Returns whether the first packet of the connection takes the tunnel, and the later ones are routed directly. */
+    boolean isForServiceOnDirectPath() {
+        return isForService() && direct.leg().isPresent();
     }
 
     /** Returns whether the requested destination is a service without endpoints. */

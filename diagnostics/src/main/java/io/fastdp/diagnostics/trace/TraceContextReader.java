@@ -49,6 +49,10 @@ final class TraceContextReader implements Closeable {
         return agent.nodeName();
     }
 
+    String bridge() {
+        return host.bridge();
+    }
+
     int meshPort() {
         return agent.meshPort();
     }
@@ -72,7 +76,7 @@ final class TraceContextReader implements Closeable {
         Optional<MacAddress> mac = Optional.ofNullable(seen.neighbours().get(address))
                 .or(() -> seen.hop().flatMap(TraceContext.Hop::mac));
         TraceContext.Agent agentView = agent.locate(mac, host);
-        return new TraceContext(
+        TraceContext context = new TraceContext(
                 question,
                 new Source(
                         source.name(),
@@ -87,7 +91,14 @@ final class TraceContextReader implements Closeable {
                 rules,
                 NodeTrafficBlockFinder.of(rules, question.isIpv6(), agentView.peer(), agent.meshPort()),
                 agentView,
-                agent.policies(question, source.pod().isPresent(), target));
+                agent.policies(question, source.pod().isPresent(), target),
+                DirectRoute.OFF);
+        return context.with(new DirectRouteReader(host, context).departure(agent.directRouting()));
+    }
+
+    /** Adds how this host routes a reply that comes directly from a next hop. */
+    TraceContext withDirectReply(TraceContext context, TraceContext.Hop hop) throws IOException {
+        return context.with(context.direct().withReply(new DirectRouteReader(host, context).reply(hop)));
     }
 
     /** Updates the facts after a reply arrived on a device of this host but did not reach the source pod. */

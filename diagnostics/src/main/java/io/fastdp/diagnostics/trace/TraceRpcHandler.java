@@ -20,6 +20,7 @@ import io.fastdp.diagnostics.trace.TraceContext.Policies;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -95,6 +96,10 @@ public final class TraceRpcHandler implements RpcHandler {
                 fields.put("overlay", hop.overlay());
             });
         }
+        context.direct()
+                .hop()
+                .flatMap(hop -> context.host().link(hop.device()))
+                .ifPresent(link -> fields.put("directFrom", link.mac().toString()));
         context.policies().blockedThere().ifPresent(why -> fields.put("blocked", why));
         return fields;
     }
@@ -129,41 +134,70 @@ public final class TraceRpcHandler implements RpcHandler {
                     .filter(text -> !text.isEmpty());
             FirewallSimulator rules = FirewallSimulator.read(probe.isIpv6());
             Optional<Hop> uplink = host.hop(underlay);
-            TraceContext context = new TraceContext(
-                    new TracedConnection(probe.source(), probe.destination(), probe.protocol(), probe.port()),
-                    new Source(previous.nickname(), Optional.empty(), Optional.empty()),
-                    new Target(
-                            new InetSocketAddress(probe.destination(), probe.port()),
-                            pod.map(LocalInterface::of)
-                                    .map(ContainerDirectory.local(docker)::name)
-                                    .orElse(InetAddresses.toAddrString(probe.destination())),
-                            "",
-                            "",
-                            List.of(),
-                            pod,
-                            back),
-                    pods,
-                    host.host("", Optional.empty(), Optional.empty(), probe.destination()),
-                    rules,
-                    NodeTrafficBlockFinder.of(rules, probe.isIpv6(), Optional.of(underlay), meshPort),
-                    new Agent(Optional.empty(), Optional.empty(), Optional.of(path(previous, uplink)), List.of()),
-                    new Policies(blocked.isPresent(), blocked, Optional.empty(), ""));
-            PredictedPath predicted = PredictedPath.ofArrival(context);
-            StepCounters before = counters(host, pod, context.rules(), context.traffic());
-            ObservedPath observed =
-                    watch.arrival(Duration.ofMillis(Math.min(MAX_MILLIS, Json.number(arguments, "milliseconds"))));
-            boolean again = predicted.isCountedByRules();
-            FirewallSimulator now = again ? FirewallSimulator.read(probe.isIpv6()) : rules;
-            StepCounters after = counters(
+            TraceContext context = withDirectRoute(
                     host,
-                    pod,
-                    now,
-                    again
-                            ? NodeTrafficBlockFinder.of(now, probe.isIpv6(), Optional.of(underlay), meshPort)
-                            : context.traffic());
-            return RemoteTrace.of(context, predicted, observed, new StepCounters.Span(before, after))
+                    arguments,
+                    new TraceContext(
+                            new TracedConnection(probe.source(), probe.destination(), probe.protocol(), probe.port()),
+                            new Source(previous.nickname(), Optional.empty(), Optional.empty()),
+                            new Target(
+                                    new InetSocketAddress(probe.destination(), probe.port()),
+                                    pod.map(LocalInterface::of)
+                                            .map(ContainerDirectory.local(docker)::name)
+                                            .orElse(InetAddresses.toAddrString(probe.destination())),
+                                    "",
+                                    "",
+                                    List.of(),
+                                    pod,
+                                    back),
+                            pods,
+                            host.host("", Optional.empty(), Optional.empty(), probe.destination()),
+                            rules,
+                            NodeTrafficBlockFinder.of(rules, probe.isIpv6(), Optional.of(underlay), meshPort),
+                            new Agent(
+                                    Optional.empty(), Optional.empty(), Optional.of(path(previous, uplink)), List.of()),
+                            new Policies(blocked.isPresent(), blocked, Optional.empty(), ""),
+                            DirectRoute.OFF));
+            return observe(
+                            host,
+                            context,
+                            watch,
+                            Duration.ofMillis(Math.min(MAX_MILLIS, Json.number(arguments, "milliseconds"))))
                     .fields();
         }
+    }
+
+    private RemoteTrace observe(HostReader host, TraceContext context, ProbeCapture watch, Duration timeout)
+            throws IOException {
+        PredictedPath predicted = PredictedPath.ofArrival(context);
+        Optional<ContainerDevice> pod = context.target().pod();
+        boolean ipv6 = context.question().isIpv6();
+        StepCounters before = counters(host, pod, context.rules(), context.traffic());
+        ObservedPath observed = watch.arrival(timeout);
+        boolean again = predicted.isCountedByRules();
+        FirewallSimulator now = again ? FirewallSimulator.read(ipv6) : context.rules();
+        StepCounters after = counters(
+                host,
+                pod,
+                now,
+                again ? NodeTrafficBlockFinder.of(now, ipv6, context.agent().peer(), meshPort) : context.traffic());
+        return RemoteTrace.of(context, predicted, observed, new StepCounters.Span(before, after));
+    }
+
+    /** Adds how this host routes the probe, if the requester says that it comes without a tunnel. */
+    private static TraceContext withDirectRoute(HostReader host, Map<String, Object> arguments, TraceContext context)
+            throws IOException {
+        String sender = Json.text(arguments, "directFrom");
+        if (sender.isEmpty()) {
+            return context;
+        }
+        if (!sender.matches("[0-9a-f]{2}(:[0-9a-f]{2}){5}")) {
+            throw new IOException("the request has no valid MAC address in the field directFrom");
+        }
+        return new DirectRouteReader(host, context)
+                .arrival(context.agent().connection().orElseThrow().device(), MacAddress.parse(sender))
+                .map(leg -> context.with(DirectRoute.by(leg, DirectRoute.DEFAULT_TTL)))
+                .orElse(context);
     }
 
     private StepCounters counters(

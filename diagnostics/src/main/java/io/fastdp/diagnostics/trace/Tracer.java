@@ -39,6 +39,9 @@ public final class Tracer {
     /** How often a trace is repeated after a path change. A brief failure causes two changes: to sleeve, and back. */
     private static final int REPEATS = 2;
 
+    private static final CompletableFuture<Optional<RemoteTrace>> NO_REMOTE =
+            CompletableFuture.completedFuture(Optional.empty());
+
     private final Agent agent;
     private final ContainerDirectory directory;
     private final HostResourceNames defaults;
@@ -133,21 +136,28 @@ public final class Tracer {
             TracedConnection question = new TracedConnection(from.address(), to.address(), protocol, port);
             TraceContext context = reader.read(question, from, to, Optional.empty());
             ProbePacket probe = probe(question);
-            // If the probe is predicted to be dropped, a short timeout is enough.
             StepCounters before = reader.counters(context, false);
+            // If the probe is predicted to be dropped, a short timeout is enough.
             Duration timeout = PredictedPath.of(context).arrives() == Verdict.STOPS ? SHORT_TIMEOUT : TIMEOUT;
             Duration readTime = REMOTE_READ_TIME.plus(reading.elapsed());
-            CompletableFuture<Optional<RemoteTrace>> remote =
-                    CompletableFuture.supplyAsync(() -> requestRemoteTrace(context, probe, timeout, readTime));
-            ObservedPath observed = ObservedPath.send(context, probe, timeout, remote::isDone);
-            Optional<InetSocketAddress> chosen = observed.translated(question)
+            Attempt first = context.isForServiceOnDirectPath()
+                    ? new Attempt(ObservedPath.send(context, probe, SHORT_TIMEOUT, () -> true), NO_REMOTE)
+                    : send(context, probe, timeout, readTime);
+            Optional<InetSocketAddress> chosen = first.observed()
+                    .translated(question)
                     .filter(backend -> !backend.equals(context.target().address()));
             // A service may have chosen a different backend than the first.
             TraceContext read = chosen.isPresent() ? reader.read(question, from, to, chosen) : context;
-            Optional<String> lost = from.pod().isPresent() ? observed.lostReplyDevice() : Optional.empty();
-            TraceContext known = lost.isPresent() ? reader.withReplyOn(read, lost.get()) : read;
-            Optional<RemoteTrace> remoteTrace =
-                    chosen.isPresent() ? traceChosenBackend(known, readTime) : remote.join();
+            TraceContext sent =
+                    read.isForServiceOnDirectPath() && first.observed().isMasqueraded(question)
+                            ? read.with(DirectRoute.tunnel("the host masquerades it", DirectRoute.MAX_TTL))
+                            : read;
+            Attempt attempt = chosen.isPresent() || sent.isForServiceOnDirectPath()
+                    ? traceBackend(sent, first.observed(), readTime)
+                    : context.isForServiceOnDirectPath() ? send(sent, probe, timeout, readTime) : first;
+            ObservedPath observed = attempt.observed();
+            TraceContext known = withLostReply(reader, sent, observed);
+            Optional<RemoteTrace> remoteTrace = attempt.remote().join();
             boolean hasResult = remoteTrace.filter(RemoteTrace::hasResult).isPresent();
             PredictedPath predicted = PredictedPath.of(hasResult ? known.withoutRemotePolicies() : known);
             // The other node's result is irrelevant if the probe stops before it.
@@ -167,7 +177,7 @@ public final class Tracer {
         }
     }
 
-    /** Detects a switch between VXLAN and sleeve during the trace, which must not be blamed on a rule. */
+    /** Detects a switch between VXLAN, sleeve and direct routing during the trace, which must not be blamed on a rule. */
     private static boolean isSamePath(TraceContext before, TraceContext after) {
         return before.agent().connection().equals(after.agent().connection())
                 && before.agent().relays().equals(after.agent().relays())
@@ -186,13 +196,23 @@ public final class Tracer {
                 random.nextInt());
     }
 
+    /** Where a probe was seen on this node, and the result of the destination's node. */
+    private record Attempt(ObservedPath observed, CompletableFuture<Optional<RemoteTrace>> remote) {}
+
+    private Attempt send(TraceContext context, ProbePacket probe, Duration timeout, Duration readTime)
+            throws IOException {
+        CompletableFuture<Optional<RemoteTrace>> remote =
+                CompletableFuture.supplyAsync(() -> requestRemoteTrace(context, probe, timeout, readTime));
+        return new Attempt(ObservedPath.send(context, probe, timeout, remote::isDone), remote);
+    }
+
     /**
-     * Queries the node of a backend that the service chose only when the probe was sent. A second probe goes directly
-     * to that backend, because the service might choose another one.
+     * Sends a second probe straight to the backend that a service has chosen, because the service might choose another
+     * one next time. On a direct path, that probe also stands for the connection's later packets, which leave the tunnel.
      */
-    private Optional<RemoteTrace> traceChosenBackend(TraceContext context, Duration readTime) throws IOException {
-        if (!leaves(context)) {
-            return Optional.empty();
+    private Attempt traceBackend(TraceContext context, ObservedPath first, Duration readTime) throws IOException {
+        if (!leaves(context) && !context.isForServiceOnDirectPath()) {
+            return new Attempt(first, NO_REMOTE);
         }
         InetSocketAddress backend = context.target().address();
         ProbePacket probe = probe(new TracedConnection(
@@ -200,10 +220,22 @@ public final class Tracer {
                 backend.getAddress(),
                 context.question().protocol(),
                 backend.getPort()));
-        CompletableFuture<Optional<RemoteTrace>> remote =
-                CompletableFuture.supplyAsync(() -> requestRemoteTrace(context, probe, TIMEOUT, readTime));
-        ObservedPath.send(context, probe, TIMEOUT, remote::isDone);
-        return remote.join();
+        Attempt second = send(context, probe, TIMEOUT, readTime);
+        return new Attempt(
+                context.isForServiceOnDirectPath() ? first.followedBy(second.observed()) : first, second.remote());
+    }
+
+    /** Adds the facts about a reply that arrived on this host but did not reach the source pod. */
+    private static TraceContext withLostReply(TraceContextReader reader, TraceContext context, ObservedPath observed)
+            throws IOException {
+        Optional<TraceContext.Hop> direct = context.direct().hop();
+        if (direct.isPresent()) {
+            return observed.isReplyOnlyOn(direct.get().device())
+                    ? reader.withDirectReply(context, direct.get())
+                    : context;
+        }
+        Optional<String> lost = context.source().pod().isPresent() ? observed.lostReplyDevice() : Optional.empty();
+        return lost.isPresent() ? reader.withReplyOn(context, lost.get()) : context;
     }
 
     private static boolean leaves(TraceContext context) {

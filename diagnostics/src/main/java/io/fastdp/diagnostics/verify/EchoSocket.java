@@ -152,6 +152,10 @@ final class EchoSocket implements Closeable {
         return senders.stream().map(InetAddresses::toAddrString).collect(Collectors.toCollection(TreeSet::new));
     }
 
+    synchronized void forgetSenders() {
+        senders.clear();
+    }
+
     /** Ends {@link #serve} with a {@code NetlinkClosedException}. */
     @Override
     public void close() {

@@ -16,6 +16,7 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
@@ -48,6 +49,7 @@ final class ProbeEndpoint implements Closeable {
     /** Short, because the kernel also removes the interface with the namespace. */
     private static final int REMOVAL_TIMEOUT_SECONDS = 3;
 
+    private static final int MAX_TTL = 255;
     private static final int AWAIT_MILLIS = 500;
     private static final Logger LOG = LoggerFactory.getLogger(ProbeEndpoint.class);
 
@@ -218,6 +220,15 @@ final class ProbeEndpoint implements Closeable {
     /** The MTU of its interface. */
     int mtu() {
         return mtu;
+    }
+
+    /** Gives all further packets the TTL 255, which direct routing leaves in the tunnel, and forgets who sent probes. */
+    void keepInTunnel() throws IOException {
+        namespace.call(() -> {
+            Sysctl.write("ipv6/conf/" + InterfaceRequest.DEFAULT_INTERFACE + "/hop_limit", MAX_TTL);
+            return Sysctl.write("ipv4/ip_default_ttl", MAX_TTL);
+        });
+        echo.forgetSenders();
     }
 
     EchoSocket echoSocket() {

@@ -20,11 +20,28 @@ public final class VerifyResponses {
      *
      * @param ipv6 blank if it has no IPv6 address
      * @param exposed whether the node's bridge has an address
+     * @param directRouting whether the node has direct routing turned on
      */
-    public record Endpoint(String ipv4, String ipv6, boolean exposed) {
+    public record Endpoint(String ipv4, String ipv6, boolean exposed, boolean directRouting) {
         Map<String, Object> fields() {
-            return Map.of("address", ipv4, "address6", ipv6, "exposed", exposed);
+            return Map.of("address", ipv4, "address6", ipv6, "exposed", exposed, "directRouting", directRouting);
         }
+    }
+
+    /**
+     * The result of the step {@code direct}, in peer names.
+     *
+     * @param routed the nodes to whose endpoints this node's endpoint sends without a tunnel
+     * @param pending the nodes with a direct path, which the packets of the endpoints do not take
+     */
+    public record Direct(List<String> routed, List<String> pending) {
+        Map<String, Object> fields() {
+            return Map.of("routed", routed, "pending", pending);
+        }
+    }
+
+    public static Direct direct(Map<String, Object> response) {
+        return new Direct(list(response, "routed", JsonField::string), list(response, "pending", JsonField::string));
     }
 
     /**
@@ -40,7 +57,8 @@ public final class VerifyResponses {
         return new Endpoint(
                 address(root.get("address")),
                 root.get("address6").optional(VerifyResponses::address).orElse(""),
-                root.get("exposed").booleanValue());
+                root.get("exposed").booleanValue(),
+                root.get("directRouting").optional(JsonField::booleanValue).orElse(false));
     }
 
     private static String address(JsonField field) {

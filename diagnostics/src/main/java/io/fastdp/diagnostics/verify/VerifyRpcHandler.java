@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.Json;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * creates a temporary test endpoint on this node and sends probes from it. It serves one run of the command at a time.
  * A run ends when the requesting node ends it, leaves the mesh, or sends no request for 40 seconds. Thread-safe.
  *
- * <p>Each request has the id of the run, {@code run}, and a {@code step}: {@code begin}, {@code paths} (probe other
- * endpoints), {@code heard} (list the senders of probes), {@code load} (measure throughput), {@code outside} (connect
+ * <p>Each request has the id of the run, {@code run}, and a {@code step}: {@code begin}, {@code direct} (wait for direct
+ * routing), {@code tunnel} (keep all further packets in the tunnel), {@code paths} (probe other endpoints), {@code heard} (list the senders of probes), {@code load} (measure throughput), {@code outside} (connect
  * to external targets) or {@code end}.
  */
 public final class VerifyRpcHandler implements RpcHandler, Closeable {
@@ -46,6 +47,7 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
     private final AttachmentService network;
     private final Supplier<List<ExternalTarget>> externalTargets;
     private final Predicate<PeerName> isInMesh;
+    private final DirectTargets direct;
     private @Nullable Run running;
 
     /**
@@ -78,9 +80,14 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
      * @param externalTargets the external targets; only this node chooses them, so peers cannot make it connect to arbitrary
      *     addresses
      * @param isInMesh whether a peer is in the mesh
+     * @param agent the status pages of this node's agent
      */
     public VerifyRpcHandler(
-            AttachmentService network, Supplier<List<ExternalTarget>> externalTargets, Predicate<PeerName> isInMesh) {
+            AttachmentService network,
+            Supplier<List<ExternalTarget>> externalTargets,
+            Predicate<PeerName> isInMesh,
+            ReportReader.Pages agent) {
+        this.direct = new DirectTargets(agent);
         this.network = network;
         this.externalTargets = externalTargets;
         this.isInMesh = isInMesh;
@@ -102,6 +109,11 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
         ProbeEndpoint endpoint = find(number).endpoint;
         return switch (step) {
             case "paths" -> paths(endpoint, addresses(arguments));
+            case "direct" -> direct(endpoint, addresses(arguments), Json.text(arguments, "peers"));
+            case "tunnel" -> {
+                endpoint.keepInTunnel();
+                yield Map.of();
+            }
             case "load" -> load(endpoint, addresses(arguments));
             case "outside" -> outside(endpoint);
             case "heard" ->
@@ -129,7 +141,8 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
                                 .ipv6Address()
                                 .map(InetAddresses::toAddrString)
                                 .orElse(""),
-                        current.endpoint.gateway().isPresent())
+                        current.endpoint.gateway().isPresent(),
+                        direct.isOn())
                 .fields();
     }
 
@@ -193,6 +206,15 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
             throws IOException, InterruptedException {
         return VerifyResponses.ofPaths(
                 endpoint.echoSocket().startProbing(targets).run(endpoint.mtu()));
+    }
+
+    private Map<String, Object> direct(ProbeEndpoint endpoint, List<InetAddress> targets, String peers)
+            throws IOException, InterruptedException {
+        InetAddress source = targets.get(0) instanceof Inet6Address
+                ? endpoint.ipv6Address().orElseThrow(() -> new IOException("its test endpoint has no IPv6 address"))
+                : endpoint.address().address();
+        return direct.await(source, targets, List.of(peers.split(" ", MAX_TARGETS)))
+                .fields();
     }
 
     private static Map<String, Object> load(ProbeEndpoint endpoint, List<InetAddress> targets) throws IOException {

@@ -64,6 +64,7 @@ class PredictedPathTest {
     private Optional<HostFault> refusal = Optional.empty();
     private Optional<HostFault> answers = Optional.empty();
     private List<Relay> relays = List.of();
+    private DirectRoute direct = DirectRoute.OFF;
     private boolean hasDatapath;
     private boolean isConnected = true;
 
@@ -138,7 +139,8 @@ class PredictedPathTest {
                                 false,
                                 "eth0")),
                         relays),
-                policies);
+                policies,
+                direct);
     }
 
     private static List<String> devices(PredictedPath predicted) {
@@ -162,6 +164,46 @@ class PredictedPathTest {
         assertThat(devices(predicted)).containsExactly("eth0", "vethweplweb", "vethwepldb", "eth0");
         assertThat(predicted.arrives()).isEqualTo(Verdict.PASSES);
         assertThat(predicted.answered()).isEqualTo(Verdict.PASSES);
+    }
+
+    private void routeDirectly(String in, String out, boolean refused, Optional<HostFault> fault) {
+        direct = DirectRoute.by(new DirectRoute.Leg(in, refused, 0, true, hop(out, destination), fault), 64);
+    }
+
+    @Test
+    void directPacketPassesTheHostInsteadOfTheTunnel() {
+        dial(FAR);
+        routeDirectly("weave", "eth0", false, Optional.empty());
+
+        assertThat(devices(predicted())).containsExactly("eth0", "vethweplweb", "weave", "eth0");
+        assertThat(predicted().answered()).isEqualTo(Verdict.PASSES);
+    }
+
+    @Test
+    void packetInTheTunnelSaysWhy() {
+        dial(FAR);
+        direct = DirectRoute.tunnel("probes get no reply", 64);
+
+        assertThat(devices(predicted())).contains("vethwe-bridge");
+        assertThat(predicted().steps())
+                .extracting(TraceStep::what)
+                .contains("leaves it in the tunnel: probes get no reply");
+    }
+
+    @Test
+    void directPacketArrivesThroughTheBridge() {
+        routeDirectly("eth0", "weave", false, Optional.empty());
+
+        assertThat(devices(PredictedPath.ofArrival(context()))).containsExactly("eth0", "weave", "vethwepldb", "eth0");
+    }
+
+    @Test
+    void directPacketOfAnUnknownSenderIsDropped() {
+        routeDirectly("eth0", "weave", true, Optional.empty());
+
+        assertThat(PredictedPath.ofArrival(context()).end())
+                .map(TraceStep::name)
+                .contains("direct routing");
     }
 
     @Test

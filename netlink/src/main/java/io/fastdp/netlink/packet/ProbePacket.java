@@ -70,7 +70,7 @@ public record ProbePacket(
      * @throws NetlinkException with the kernel's reason, such as {@code ENETUNREACH} or {@code EPERM} (the filter)
      */
     public void send() throws NetlinkException {
-        send(false);
+        send(false, TTL);
     }
 
     /**
@@ -79,10 +79,19 @@ public record ProbePacket(
      * @throws NetlinkException also {@code EADDRNOTAVAIL} if the namespace does not have the address
      */
     public void sendBound() throws NetlinkException {
-        send(true);
+        send(true, TTL);
     }
 
-    private void send(boolean bound) throws NetlinkException {
+    /**
+     * Like {@link #sendBound()}, with another TTL or hop limit than 64.
+     *
+     * @param ttl 1 to 255
+     */
+    public void sendBound(int ttl) throws NetlinkException {
+        send(true, ttl);
+    }
+
+    private void send(boolean bound, int ttl) throws NetlinkException {
         String operation = "send a packet to " + destination.getHostAddress();
         int fd = LibC.socket(isIpv6() ? LibC.AF_INET6 : LibC.AF_INET, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, IPPROTO_RAW);
         LibC.checked("open raw socket", fd);
@@ -91,6 +100,7 @@ public record ProbePacket(
                 LibC.checked(operation, LibC.bind(fd, InetSocketName.of(source, 0)));
             }
             byte[] octets = octets();
+            octets[isIpv6() ? 7 : 8] = (byte) ttl;
             ByteBuffer data = LibC.allocate(octets.length).put(0, octets);
             LibC.checked(operation, LibC.sendto(fd, data, 0, InetSocketName.of(destination, 0)));
         } catch (LinkageError e) {

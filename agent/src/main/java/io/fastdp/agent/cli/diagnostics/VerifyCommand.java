@@ -51,6 +51,7 @@ public final class VerifyCommand {
     private final boolean terminal;
     private final String run = Long.toHexString(new SecureRandom().nextLong());
     private final List<String> untested = new ArrayList<>();
+    private final List<DirectPath> directPaths = new ArrayList<>();
     private volatile boolean hasBegun;
 
     public VerifyCommand(ListenAddress address, Console console, boolean terminal) {
@@ -112,11 +113,13 @@ public final class VerifyCommand {
             console.failed("at least two nodes are needed for the test");
             return INCONCLUSIVE;
         }
+        awaitDirectRouting(started, false);
         ReachabilityMatrix table = new ReachabilityMatrix(testPairs(started, Endpoint::ipv4));
         List<String> faults = new ArrayList<>(table.faults());
         List<Reply> withIpv6 = started.stream()
                 .filter(reply -> !endpoint(reply).ipv6().isEmpty())
                 .toList();
+        awaitDirectRouting(withIpv6, true);
         Optional<ReachabilityMatrix> ipv6Table = withIpv6.size() < 2
                 ? Optional.empty()
                 : Optional.of(new ReachabilityMatrix(testPairs(withIpv6, Endpoint::ipv6)));
@@ -126,7 +129,10 @@ public final class VerifyCommand {
         progress("measuring throughput");
         List<Throughput> throughputs = measureThroughput(started);
         progress("testing external destinations");
-        List<String> outside = testOutside(started, faults);
+        List<String> outside = new ArrayList<>(testOutside(started, faults));
+        if (!withDirectRouting(started).isEmpty()) {
+            outside.add(0, testTunnels(started, withIpv6, faults));
+        }
         progress("");
         if (json) {
             console.out().println(json(faults, table, ipv6Table, throughputs));
@@ -134,6 +140,76 @@ public final class VerifyCommand {
             show(table, ipv6Table, faults, throughputs, outside);
         }
         return !faults.isEmpty() ? Console.FAILED : untested.isEmpty() ? Console.OK : INCONCLUSIVE;
+    }
+
+    /** One direction between two nodes, in which the probes were routed directly. */
+    private record DirectPath(String from, String to, boolean ipv6) {}
+
+    private static List<String> withDirectRouting(List<Reply> started) {
+        return started.stream()
+                .filter(reply -> endpoint(reply).directRouting())
+                .map(Reply::peer)
+                .toList();
+    }
+
+    /** Waits until the endpoints' packets take the direct paths that the containers' packets take. */
+    private void awaitDirectRouting(List<Reply> started, boolean ipv6) throws IOException {
+        List<String> asked = withDirectRouting(started);
+        if (asked.size() < 2) {
+            return;
+        }
+        progress("waiting for direct routing");
+        Map<String, Object> arguments = Map.of(
+                "run",
+                run,
+                "step",
+                "direct",
+                "to",
+                started.stream()
+                        .map(VerifyCommand::endpoint)
+                        .map(ipv6 ? Endpoint::ipv6 : Endpoint::ipv4)
+                        .collect(Collectors.joining(" ")),
+                "peers",
+                started.stream().map(Reply::peer).collect(Collectors.joining(" ")));
+        for (Reply from : successful(nodes.request(VerifyRpcHandler.KIND, arguments, asked, STEP_TIMEOUT))) {
+            VerifyResponses.Direct direct = VerifyResponses.direct(from.answer());
+            for (Reply to : started) {
+                if (direct.routed().contains(to.peer())) {
+                    directPaths.add(new DirectPath(from.node(), to.node(), ipv6));
+                } else if (direct.pending().contains(to.peer())) {
+                    untested.add("the direct " + (ipv6 ? "IPv6 " : "") + "path from " + from.node() + " to " + to.node()
+                            + ": the test packets stayed in the tunnel");
+                }
+            }
+        }
+    }
+
+    /**
+     * Tests the tunnels beside the direct paths, because ARP and broadcasts need them. Adds the failures to {@code faults}
+     * and returns a summary. The endpoints' packets stay in the tunnel afterwards.
+     */
+    private String testTunnels(List<Reply> started, List<Reply> withIpv6, List<String> faults) throws IOException {
+        if (directPaths.isEmpty()) {
+            return "Direct routing: no pair of nodes uses it ('fastdp status connections' says why)";
+        }
+        var unused = successful(request("tunnel", withDirectRouting(started)));
+        List<String> found = new ArrayList<>(new ReachabilityMatrix(testPairs(started, Endpoint::ipv4)).faults());
+        if (directPaths.stream().anyMatch(DirectPath::ipv6)) {
+            List<String> ofIpv4 = List.copyOf(found);
+            new ReachabilityMatrix(testPairs(withIpv6, Endpoint::ipv6))
+                    .faults().stream()
+                            .filter(fault -> !ofIpv4.contains(fault))
+                            .forEach(fault -> found.add("over IPv6, " + fault));
+        }
+        boolean work = found.isEmpty();
+        found.removeAll(faults);
+        found.forEach(fault -> faults.add("in the tunnel, which ARP and broadcasts need, " + fault));
+        long pairs = directPaths.stream()
+                .map(path -> new HashSet<>(List.of(path.from(), path.to())))
+                .distinct()
+                .count();
+        return "Direct routing: used by " + pairs + (pairs == 1 ? " pair" : " pairs") + " of nodes; the tunnels "
+                + (work ? "work, too" : "have faults");
     }
 
     private List<Reply> request(String step, List<String> asked) throws IOException {
@@ -282,6 +358,19 @@ public final class VerifyCommand {
                                 "mbits",
                                 Json.numeral(throughput.megabits())))
                         .toList());
+        if (!directPaths.isEmpty()) {
+            all.put(
+                    "direct",
+                    directPaths.stream()
+                            .map(path -> Map.of(
+                                    "from",
+                                    path.from(),
+                                    "to",
+                                    path.to(),
+                                    "ipVersion",
+                                    Json.numeral(path.ipv6() ? 6 : 4)))
+                            .toList());
+        }
         all.put("notTested", untested);
         return new String(Json.write(all), UTF_8);
     }

@@ -1,0 +1,119 @@
+package io.fastdp.diagnostics.packetpath;
+
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.TableName;
+import io.fastdp.netlink.route.LinkIndex;
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A snapshot of the nftables sets with which the kernel decides, for one IP version, which packets it routes directly
+ * and which direct packets it accepts (ADR 52). Immutable.
+ */
+public final class DirectRoutingSets {
+    private static final String TABLE = "fastdp-direct";
+    private static final int IPV4 = 0x0800;
+    private static final int IPV6 = 0x86dd;
+
+    private final boolean ipv6;
+    private final boolean tracked;
+    /** The keys of the sets in the bridge table and in the table of the IP version, by the name of the set. */
+    private final Map<String, Set<FieldValue>> sets;
+
+    private DirectRoutingSets(boolean ipv6, boolean tracked, Map<String, Set<FieldValue>> sets) {
+        this.ipv6 = ipv6;
+        this.tracked = tracked;
+        this.sets = sets;
+    }
+
+    /** Reads the sets. Returns empty if the kernel has no tables of direct routing for this IP version. */
+    public static Optional<DirectRoutingSets> read(boolean ipv6) throws NetlinkException {
+        TableName host = new TableName(ipv6 ? NftFamily.IP6 : NftFamily.IP, TABLE);
+        Map<String, Set<FieldValue>> sets = new HashMap<>();
+        try (NftNetlink nft = NftNetlink.open(NetlinkKernel.host())) {
+            for (TableName table : new TableName[] {host, new TableName(NftFamily.BRIDGE, TABLE)}) {
+                for (NftSet set : nft.sets(table)) {
+                    sets.put(
+                            set.name(),
+                            nft.elements(table, set).stream()
+                                    .map(NftElement::first)
+                                    .collect(Collectors.toSet()));
+                }
+            }
+            return sets.containsKey("accepted")
+                    ? Optional.of(new DirectRoutingSets(
+                            ipv6,
+                            nft.chains(host).stream()
+                                    .anyMatch(chain -> chain.name().equals("outbound")),
+                            sets))
+                    : Optional.empty();
+        } catch (NetlinkException e) {
+            if (e.is(Errno.ENOENT, Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EPROTONOSUPPORT, Errno.EINVAL)) {
+                return Optional.empty(); // there is no such table, or the kernel cannot have one
+            }
+            throw e;
+        }
+    }
+
+    /** Whether conntrack sees direct packets, without which connections to Services stay in the tunnel. */
+    public boolean isTracked() {
+        return tracked;
+    }
+
+    /** Whether the agent's probes have lately renewed the permission to send directly. */
+    public boolean isLeased() {
+        return keys("lease").contains(FieldValue.be16(ipv6 ? IPV6 : IPV4));
+    }
+
+    /** Whether a local container may send directly from this address. */
+    public boolean isSender(InetAddress address) {
+        byte[] wanted = address.getAddress();
+        // A key is the index of the container's port, followed by its address.
+        return keys(ipv6 ? "senders6" : "senders4").stream()
+                .map(FieldValue::octets)
+                .anyMatch(key -> key.length > Integer.BYTES
+                        && Arrays.equals(key, Integer.BYTES, key.length, wanted, 0, wanted.length));
+    }
+
+    /** Whether this is the address of a container on a direct path. */
+    public boolean isReceiver(InetAddress address) {
+        return keys("receivers").contains(FieldValue.address(address));
+    }
+
+    /** Whether frames for this MAC and IP address are diverted from the bridge. */
+    public boolean isReceiver(MacAddress mac, InetAddress address) {
+        return keys(ipv6 ? "receivers6" : "receivers4")
+                .contains(FieldValue.joined(FieldValue.mac(mac), FieldValue.address(address)));
+    }
+
+    /** Whether containers' packets are accepted from this MAC address on an underlay interface. */
+    public boolean accepts(LinkIndex link, MacAddress peer) {
+        return keys("accepted").contains(key(link, peer));
+    }
+
+    /** Whether containers' packets from other senders are dropped on the interface that has this MAC address. */
+    public boolean guards(LinkIndex link, MacAddress own) {
+        return keys("links").contains(key(link, own));
+    }
+
+    private static FieldValue key(LinkIndex link, MacAddress mac) {
+        return FieldValue.joined(FieldValue.u32(link.value()), FieldValue.mac(mac));
+    }
+
+    private Set<FieldValue> keys(String set) {
+        return sets.getOrDefault(set, Set.of());
+    }
+}

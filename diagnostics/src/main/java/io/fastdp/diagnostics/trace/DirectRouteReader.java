@@ -1,0 +1,170 @@
+package io.fastdp.diagnostics.trace;
+
+import com.google.common.primitives.Ints;
+import io.fastdp.controller.attach.ContainerDevice;
+import io.fastdp.diagnostics.packetpath.DirectRoutingSets;
+import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.diagnostics.report.TunnelReasonText;
+import io.fastdp.diagnostics.trace.DirectRoute.Leg;
+import io.fastdp.diagnostics.trace.TraceContext.Hop;
+import io.fastdp.direct.kernel.PacketMarks;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.Sysctl;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.RouteQuestion;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/**
+ * Finds out for {@code fastdp trace} whether a packet is routed directly. The kernel's sets and routes decide that. The
+ * agent's report only supplies the reason why a path is not in use. Confined to one thread.
+ */
+final class DirectRouteReader {
+    /** Both hosts decrement the TTL of a direct packet. */
+    private static final int MIN_TTL = 3;
+
+    private final HostReader host;
+    private final TraceContext context;
+    private final InetAddress source;
+    private final InetAddress target;
+
+    DirectRouteReader(HostReader host, TraceContext context) {
+        this.host = host;
+        this.context = context;
+        this.source = context.question().source();
+        this.target = context.target().address().getAddress();
+    }
+
+    /**
+     * Returns what the source's node does with the packet.
+     *
+     * @param report empty if the agent does not respond or has direct routing off
+     */
+    DirectRoute departure(Optional<DirectRoutingReport> report) throws IOException {
+        Optional<Link> bridge = context.host().link(context.host().bridge());
+        if (context.target().pod().isPresent() || bridge.isEmpty()) {
+            return DirectRoute.OFF;
+        }
+        Optional<DirectRoutingSets> sets =
+                DirectRoutingSets.read(context.question().isIpv6());
+        if (report.isEmpty() && sets.filter(DirectRoutingSets::isLeased).isEmpty()) {
+            return DirectRoute.OFF;
+        }
+        if (context.source().pod().isEmpty()) {
+            return DirectRoute.tunnel("the host itself sends it", DirectRoute.DEFAULT_TTL);
+        }
+        int ttl = defaultTtl(context.source().pod().get());
+        // A second probe goes straight to the Service's backend, and must stay in the tunnel as well.
+        int tunnelTtl = context.isForService() ? DirectRoute.MAX_TTL : ttl;
+        Optional<String> obstacle =
+                sets.isEmpty() ? Optional.of("the kernel has no tables for it") : obstacle(sets.get(), ttl);
+        if (obstacle.isPresent()) {
+            return DirectRoute.tunnel(report.flatMap(this::reason).orElse(obstacle.get()), tunnelTtl);
+        }
+        RouteQuestion question =
+                new RouteQuestion(target, Optional.of(source), bridge.map(Link::index), PacketMarks.SEND);
+        Optional<Hop> hop = host.hop(question);
+        if (hop.filter(next -> next.device().equals(bridge.get().name())).isPresent()) {
+            return DirectRoute.tunnel("the route to the receiver is missing", tunnelTtl);
+        }
+        boolean tracked = sets.orElseThrow().isTracked();
+        return DirectRoute.by(
+                new Leg(
+                        bridge.get().name(),
+                        false,
+                        PacketMarks.SEND,
+                        tracked,
+                        hop,
+                        host.routes(context.host().links()).refusal(question)),
+                ttl);
+    }
+
+    /** Returns why the kernel leaves the packet on the bridge, if it does. */
+    private Optional<String> obstacle(DirectRoutingSets sets, int ttl) {
+        if (ttl < MIN_TTL || ttl == DirectRoute.MAX_TTL) {
+            return Optional.of("the sender's TTL is " + ttl);
+        }
+        if (!sets.isSender(source)) {
+            return Optional.of("the sender's address is not that of a known container in the allocation range");
+        }
+        Optional<Hop> first = context.source().hop();
+        if (!context.isForService()
+                && first.filter(hop -> hop.address().equals(target)).isEmpty()) {
+            return Optional.of("the sender uses a gateway");
+        }
+        Optional<MacAddress> mac = first.filter(hop -> !context.isForService()).flatMap(Hop::mac);
+        if (!(mac.isPresent() ? sets.isReceiver(mac.get(), target) : sets.isReceiver(target))) {
+            return Optional.of("the receiver's address is not that of a known container in the allocation range");
+        }
+        if (context.target().service().equals(IpvsServices.NAME)) {
+            return Optional.of("IPVS forwards it");
+        }
+        if (context.isForService() && !sets.isTracked()) {
+            return Optional.of("the host's firewall does not see bridged packets, which Services need");
+        }
+        return sets.isLeased() ? Optional.empty() : Optional.of("the agent has stopped sending probes");
+    }
+
+    /** Returns the agent's reason for not using the path to the target's node. */
+    private Optional<String> reason(DirectRoutingReport report) {
+        if (!context.agent().relays().isEmpty()) {
+            return Optional.of("the nodes have no connection to each other");
+        }
+        return report.unavailable()
+                .or(() -> context.agent()
+                        .owner()
+                        .flatMap(owner ->
+                                report.path(owner.name(), context.question().isIpv6()))
+                        .flatMap(DirectRoutingReport.Path::reason))
+                .map(TunnelReasonText::of);
+    }
+
+    private int defaultTtl(ContainerDevice pod) throws IOException {
+        String setting =
+                context.question().isIpv6() ? "ipv6/conf/" + pod.device() + "/hop_limit" : "ipv4/ip_default_ttl";
+        try (NetworkNamespace namespace = NetworkNamespace.ofPath(pod.namespace())) {
+            return namespace
+                    .call(() -> Sysctl.read(setting))
+                    .map(Ints::tryParse)
+                    .orElse(DirectRoute.DEFAULT_TTL);
+        }
+    }
+
+    /** Returns how the destination's node routes the packet, which arrives on a device from a MAC address. */
+    Optional<Leg> arrival(String device, MacAddress sender) throws IOException {
+        return incoming(device, sender, source, target);
+    }
+
+    /** Returns how the source's node routes the reply, which comes from the next hop of the packet. */
+    Optional<Leg> reply(Hop hop) throws IOException {
+        return hop.mac().isEmpty()
+                ? Optional.empty()
+                : incoming(hop.device(), hop.mac().get(), target, source);
+    }
+
+    private Optional<Leg> incoming(String device, MacAddress sender, InetAddress from, InetAddress to)
+            throws IOException {
+        Optional<Link> link = context.host().link(device);
+        Optional<Link> bridge = context.host().link(context.host().bridge());
+        if (link.isEmpty() || bridge.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<DirectRoutingSets> sets =
+                DirectRoutingSets.read(context.question().isIpv6());
+        Link uplink = link.get();
+        boolean accepted = sets.filter(it -> it.accepts(uplink.index(), sender)).isPresent();
+        int mark = accepted ? PacketMarks.RECEIVED : 0;
+        RouteQuestion question = new RouteQuestion(to, Optional.of(from), link.map(Link::index), mark);
+        return Optional.of(new Leg(
+                device,
+                !accepted
+                        && sets.filter(it -> it.guards(uplink.index(), uplink.mac()))
+                                .isPresent(),
+                mark,
+                !accepted || sets.orElseThrow().isTracked(),
+                host.hop(question),
+                host.routes(context.host().links()).misrouting(question, bridge.get())));
+    }
+}

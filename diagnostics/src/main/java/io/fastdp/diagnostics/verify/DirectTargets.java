@@ -1,0 +1,74 @@
+package io.fastdp.diagnostics.verify;
+
+import io.fastdp.diagnostics.packetpath.DirectRoutingSets;
+import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.diagnostics.report.ReportReader;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the test endpoints of {@code fastdp verify} to which this node's endpoint sends without a tunnel. The packets of
+ * a new endpoint take the tunnel until the agents have entered it into their kernels, and probes sent before that would
+ * not test the path of the containers' traffic. Thread-safe.
+ *
+ * @param agent the status pages of this node's agent
+ */
+record DirectTargets(ReportReader.Pages agent) {
+    private static final Duration LIMIT = Duration.ofSeconds(10);
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    /** Whether direct routing is turned on. */
+    boolean isOn() throws IOException {
+        return report().isPresent();
+    }
+
+    private Optional<DirectRoutingReport> report() throws IOException {
+        return ReportReader.parse(agent.get(ReportReader.PATH)).directRouting();
+    }
+
+    /**
+     * Waits until the kernel routes directly to every target on a direct path, or ten seconds have passed.
+     *
+     * @param peers the peer name of each target's node
+     */
+    VerifyResponses.Direct await(InetAddress source, List<InetAddress> targets, List<String> peers)
+            throws IOException, InterruptedException {
+        if (peers.size() != targets.size()) {
+            throw new IOException("the request does not name the node of each endpoint");
+        }
+        long start = System.nanoTime();
+        VerifyResponses.Direct found = read(source, targets, peers);
+        while (!found.pending().isEmpty() && System.nanoTime() - start < LIMIT.toNanos()) {
+            Thread.sleep(INTERVAL.toMillis());
+            found = read(source, targets, peers);
+        }
+        return found;
+    }
+
+    private VerifyResponses.Direct read(InetAddress source, List<InetAddress> targets, List<String> peers)
+            throws IOException {
+        boolean ipv6 = source instanceof Inet6Address;
+        Optional<DirectRoutingReport> report = report();
+        Optional<DirectRoutingSets> sets =
+                DirectRoutingSets.read(ipv6).filter(it -> it.isLeased() && it.isSender(source));
+        List<String> routed = new ArrayList<>();
+        List<String> pending = new ArrayList<>();
+        for (int i = 0; i < targets.size(); i++) {
+            InetAddress target = targets.get(i);
+            String peer = peers.get(i);
+            if (sets.filter(it -> it.isReceiver(target)).isPresent()) {
+                routed.add(peer);
+            } else if (report.flatMap(it -> it.path(peer, ipv6))
+                    .filter(DirectRoutingReport.Path::direct)
+                    .isPresent()) {
+                pending.add(peer);
+            }
+        }
+        return new VerifyResponses.Direct(routed, pending);
+    }
+}
