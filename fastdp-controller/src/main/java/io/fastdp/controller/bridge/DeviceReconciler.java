@@ -9,6 +9,7 @@ import io.fastdp.controller.datapath.selection.DataPathSelector;
 import io.fastdp.controller.device.BestEffort;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.BridgeFeature;
+import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.RepairBackoff;
@@ -20,6 +21,7 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -111,7 +113,7 @@ public final class DeviceReconciler {
         if (stopped) {
             return false;
         }
-        List<Link> links = route.links().list();
+        List<Link> links = checkedLinks();
         Map<String, Link> found = own(links);
         if (expected.isEmpty()) {
             expected = endHairpin(found) ? own(route.links().list()) : found;
@@ -140,6 +142,19 @@ public final class DeviceReconciler {
             raiseVxlan(links, datapath.get());
         }
         return false;
+    }
+
+    /** Leaves out the VXLAN devices for peers, of which there may be hundreds, and which have their own audit. */
+    private List<Link> checkedLinks() throws NetlinkException {
+        if (initial.type() != BridgeType.VXLAN) {
+            return route.links().list();
+        }
+        List<Link> links = new ArrayList<>(route.links().ofKind("veth"));
+        route.links()
+                .get(plan.get().bridge())
+                .filter(link -> !link.isOfKind("veth"))
+                .ifPresent(links::add);
+        return links;
     }
 
     /** Brings VXLAN vports up: NetworkManager sets them down when it is told to leave them alone. */

@@ -103,6 +103,9 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
 
     /** The next time at which {@link #prune} may release a peer without another event. */
     Optional<Duration> nextChange(Duration now) {
+        if (byName.isEmpty()) {
+            return Optional.empty();
+        }
         return byName.values().stream()
                 .flatMap(held -> List.of(held.preferUntil(), held.forgetAt()).stream())
                 .filter(at -> at.compareTo(now) > 0)

@@ -61,6 +61,10 @@ final class LinkWriter {
         return header(AF_UNSPEC, LinkIndex.NONE, 0, 0).u32(IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
     }
 
+    static AttributeWriter listOfKind(String kind) {
+        return list().nest(IFLA_LINKINFO, info -> info.string(IFLA_INFO_KIND, kind));
+    }
+
     static AttributeWriter listOfMaster(LinkIndex master) {
         return list().u32(IFLA_MASTER, master.value());
     }

@@ -33,6 +33,14 @@ public final class Links {
         return socket.dump(query("list links"), LinkWriter.list());
     }
 
+    /** The links of one kind, such as {@code veth}. This is cheaper than {@link #list} if there are many others. */
+    public List<Link> ofKind(String kind) throws NetlinkException {
+        // The kernel ignores the filter before Linux 4.6, and if the kind's module is not loaded.
+        return socket.dump(query("list links of kind " + kind), LinkWriter.listOfKind(kind)).stream()
+                .filter(link -> link.isOfKind(kind))
+                .toList();
+    }
+
     /** The ports of a bridge, or of a datapath. */
     public List<Link> portsOf(LinkIndex master) throws NetlinkException {
         // Kernels before 4.20 ignore the filter.

@@ -129,6 +129,10 @@ class RouteNetlinkKernelTest {
         assertThat(route.namespaceIds().of(pod)).isEqualTo(outside.details().peerNamespaceId());
         assertThat(outside.details().peerNamespaceId()).isPresent();
         assertThat(route.links().portsOf(bridge)).extracting(Link::name).containsExactly("vethwepl1");
+        assertThat(route.links().ofKind("veth"))
+                .extracting(Link::name)
+                .contains("vethwepl1")
+                .doesNotContain("lo");
     }
 
     @Test

@@ -89,7 +89,7 @@ record AgentAmongPeers(Variant variant, int nodes) {
                 record("memory", agent.resourceUsage().residentMebibytes(), "MiB", 180);
                 record("threads", agent.resourceUsage().threads(), "");
                 measurePages(node);
-                record("memory after these requests", agent.resourceUsage().residentMebibytes(), "MiB");
+                record("memory just after these requests", agent.resourceUsage().residentMebibytes(), "MiB");
                 record("live heap", agent.liveMebibytes(), "MiB");
 
                 assertThat(established(agent)).isEqualTo(nodes - 1);
