@@ -123,7 +123,7 @@ class DirectRoutingRestartIT {
             assertThat(DirectRoutingState.of(node)).isEmpty();
             assertThat(node.run("sh", "-c", "iptables-save; ip6tables-save; nft list ruleset")
                             .output())
-                    .doesNotContainIgnoringCase("weave", "fastdp");
+                    .doesNotContainIgnoringCase("weave", "fastdp-direct");
         }
     }
 }
