@@ -149,7 +149,10 @@ final class HostRulesPlanner {
         return rules;
     }
 
-    /** The tables of direct routing have already dropped the packets of a direct range that no agreed peer sent. */
+    /**
+     * The rule for a direct range opens nothing else: a host routes such packets to the bridge only if it exposes their
+     * subnet, or if direct routing has marked them as coming from an agreed peer.
+     */
     private static List<FilterRule> expose(Collection<ExposedNetwork> exposures, List<IpPrefix> direct, boolean ipv6) {
         Stream<FilterRule> exposed = exposures.stream()
                 .map(ExposedNetwork::range)
