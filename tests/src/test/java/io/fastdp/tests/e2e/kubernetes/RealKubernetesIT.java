@@ -141,10 +141,10 @@ class RealKubernetesIT {
         run(pod("next", 2));
         kubernetes.pod("next").awaitPing(kubernetes.pod("web"), kubernetes::logs);
         Await.until(
-                "list of the addresses of a pod and the bridge",
+                "list of the addresses of a pod, the bridge and any probes of direct routing",
                 Lab.COMMAND_LIMIT,
                 () -> addresses() + kubernetes.logs(),
-                () -> addresses().lines().count() == 2);
+                () -> addresses().lines().count() == (Environment.routesDirectly() ? 3 : 2));
     }
 
     @Thorough
