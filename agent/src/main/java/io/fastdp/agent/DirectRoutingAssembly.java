@@ -50,7 +50,7 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     /** The allocator's ring, and its translation. */
     private record Ring(List<AllocatorStatus.Entry> entries, List<OwnedRange> ranges) {}
 
-    /** @param localNeighbours is told whether the bridge needs neighbour entries for this node's containers */
+    /** @param localNeighbours receives whether the bridge needs neighbour entries for this node's containers */
     DirectRoutingAssembly(
             LaunchConfig config,
             BridgeType bridge,

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /**
  * Derives from the forwarding state which peers are connected, whether their connections are encrypted, and on which
- * segments they are. It remembers the segments until it is told to look them up again. Not thread-safe.
+ * segments they are. It caches the segments until {@link #forgetSegments} is called. Not thread-safe.
  */
 final class NeighbourFinder {
     private final MeshOptions mesh;

@@ -31,7 +31,7 @@ record AgentAmongPeers(Variant variant, int nodes) {
     /** Selects cases, such as {@code vxlan:500,sleeve:100}. */
     static final String SELECTION = "FASTDP_E2E_SCALE";
 
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
 
     /** Two audits of a large cluster, which read the tables that the start has filled, and find the paths idle. */
     private static final Duration SETTLING = Duration.ofSeconds(55);
@@ -107,7 +107,7 @@ record AgentAmongPeers(Variant variant, int nodes) {
         Agent agent = node.launch(List.of(), flags.toArray(String[]::new));
         Await.until(
                 "the agent's mesh",
-                PATIENCE,
+                SETUP_TIMEOUT,
                 agent::log,
                 () -> agent.http("/report").output().contains("ShortID"));
         return agent;
@@ -115,7 +115,7 @@ record AgentAmongPeers(Variant variant, int nodes) {
 
     /** Polls rarely, because the requests count as the agent's CPU time. */
     private void awaitPods(Agent agent, int pods) {
-        Await.until("all pods and connections", PATIENCE, agent::connections, () -> {
+        Await.until("all pods and connections", SETUP_TIMEOUT, agent::connections, () -> {
             Await.pause(Duration.ofSeconds(2));
             return agent.http("/metrics").output().contains("fastdp_endpoints{where=\"remote\"} " + pods + ".0")
                     && established(agent) == nodes - 1;
