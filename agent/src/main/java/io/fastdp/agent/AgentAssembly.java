@@ -203,7 +203,7 @@ final class AgentAssembly {
         Optional<IpamIntegration> addresses = store.map(journal -> addressing(journal, mesh));
         ForwardingComponents forwarder =
                 new ForwardingComponents(mesh, gossip, overlay, loop, programmer, dataPath, sleeve);
-        HostComponents host = host(node, forwarder, attacher, addresses, adopted);
+        HostComponents host = host(node, forwarder, attacher, addresses, adopted, api);
         RunningAgent running = running(forwarder, host, api, () -> {
             LOG.info("Leaving the network");
             gossip.leave(channel);
@@ -320,7 +320,7 @@ final class AgentAssembly {
             ForwardingComponents forwarder,
             Attacher attacher,
             Optional<IpamIntegration> addresses,
-            AdoptedState adopted)
+            AdoptedState adopted, HttpApi api)
             throws NetlinkException {
         BridgeState bridge = forwarder.dataPath().devices();
         DeviceReconciler devices = new DeviceReconciler(
@@ -340,7 +340,7 @@ final class AgentAssembly {
         direct.start(kernel, forwarder.mesh(), parts);
         HostGateway gateway = HostGateway.open(config, attacher);
         Optional<HostRulesReconciler> firewall = FirewallAssembly.start(
-                        config, self, kernel, gateway, addresses.map(IpamIntegration::host), services, direct)
+                        config, self, kernel, gateway, addresses.map(IpamIntegration::host), services, direct, api)
                 .map(parts::add);
         return new HostComponents(bridge, devices, node, attacher, attached, gateway, firewall, addresses, direct);
     }

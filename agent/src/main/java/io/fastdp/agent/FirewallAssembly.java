@@ -1,5 +1,6 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.http.HttpApi;
 import com.google.common.base.Suppliers;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
@@ -49,7 +50,7 @@ final class FirewallAssembly {
             HostGateway gateway,
             Optional<AllocatorService> addresses,
             ServiceRangeReconciler services,
-            DirectRoutingAssembly direct) {
+            DirectRoutingAssembly direct, HttpApi api) {
         DatapathOptions options = config.datapath();
         HostRulesReconciler.recordMode(config.identity().dbPrefix(), options.rules());
         if (options.rules() == FirewallMode.OFF) {
@@ -66,7 +67,7 @@ final class FirewallAssembly {
         HostRulesReconciler firewall = HostRulesReconciler.start(
                 kernel,
                 options.rules(),
-                ruleOptions(config),
+                ruleOptions(config, api),
                 options.hooks(),
                 () -> gateway.facts(owned.get(), docker.dnsAccess())
                         .withServices(Cidr.ipv4(services.ranges()))
@@ -76,9 +77,10 @@ final class FirewallAssembly {
         return Optional.of(firewall);
     }
 
-    private static RuleOptions ruleOptions(LaunchConfig config) {
+    private static RuleOptions ruleOptions(LaunchConfig config, HttpApi api) {
         DatapathOptions options = config.datapath();
-        Optional<ListenAddress> control = config.listeners().control();
+        // The rule for the control API is left out where possible, because every packet for this host has to pass it.
+        Optional<ListenAddress> control = api.isControlBoundToLoopback() ? Optional.empty() : config.listeners().control();
         return new RuleOptions(
                 options.bridge(),
                 options.hooks() == ExternalPolicyMode.ON,

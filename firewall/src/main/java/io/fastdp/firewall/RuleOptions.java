@@ -11,7 +11,7 @@ import java.util.OptionalInt;
  * @param expectPolicy whether an external network policy controller, such as weave-npc, filters packets
  * @param masqueradeOwned whether packets to this node's containers are masqueraded, too; false with {@code
  *     --no-masq-local}
- * @param controlPort the TCP port of the control API, if it has one
+ * @param controlPort the TCP port of the control API, if a rule must keep other hosts away from it
  * @param meshPort the TCP and UDP port on which the agents connect to each other; the VXLAN overlay uses the next UDP
  *     port
  * @param docker Docker's default bridge, whose containers must not reach the ports for traffic between agents

@@ -93,6 +93,11 @@ public final class HttpApi implements AutoCloseable {
         return () -> listeners.release(more);
     }
 
+    /** Whether the control API's TCP socket is bound to the loopback device, so that no other host can reach it. */
+    public boolean isControlBoundToLoopback() {
+        return listeners.isControlBoundToLoopback();
+    }
+
     /** Starts sampling for the web page's plots, every 15 seconds. */
     public void startSampling() {
         listeners.every(

@@ -1,5 +1,8 @@
 package io.fastdp.agent.http;
 
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelException;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.ListenAddress;
 import io.netty.bootstrap.ServerBootstrap;
@@ -50,12 +53,21 @@ final class HttpListeners implements AutoCloseable {
 
     private static final String OWNER_ONLY = "rw-------";
 
+    private static final int SOL_SOCKET = 1;
+
+    /** Of asm-generic/socket.h, since Linux 5.0. Its value is 0 for a socket that is not bound to a device. */
+    private static final ChannelOption<Integer> SO_BINDTOIFINDEX =
+            new IntegerUnixChannelOption("SO_BINDTOIFINDEX", SOL_SOCKET, 62);
+
+    private static final int LOOPBACK_IFINDEX = 1;
+
     private final EventLoopGroup group;
     private final boolean epoll;
     private final ChannelGroup clients = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final List<Channel> servers = new CopyOnWriteArrayList<>();
     private final List<Path> sockets = new CopyOnWriteArrayList<>();
     private final Function<ListenerRole, HttpConnection.Pipeline> pipelines;
+    private volatile boolean controlBoundToLoopback;
 
     private HttpListeners(ApiRouter router, boolean epoll) {
         this.epoll = epoll;
@@ -84,15 +96,37 @@ final class HttpListeners implements AutoCloseable {
         if (local.isUnresolved()) {
             throw failure(surface, address, "no such host");
         }
-        return bind(surface, address, local, epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+        if (epoll && surface == ListenerRole.CONTROL && local.getAddress().isLoopbackAddress()) {
+            return bind(surface, address, local, this::openOnLoopbackDevice);
+        }
+        return bind(surface, address, local, epoll ? EpollServerSocketChannel::new : NioServerSocketChannel::new);
+    }
+
+    /**
+     * With the sysctl {@code route_localnet}, which kube-proxy sets, hosts on the link can reach a socket on 127.0.0.1.
+     * They cannot reach one that is bound to the loopback device. A socket that is already bound to a VRF stays so.
+     */
+    private ServerChannel openOnLoopbackDevice() {
+        ServerChannel channel = new EpollServerSocketChannel();
+        try {
+            controlBoundToLoopback = channel.config().getOption(SO_BINDTOIFINDEX) == 0
+                    && channel.config().setOption(SO_BINDTOIFINDEX, LOOPBACK_IFINDEX);
+        } catch (ChannelException e) {
+            LOG.debug("Unable to bind the control API to the loopback device; it needs a firewall rule", e);
+        }
+        return channel;
+    }
+
+    boolean isControlBoundToLoopback() {
+        return controlBoundToLoopback;
     }
 
     private SocketAddress bindSocket(ListenerRole surface, ListenAddress.UnixSocket address) throws IOException {
         Path path = address.path();
         removeStale(surface, path);
         SocketAddress bound = epoll
-                ? bind(surface, address, new DomainSocketAddress(path.toFile()), EpollServerDomainSocketChannel.class)
-                : bind(surface, address, UnixDomainSocketAddress.of(path), NioServerDomainSocketChannel.class);
+                ? bind(surface, address, new DomainSocketAddress(path.toFile()), EpollServerDomainSocketChannel::new)
+                : bind(surface, address, UnixDomainSocketAddress.of(path), NioServerDomainSocketChannel::new);
         sockets.add(path);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(OWNER_ONLY));
         return bound;
@@ -114,11 +148,11 @@ final class HttpListeners implements AutoCloseable {
     }
 
     private SocketAddress bind(
-            ListenerRole surface, ListenAddress address, SocketAddress local, Class<? extends ServerChannel> type)
+            ListenerRole surface, ListenAddress address, SocketAddress local, ChannelFactory<ServerChannel> factory)
             throws IOException {
         ServerBootstrap server = new ServerBootstrap()
                 .group(group)
-                .channel(type)
+                .channelFactory(factory)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
                 .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)

@@ -29,25 +29,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops VXLAN packets from unknown senders with the nftables table {@code inet fastdp-vxlan}. IPsec policies can do the
- * same, but a single policy makes the kernel look up every packet that the node receives (ADR 51). Confined to one
- * thread at a time.
+ * Drops VXLAN packets from unknown senders with the nftables tables {@code ip fastdp-vxlan} and {@code ip6
+ * fastdp-vxlan}. IPsec policies can do the same, but a single policy makes the kernel look up every packet that the
+ * node receives (ADR 51). Confined to one thread at a time.
  *
- * <p>The table belongs to this class's netlink socket, so no other program can change it, and {@code nft flush ruleset}
- * skips it. It therefore needs no audit. It stays in the kernel when the process is killed, and the next agent takes it
- * over. Kernels before Linux 6.9 refuse such a table, and the caller then keeps the IPsec policies.
+ * <p>The tables belong to this class's netlink socket, so no other program can change them, and {@code nft flush
+ * ruleset} skips them. They therefore need no audit. They stay in the kernel when the process is killed, and the next
+ * agent takes them over. Kernels before Linux 6.9 refuse such tables, and the caller then keeps the IPsec policies.
  */
 public final class SenderFilter implements AutoCloseable {
-    private static final TableName NAME = new TableName(NftFamily.INET, "fastdp-vxlan");
-    private static final TableChanges TABLE = new TableChanges(NAME);
-    private static final NftSet IPV4 = NftSet.of("neighbours4", FieldType.IPV4_ADDRESS);
-    private static final NftSet IPV6 = NftSet.of("neighbours6", FieldType.IPV6_ADDRESS);
+    private static final String NAME = "fastdp-vxlan";
+
+    /** One table for each IP version, because a table of the family {@code inet} has to test each packet's version. */
+    private static final List<Table> TABLES = List.of(
+            new Table(NftFamily.IP, FieldType.IPV4_ADDRESS, PacketField.IPV4_SOURCE),
+            new Table(NftFamily.IP6, FieldType.IPV6_ADDRESS, PacketField.IPV6_SOURCE));
+
+    /** A mesh has at most this many short ids. With more addresses, the kernel refuses the change. */
+    private static final int MAX_NEIGHBOURS = 4096;
 
     /** After the host's filter (0) and source NAT (100), so that the chain sees what the VXLAN socket would get. */
     private static final NftChain INPUT = NftChain.at(NftHook.INPUT, 200, false, "input");
 
-    private static final NftChain VXLAN = NftChain.of("vxlan");
-    private static final NftChain FRAGMENTS = NftChain.of("fragments6");
     private static final String REFUSED = "refused";
     private static final int UDP = 17;
     private static final int OFFSET_BITS = 0xfff8; // RFC 8200, section 4.5
@@ -56,20 +59,26 @@ public final class SenderFilter implements AutoCloseable {
     private final NetlinkKernel kernel;
     private @Nullable NftNetlink socket;
 
-    /** What the table enforces, while this object owns it. */
+    /** What the tables enforce, while this object owns them. */
     private @Nullable AllowedSenders installed;
 
     private boolean refused;
     private boolean removed;
+
+    private record Table(TableName name, NftSet neighbours, PacketField source) {
+        Table(NftFamily family, FieldType address, PacketField source) {
+            this(new TableName(family, NAME), NftSet.of("neighbours", address), source);
+        }
+    }
 
     SenderFilter(NetlinkKernel kernel) {
         this.kernel = kernel;
     }
 
     /**
-     * Creates the table, or changes it in place.
+     * Creates the tables, or changes them in place.
      *
-     * @return false if the kernel has refused this change or an earlier one; the table may then be out of date
+     * @return false if the kernel has refused this change or an earlier one; the tables may then be out of date
      */
     boolean allowOnly(AllowedSenders senders) {
         if (!refused && !senders.equals(installed)) {
@@ -89,31 +98,32 @@ public final class SenderFilter implements AutoCloseable {
     }
 
     private void write(AllowedSenders senders) throws NetlinkException {
-        NftNetlink nft = socket();
-        AllowedSenders before = installed;
         List<NftChange> changes = new ArrayList<>();
-        if (before == null) {
-            changes.addAll(List.of(TABLE.addOwnedTable(), TABLE.addCounter(REFUSED)));
-            changes.addAll(List.of(TABLE.addSet(IPV4), TABLE.addSet(IPV6)));
-            replace(VXLAN, vxlanRules(), changes);
-            replace(FRAGMENTS, fragmentRules(), changes);
+        for (Table table : TABLES) {
+            changes.addAll(changes(table, senders));
         }
-        for (NftSet set : List.of(IPV4, IPV6)) {
-            Set<NftElement> present = before == null ? Set.copyOf(nft.elements(NAME, set)) : elements(set, before);
-            Set<NftElement> wanted = elements(set, senders);
-            changes.add(TABLE.addElements(set, Sets.difference(wanted, present)));
-            changes.add(TABLE.deleteElements(set, Sets.difference(present, wanted)));
-        }
-        if (before == null || !before.udpPorts().equals(senders.udpPorts())) {
-            replace(INPUT, inputRules(senders.udpPorts()), changes);
-        }
-        nft.commit(changes);
+        socket().commit(changes);
     }
 
-    private static void replace(NftChain chain, List<NftRule> rules, List<NftChange> changes) {
-        changes.add(TABLE.addChain(chain));
-        changes.add(TABLE.flushChain(chain.name()));
-        rules.forEach(rule -> changes.add(TABLE.appendRule(chain.name(), rule)));
+    private List<NftChange> changes(Table table, AllowedSenders senders) throws NetlinkException {
+        AllowedSenders before = installed;
+        TableChanges make = new TableChanges(table.name());
+        NftSet set = table.neighbours();
+        List<NftChange> changes = new ArrayList<>();
+        if (before == null) {
+            changes.addAll(List.of(make.addOwnedTable(), make.addCounter(REFUSED)));
+            changes.addAll(List.of(make.addFixedSet(set, MAX_NEIGHBOURS), make.addChain(INPUT)));
+        }
+        Set<NftElement> present =
+                before == null ? Set.copyOf(socket().elements(table.name(), set)) : elements(set, before);
+        Set<NftElement> wanted = elements(set, senders);
+        changes.add(make.deleteElements(set, Sets.difference(present, wanted)));
+        changes.add(make.addElements(set, Sets.difference(wanted, present)));
+        if (before == null || !before.udpPorts().equals(senders.udpPorts())) {
+            changes.add(make.flushChain(INPUT.name()));
+            rules(table, senders.udpPorts()).forEach(rule -> changes.add(make.appendRule(INPUT.name(), rule)));
+        }
+        return changes;
     }
 
     private static Set<NftElement> elements(NftSet set, AllowedSenders senders) {
@@ -124,28 +134,24 @@ public final class SenderFilter implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** Every packet for this node passes these rules. The port comes first, since it excludes most of them. */
-    private static List<NftRule> inputRules(Set<Integer> udpPorts) {
+    /**
+     * Every packet for this node passes these rules, so the order of the conditions matters. The port ends the rule for
+     * most other traffic, and the source ends it for the neighbours' VXLAN packets.
+     */
+    private static List<NftRule> rules(Table table, Set<Integer> udpPorts) {
         List<NftRule> rules = new ArrayList<>();
         for (int port : udpPorts) {
             rules.add(NftRule.builder()
                     .equal(PacketField.DESTINATION_PORT, FieldValue.be16(port), true)
+                    .in(table.neighbours().name(), false, table.source())
                     .equal(PacketField.PROTOCOL, FieldValue.u8(UDP), true)
-                    .goTo(VXLAN.name()));
+                    .count(REFUSED)
+                    .drop());
         }
-        rules.add(ofVersion(PacketField.IPV6).goTo(FRAGMENTS.name()));
+        if (table.name().family() == NftFamily.IP6) {
+            rules.addAll(fragmentRules());
+        }
         return rules;
-    }
-
-    private static List<NftRule> vxlanRules() {
-        return List.of(
-                ofVersion(PacketField.IPV4)
-                        .in(IPV4.name(), true, PacketField.IPV4_SOURCE)
-                        .accept(),
-                ofVersion(PacketField.IPV6)
-                        .in(IPV6.name(), true, PacketField.IPV6_SOURCE)
-                        .accept(),
-                NftRule.builder().count(REFUSED).drop());
     }
 
     /**
@@ -164,25 +170,26 @@ public final class SenderFilter implements AutoCloseable {
                         .drop());
     }
 
-    private static NftRule.Builder ofVersion(FieldValue version) {
-        return NftRule.builder().equal(PacketField.IP_VERSION, version, true);
-    }
-
-    /** Whether this object has a table in the kernel. */
+    /** Whether this object has its tables in the kernel. */
     boolean isInstalled() {
         return installed != null;
     }
 
-    /** The packets that the table has dropped since it was created; empty without a table. */
+    /** The packets that the tables have dropped since they were created; empty without them. */
     OptionalLong refusedPackets() throws NetlinkException {
-        return isInstalled()
-                ? socket().counters(NAME).stream()
-                        .mapToLong(NftCounter::packets)
-                        .findFirst()
-                : OptionalLong.empty();
+        if (!isInstalled()) {
+            return OptionalLong.empty();
+        }
+        long packets = 0;
+        for (Table table : TABLES) {
+            packets += socket().counters(table.name()).stream()
+                    .mapToLong(NftCounter::packets)
+                    .sum();
+        }
+        return OptionalLong.of(packets);
     }
 
-    /** Deletes the table, also one that an earlier agent left. Asks the kernel only once. */
+    /** Deletes the tables, also those that an earlier agent left. Asks the kernel only once. */
     void remove() throws NetlinkException {
         if (!removed) {
             if (socket == null) {
@@ -197,13 +204,13 @@ public final class SenderFilter implements AutoCloseable {
     }
 
     /**
-     * Deletes the table that a killed agent left.
+     * Deletes the tables that a killed agent left.
      *
      * @return the names of the removed items, for the operator
      */
     public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
-            return delete(nft) ? List.of("table " + NAME) : List.of();
+            return delete(nft).stream().map(table -> "table " + table).toList();
         } catch (NetlinkException e) {
             if (e.is(Errno.EPROTONOSUPPORT)) {
                 return List.of(); // This kernel has no netfilter.
@@ -212,20 +219,25 @@ public final class SenderFilter implements AutoCloseable {
         }
     }
 
-    private static boolean delete(NftNetlink nft) throws NetlinkException {
+    private static List<TableName> delete(NftNetlink nft) throws NetlinkException {
+        List<TableName> present = new ArrayList<>();
         try {
             // A refused transaction takes the kernel much longer than a list.
-            if (nft.chains(NAME).isEmpty()) {
-                return false;
+            for (Table table : TABLES) {
+                if (!nft.chains(table.name()).isEmpty()) {
+                    present.add(table.name());
+                }
             }
         } catch (NetlinkException e) {
             if (e.is(Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EINVAL)) {
-                return false; // This kernel has no nftables.
+                return List.of(); // This kernel has no nftables.
             }
             throw e;
         }
-        nft.commit(List.of(TABLE.deleteTable()));
-        return true;
+        if (!present.isEmpty()) {
+            nft.commit(present.stream().map(table -> new TableChanges(table).deleteTable()).toList());
+        }
+        return present;
     }
 
     private NftNetlink socket() throws NetlinkException {
@@ -235,7 +247,7 @@ public final class SenderFilter implements AutoCloseable {
         return socket;
     }
 
-    /** Gives up the ownership of the table, which stays in the kernel. */
+    /** Gives up the ownership of the tables, which stay in the kernel. */
     @Override
     public void close() {
         if (socket != null) {

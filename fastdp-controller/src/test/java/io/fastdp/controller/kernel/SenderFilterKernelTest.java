@@ -1,5 +1,6 @@
 package io.fastdp.controller.kernel;
 
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -81,6 +82,20 @@ class SenderFilterKernelTest {
     }
 
     @Test
+    void tooManyNeighboursAreReportedAndLeaveTheFilterClosed() throws IOException {
+        String[] many = IntStream.range(0, 5000).mapToObj(i -> "127.1." + i / 256 + "." + i % 256).toArray(String[]::new);
+        inside(kernel -> {
+            try (SenderFilter filter = new SenderFilter(kernel)) {
+                assertThat(filter.allowOnly(senders(PORT, Arrays.copyOf(many, 4095)))).isTrue();
+
+                assertThat(filter.allowOnly(senders(PORT, many))).isFalse();
+
+                assertThat(passing(PORT)).isEmpty();
+            }
+        });
+    }
+
+    @Test
     void tableOutlivesItsOwnerAndTheNextOneTakesItOver() throws IOException {
         inside(kernel -> {
             try (SenderFilter first = new SenderFilter(kernel)) {
@@ -106,7 +121,7 @@ class SenderFilterKernelTest {
                 assertThat(passing(PORT)).isEmpty();
             }
 
-            assertThat(SenderFilter.remove(kernel)).containsExactly("table inet fastdp-vxlan");
+            assertThat(SenderFilter.remove(kernel)).containsExactly("table ip fastdp-vxlan", "table ip6 fastdp-vxlan");
             assertThat(SenderFilter.remove(kernel)).isEmpty();
             assertThat(passing(PORT)).hasSize(4);
         });

@@ -79,7 +79,9 @@ final class NftablesEncoder implements FilterMatch.Visitor {
     private static Map<NftChain, List<FilterRule>> chains(HostRules wanted) {
         Map<NftChain, List<FilterRule>> chains = new LinkedHashMap<>();
         wanted.expose().ifPresent(rules -> chains.put(NftChain.of(HostRules.EXPOSE), rules));
-        chains.put(NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
+        if (!wanted.input().isEmpty()) { // Even an empty base chain slows down every packet for this host.
+            chains.put(NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
+        }
         chains.put(NftChain.at(NftHook.FORWARD, 0, false, "forward"), wanted.forward());
         chains.put(NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), wanted.nat());
         return chains;

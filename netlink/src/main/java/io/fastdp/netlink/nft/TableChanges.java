@@ -160,6 +160,19 @@ public final class TableChanges {
     }
 
     /**
+     * Adds a set of single keys with a size limit. The kernel then uses a hash table that never grows, whose lookups
+     * are faster. It allocates 11 to 22 bytes for each possible element at once.
+     *
+     * @param size the largest number of elements
+     */
+    public NftChange addFixedSet(NftSet set, int size) {
+        return addSet(
+                set,
+                0,
+                to -> to.nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size)));
+    }
+
+    /**
      * Adds a set of single keys that rules fill with {@link NftRule.Builder#renew}.
      *
      * @param timeout how long an element stays after the last packet that renewed it
