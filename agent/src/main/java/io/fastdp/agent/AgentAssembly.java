@@ -320,7 +320,8 @@ final class AgentAssembly {
             ForwardingComponents forwarder,
             Attacher attacher,
             Optional<IpamIntegration> addresses,
-            AdoptedState adopted, HttpApi api)
+            AdoptedState adopted,
+            HttpApi api)
             throws NetlinkException {
         BridgeState bridge = forwarder.dataPath().devices();
         DeviceReconciler devices = new DeviceReconciler(

@@ -1,7 +1,7 @@
 package io.fastdp.agent;
 
-import io.fastdp.agent.http.HttpApi;
 import com.google.common.base.Suppliers;
+import io.fastdp.agent.http.HttpApi;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.config.DatapathOptions;
@@ -50,7 +50,8 @@ final class FirewallAssembly {
             HostGateway gateway,
             Optional<AllocatorService> addresses,
             ServiceRangeReconciler services,
-            DirectRoutingAssembly direct, HttpApi api) {
+            DirectRoutingAssembly direct,
+            HttpApi api) {
         DatapathOptions options = config.datapath();
         HostRulesReconciler.recordMode(config.identity().dbPrefix(), options.rules());
         if (options.rules() == FirewallMode.OFF) {
@@ -80,7 +81,9 @@ final class FirewallAssembly {
     private static RuleOptions ruleOptions(LaunchConfig config, HttpApi api) {
         DatapathOptions options = config.datapath();
         // The rule for the control API is left out where possible, because every packet for this host has to pass it.
-        Optional<ListenAddress> control = api.isControlBoundToLoopback() ? Optional.empty() : config.listeners().control();
+        Optional<ListenAddress> control = api.isControlBoundToLoopback()
+                ? Optional.empty()
+                : config.listeners().control();
         return new RuleOptions(
                 options.bridge(),
                 options.hooks() == ExternalPolicyMode.ON,

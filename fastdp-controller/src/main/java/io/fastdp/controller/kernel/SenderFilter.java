@@ -235,7 +235,9 @@ public final class SenderFilter implements AutoCloseable {
             throw e;
         }
         if (!present.isEmpty()) {
-            nft.commit(present.stream().map(table -> new TableChanges(table).deleteTable()).toList());
+            nft.commit(present.stream()
+                    .map(table -> new TableChanges(table).deleteTable())
+                    .toList());
         }
         return present;
     }

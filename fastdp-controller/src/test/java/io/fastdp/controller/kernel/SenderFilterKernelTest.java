@@ -1,6 +1,5 @@
 package io.fastdp.controller.kernel;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Scanner;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -83,10 +83,13 @@ class SenderFilterKernelTest {
 
     @Test
     void tooManyNeighboursAreReportedAndLeaveTheFilterClosed() throws IOException {
-        String[] many = IntStream.range(0, 5000).mapToObj(i -> "127.1." + i / 256 + "." + i % 256).toArray(String[]::new);
+        String[] many = IntStream.range(0, 5000)
+                .mapToObj(i -> "127.1." + i / 256 + "." + i % 256)
+                .toArray(String[]::new);
         inside(kernel -> {
             try (SenderFilter filter = new SenderFilter(kernel)) {
-                assertThat(filter.allowOnly(senders(PORT, Arrays.copyOf(many, 4095)))).isTrue();
+                assertThat(filter.allowOnly(senders(PORT, Arrays.copyOf(many, 4095))))
+                        .isTrue();
 
                 assertThat(filter.allowOnly(senders(PORT, many))).isFalse();
 

@@ -6,6 +6,8 @@ import io.fastdp.tests.bench.comparison.BarChart.Style;
 enum Candidate {
     DIRECT("fastdp, direct routing", Style.PRODUCT, Network.DIRECT_ROUTING),
     VXLAN("fastdp, VXLAN devices", Style.PRODUCT, Network.VXLAN_DEVICES),
+    ISOLATED("fastdp, VXLAN devices, pods that a policy selects", Style.PRODUCT, Network.ISOLATED_PODS),
+    UNSELECTED("fastdp, VXLAN devices, pods that no policy selects", Style.PRODUCT, Network.UNSELECTED_PODS),
     SLEEVE("fastdp, sleeve", Style.PRODUCT, Network.SLEEVE),
     ENCRYPTED_SLEEVE("fastdp, encrypted sleeve", Style.PRODUCT, Network.ENCRYPTED_SLEEVE),
     TUNNEL("hand-built VXLAN (like flannel vxlan)", Style.OTHER, Network.STATIC_VXLAN),
@@ -40,7 +42,7 @@ enum Candidate {
 
     /** The other candidates matter only in a {@link Ratio}. */
     boolean isInChart() {
-        return this == NODES || (!isBetweenNodes() && this != TUNNEL_COPY);
+        return this == NODES || (!isBetweenNodes() && this != TUNNEL_COPY && this != ISOLATED && this != UNSELECTED);
     }
 
     /** Whether the traffic is the nodes' own, and not that of their pods. */

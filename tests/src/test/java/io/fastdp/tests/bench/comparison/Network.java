@@ -8,6 +8,8 @@ import java.util.function.BiFunction;
 @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
 enum Network {
     VXLAN_DEVICES(AgentNetworks::kernel),
+    ISOLATED_PODS(PolicyNetworks::isolated),
+    UNSELECTED_PODS(PolicyNetworks::unselected),
     DIRECT_ROUTING(AgentNetworks::direct),
     SLEEVE(AgentNetworks::sleeve),
     ENCRYPTED_SLEEVE((one, two) -> AgentNetworks.sleeve(one, two, SharedPair.PASSWORD)),

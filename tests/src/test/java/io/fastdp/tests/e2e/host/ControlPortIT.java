@@ -70,14 +70,16 @@ class ControlPortIT {
             node.run("sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1").orFail();
         }
         other.run("ip", "address", "flush", "dev", "lo").orFail();
-        other.run("ip", "route", "add", "127.0.0.1", "via", lab.node(1).address()).orFail();
+        other.run("ip", "route", "add", "127.0.0.1", "via", lab.node(1).address())
+                .orFail();
         return other;
     }
 
     /** Returns curl's exit status. */
     private static int request(Node from, int port) {
         String url = "http://127.0.0.1:" + port + "/status";
-        return from.run("curl", "-s", "--noproxy", "*", "--connect-timeout", "3", url).status();
+        return from.run("curl", "-s", "--noproxy", "*", "--connect-timeout", "3", url)
+                .status();
     }
 
     private static void await(Node node, String text, boolean present) {
