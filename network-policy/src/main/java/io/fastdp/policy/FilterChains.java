@@ -101,8 +101,9 @@ final class FilterChains {
             Match isOwn = Match.is(Field.SOURCE_TYPE, OWN_ADDRESS);
             List<Rule> output = new ArrayList<>(List.of(established()));
             if (type == PolicyType.EGRESS) {
+                // Each tunnel packet gets here, since its outer flow has no replies. The set spares it a route lookup.
                 network.forEach((family, set) -> output.add(Rule.of(
-                        new RuleAction.Label(family.service(), true), isOwn, Match.in(set, family.destination))));
+                        new RuleAction.Label(family.service(), true), Match.in(set, family.destination), isOwn)));
             }
             output.addAll(List.of(Rule.of(NftVerdict.ACCEPT, isOwn), evaluate, undecided));
             chains.add(Chain.at(NftHook.OUTPUT, priority, type + "-ipvs", output));
