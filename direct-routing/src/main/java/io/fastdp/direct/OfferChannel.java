@@ -3,8 +3,7 @@ package io.fastdp.direct;
 import io.fastdp.direct.path.Offer;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.gossip.GossipChannel;
-import io.fastdp.mesh.gossip.GossipData;
-import io.fastdp.mesh.gossip.Gossiper;
+import io.fastdp.mesh.gossip.UnicastGossiper;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.List;
 import java.util.Map;
@@ -40,27 +39,12 @@ final class OfferChannel {
         }
     }
 
-    private final class Receiver implements Gossiper {
+    private final class Receiver implements UnicastGossiper {
         @Override
         public void onUnicast(PeerName source, byte[] payload) {
             if (waiting.size() < MAX_WAITING) {
                 Offer.decode(payload).ifPresent(offer -> waiting.put(source, offer));
             }
-        }
-
-        @Override
-        public Optional<GossipData> onBroadcast(PeerName source, byte[] payload) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<GossipData> onGossip(byte[] payload) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<GossipData> complete() {
-            return Optional.empty();
         }
     }
 }

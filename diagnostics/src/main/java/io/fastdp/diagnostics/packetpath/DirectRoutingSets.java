@@ -1,11 +1,11 @@
 package io.fastdp.diagnostics.packetpath;
 
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftSet;
@@ -61,8 +61,8 @@ public final class DirectRoutingSets {
                             sets))
                     : Optional.empty();
         } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT, Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EPROTONOSUPPORT, Errno.EINVAL)) {
-                return Optional.empty(); // there is no such table, or the kernel cannot have one
+            if (NftErrors.isAbsent(e)) {
+                return Optional.empty();
             }
             throw e;
         }

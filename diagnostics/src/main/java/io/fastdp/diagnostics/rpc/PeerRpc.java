@@ -14,8 +14,8 @@ import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshView;
 import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.mesh.gossip.GossipChannel;
-import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.gossip.Gossiper;
+import io.fastdp.mesh.gossip.UnicastGossiper;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.PeerDescription;
@@ -223,7 +223,7 @@ public final class PeerRpc implements AutoCloseable {
     /**
      * Receives the channel's messages. Malformed ones are ignored, because the neighbour may only have relayed them.
      */
-    private final class Receiver implements Gossiper {
+    private final class Receiver implements UnicastGossiper {
         private final RateLimit limit = new RateLimit(BURST, REFILL, now());
 
         @Override
@@ -280,21 +280,6 @@ public final class PeerRpc implements AutoCloseable {
             } catch (MalformedMessageException e) {
                 return RpcResult.failed(peer, Outcome.REFUSED, "its response is malformed: " + e.getMessage());
             }
-        }
-
-        @Override
-        public Optional<GossipData> onBroadcast(PeerName source, byte[] payload) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<GossipData> onGossip(byte[] payload) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<GossipData> complete() {
-            return Optional.empty();
         }
     }
 

@@ -9,6 +9,7 @@ import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Probe;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -254,7 +255,7 @@ public final class DirectKernel implements Closeable {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
             task.run(nft);
         } catch (NetlinkException e) {
-            if (!DirectTables.isAbsent(e)) {
+            if (!NftErrors.isAbsent(e)) {
                 throw e;
             }
         }

@@ -4,13 +4,13 @@ import com.google.common.collect.Sets;
 import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.DestinationPlanner.Receiver;
 import io.fastdp.direct.path.PathId;
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftCounter;
 import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftSet;
@@ -303,7 +303,7 @@ final class DirectTables {
                     BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.V4).name()),
                     BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.V6).name())));
         } catch (NetlinkException e) {
-            if (!isAbsent(e)) {
+            if (!NftErrors.isAbsent(e)) {
                 throw e;
             }
         }
@@ -314,15 +314,10 @@ final class DirectTables {
             try {
                 nft.commit(List.of(TableLayout.changes(family).deleteTable()));
             } catch (NetlinkException e) {
-                if (!isAbsent(e)) {
+                if (!NftErrors.isAbsent(e)) {
                     throw e;
                 }
             }
         }
-    }
-
-    /** Whether an error means that the table does not exist, or that the kernel cannot have such a table. */
-    static boolean isAbsent(NetlinkException error) {
-        return error.is(Errno.ENOENT, Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EPROTONOSUPPORT, Errno.EINVAL);
     }
 }

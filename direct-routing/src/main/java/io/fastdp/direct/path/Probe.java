@@ -1,6 +1,7 @@
 package io.fastdp.direct.path;
 
 import io.fastdp.netlink.packet.InetSocketName;
+import io.fastdp.netlink.packet.InternetChecksum;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -49,7 +50,7 @@ public record Probe(InetAddress source, InetAddress destination, boolean reply, 
         int addresses = out.position();
         out.put(source.getAddress()).put(destination.getAddress());
         if (!isIpv6()) {
-            out.putShort(addresses - Short.BYTES, checksum(0, out, 0, header));
+            out.putShort(addresses - Short.BYTES, InternetChecksum.of(0, out.array(), 0, header));
         }
         out.putShort((short) sourcePort)
                 .putShort((short) PORT)
@@ -57,18 +58,9 @@ public record Probe(InetAddress source, InetAddress destination, boolean reply, 
                 .putShort((short) 0);
         out.put(VERSION).put((byte) (reply ? 1 : 0)).putLong(token).putLong(sequence);
         // The addresses of the pseudo header directly precede the datagram, and the padding adds nothing.
-        short checksum = checksum(UDP + udpLength, out, addresses, out.position());
+        short checksum = InternetChecksum.of(UDP + udpLength, out.array(), addresses, out.position() - addresses);
         return out.putShort(header + UDP_HEADER - Short.BYTES, checksum == 0 ? -1 : checksum)
                 .array();
-    }
-
-    private static short checksum(int initial, ByteBuffer bytes, int from, int to) {
-        int sum = initial;
-        for (int at = from; at < to; at += Short.BYTES) {
-            sum += Short.toUnsignedInt(bytes.getShort(at));
-        }
-        sum = (sum >>> Short.SIZE) + (sum & 0xffff);
-        return (short) ~(sum + (sum >>> Short.SIZE));
     }
 
     /** Decodes an IP packet in network byte order; empty if it is no probe. */

@@ -2,6 +2,7 @@ package io.fastdp.controller.attach;
 
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.ReflectionFilter;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.Closeable;
@@ -71,11 +72,14 @@ public final class HairpinBroadcastFilter implements Closeable {
     }
 
     /** Removes the filter of an agent; returns what was removed, for the operator. */
-    public static List<String> remove(NetlinkKernel kernel) {
+    public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
         try (ReflectionFilter filter = ReflectionFilter.open(kernel)) {
             return filter.delete() ? List.of("filter of the bridge") : List.of();
         } catch (NetlinkException e) {
-            return List.of();
+            if (NftErrors.isUnsupported(e)) {
+                return List.of();
+            }
+            throw e;
         }
     }
 

@@ -3,11 +3,11 @@ package io.fastdp.firewall.iptables;
 import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.iptables.IptablesPlan.Removal;
 import io.fastdp.firewall.iptables.IptablesTables.Chain;
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.TableChanges;
@@ -56,7 +56,7 @@ record IptablesNft(Iptables programs, IpFamily family, NetlinkKernel kernel) imp
             nft.generation();
             return true;
         } catch (NetlinkException e) {
-            if (e.is(Errno.EOPNOTSUPP) || e.is(Errno.EINVAL) || e.is(Errno.EPROTONOSUPPORT)) {
+            if (NftErrors.isUnsupported(e)) {
                 return false;
             }
             throw e;

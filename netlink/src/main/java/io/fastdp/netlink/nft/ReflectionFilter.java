@@ -1,6 +1,5 @@
 package io.fastdp.netlink.nft;
 
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkProtocol;
@@ -86,7 +85,7 @@ public final class ReflectionFilter implements Closeable {
             transact("delete the hairpin filter", List.of(TABLE.deleteTable()));
             return true;
         } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT, Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EINVAL)) {
+            if (NftErrors.isAbsent(e)) {
                 return false;
             }
             throw e;

@@ -107,8 +107,8 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
         } catch (MalformedMessageException e) {
             throw new NetlinkException(operation, Errno.EPROTO, e);
         } catch (NetlinkException e) {
-            if (e.is(Errno.EOPNOTSUPP, Errno.EINVAL, Errno.EPROTONOSUPPORT)) {
-                return empty(); // this kernel has no nftables
+            if (NftErrors.isUnsupported(e)) {
+                return empty();
             }
             throw e;
         }

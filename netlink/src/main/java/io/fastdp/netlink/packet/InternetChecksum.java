@@ -5,10 +5,10 @@ import java.nio.ByteOrder;
 import java.nio.LongBuffer;
 
 /**
- * Computes the Internet checksum of IP, TCP and UDP (RFC 1071) over data in network byte order. The caller accumulates
- * a sum, which may grow to 2^62, and {@link #finish} turns it into the checksum. Instances are not thread-safe.
+ * Computes the Internet checksum of IP, TCP and UDP (RFC 1071) over data in network byte order. Within this package,
+ * a caller can also accumulate a sum, which may grow to 2^62, and finish it later. Instances are not thread-safe.
  */
-final class InternetChecksum {
+public final class InternetChecksum {
     private static final int WORDS = 256;
     private static final long INT_MASK = 0xffff_ffffL;
     private static final boolean SWAPPED = ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
@@ -17,6 +17,17 @@ final class InternetChecksum {
             ByteBuffer.allocateDirect(WORDS * Long.BYTES).order(ByteOrder.nativeOrder());
     private final LongBuffer copied = copy.asLongBuffer();
     private final long[] words = new long[WORDS];
+
+    InternetChecksum() {}
+
+    /**
+     * Returns the checksum field for an even number of bytes.
+     *
+     * @param initial the sum of other 16-bit words that the checksum covers, such as those of a pseudo header
+     */
+    public static short of(long initial, byte[] bytes, int from, int length) {
+        return finish(add(initial, bytes, from, length));
+    }
 
     /** Adds a header's bytes, of which there is an even number. */
     static long add(long sum, byte[] header, int from, int length) {
