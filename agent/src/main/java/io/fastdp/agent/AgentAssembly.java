@@ -49,6 +49,7 @@ import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateWriter;
 import io.fastdp.diagnostics.events.ForwardingChangeLogger;
 import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.journal.AllocationStore;
@@ -155,7 +156,7 @@ final class AgentAssembly {
     private void rollBack(BridgePlan plan, Exception reason) {
         NetworkTeardown.rollBack(kernel, plan, reason);
         try {
-            DirectRoutingRemoval.removeAll(kernel, plan.bridge());
+            DirectRouting.remove(kernel);
         } catch (IOException e) {
             reason.addSuppressed(e);
         }

@@ -33,6 +33,7 @@ import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.diagnostics.trace.NextHopRpcHandler;
 import io.fastdp.diagnostics.trace.TraceRpcHandler;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler;
+import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.docker.DockerIntegration;
 import io.fastdp.firewall.HostRulesReconciler;
@@ -439,7 +440,7 @@ public final class AgentLifecycle {
             WeaveNetHandBackResult back = WeaveNetHandBackResult.of(parts(config), self(), (bridge, datapath) -> {
                 List<String> all = new ArrayList<>(removed);
                 all.addAll(NetworkTeardown.handBack(kernel, bridge, datapath));
-                DirectRoutingRemoval.removeAll(kernel, bridge);
+                DirectRouting.remove(kernel);
                 return all;
             });
             back.done().forEach(line -> LOG.info("{}", line));

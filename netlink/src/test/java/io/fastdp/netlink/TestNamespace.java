@@ -15,6 +15,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /** A network namespace for one test, with only the loopback device. */
 public final class TestNamespace implements Closeable {
@@ -47,6 +48,11 @@ public final class TestNamespace implements Closeable {
 
     public NetlinkKernel kernel() {
         return namespace.kernel();
+    }
+
+    /** Runs work on a thread inside the namespace, where it also sees the namespace's sysctls. */
+    public <T> T call(Callable<T> work) throws IOException {
+        return namespace.call(work);
     }
 
     /** The packet filter; skips the test if the kernel has none for both versions of IP. */

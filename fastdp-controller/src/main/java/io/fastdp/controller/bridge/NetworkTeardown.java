@@ -16,6 +16,7 @@ import io.fastdp.controller.device.UndoLog;
 import io.fastdp.controller.device.VethPair;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.kernel.SenderFilter;
+import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -89,8 +90,8 @@ public final class NetworkTeardown {
 
     /**
      * Keeps all devices with their containers, and prepares them for Weave Net's router: see {@link DatapathRelease}
-     * and {@link CaptureOffloads}. No agent may run. Removes IPsec, and before it the flows that would then send
-     * unencrypted frames.
+     * and {@link CaptureOffloads}. No agent may run. Removes what only the agent would keep up to date: its
+     * neighbour entries, its filters and IPsec. The flows that would then send unencrypted frames are removed first.
      *
      * @return removed items, for the operator
      * @throws BridgeException with the line for the operator
@@ -105,6 +106,10 @@ public final class NetworkTeardown {
             }
             if (replaceTunnels(route, bridge)) {
                 removed.add("VXLAN devices");
+            }
+            Optional<Link> own = route.links().get(bridge);
+            if (own.isPresent() && BridgeNeighbours.removeAll(route, own.get().index())) {
+                removed.add("neighbour entries");
             }
             CaptureOffloads.completeInKernel();
             boolean encrypted = isEncrypting(kernel);
@@ -124,6 +129,7 @@ public final class NetworkTeardown {
             }
             removeEncryption(kernel, encryption);
             removed.addAll(SenderFilter.remove(kernel));
+            removed.addAll(HairpinBroadcastFilter.remove(kernel));
         } catch (IOException e) {
             throw new BridgeException("unable to hand the devices back: " + e.getMessage(), e);
         }

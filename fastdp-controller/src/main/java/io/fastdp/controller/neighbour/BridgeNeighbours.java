@@ -4,6 +4,7 @@ import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.BridgePortOption;
 import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,22 +157,22 @@ public final class BridgeNeighbours {
         return true;
     }
 
-    /** Deletes the agent's neighbour entries for containers on this node. No agent may run. */
-    public static void removeLocal(RouteNetlink route, LinkIndex bridge) throws NetlinkException {
-        Set<LinkIndex> toPeers = route.links().portsOf(bridge).stream()
-                .filter(port -> DeviceNames.isShared(port) || DeviceNames.isTunnel(port))
-                .map(Link::index)
-                .collect(Collectors.toSet());
-        Set<MacAddress> remote = route.fdb().of(bridge).stream()
-                .filter(entry -> toPeers.contains(entry.port()))
-                .map(FdbEntry::mac)
-                .collect(Collectors.toSet());
-        route.neighbours()
-                .deleteAll(route.neighbours().of(bridge).stream()
-                        .filter(entry -> ownMac(entry)
-                                .filter(mac -> !remote.contains(mac))
-                                .isPresent())
-                        .toList());
+    /**
+     * Deletes all entries of the agent, and lets ARP and neighbour discovery pass the router port again. Otherwise the
+     * bridge would go on answering for addresses that later belong to other containers. No agent may run.
+     *
+     * @return whether there were any entries
+     */
+    public static boolean removeAll(RouteNetlink route, LinkIndex bridge) throws NetlinkException {
+        Optional<Link> router = route.links()
+                .get(DeviceNames.ROUTER_PORT)
+                .filter(port -> port.master().equals(Optional.of(bridge)));
+        if (router.flatMap(port -> port.details().port())
+                .filter(port -> port.has(BridgePortOption.NEIGH_SUPPRESS))
+                .isPresent()) {
+            route.links().setPortOptions(router.get().index(), Map.of(BridgePortOption.NEIGH_SUPPRESS, false));
+        }
+        return new BridgeNeighbours(route, bridge, new PeerPorts(router.map(Link::index))).converge(List.of()) > 0;
     }
 
     /** Lets the next change read the kernel's tables again, as other programs may have changed them. */

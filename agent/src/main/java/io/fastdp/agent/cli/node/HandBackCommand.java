@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.DirectRoutingRemoval;
 import io.fastdp.agent.WeaveNetHandBackResult;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
@@ -14,6 +13,7 @@ import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
+import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.firewall.RulesRemoval;
 import io.fastdp.mesh.peer.PeerName;
@@ -65,7 +65,7 @@ public final class HandBackCommand {
         public List<String> release(String bridge, String datapath) throws IOException {
             NetlinkKernel kernel = NetlinkKernel.host();
             List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
-            DirectRoutingRemoval.removeAll(kernel, bridge);
+            DirectRouting.remove(kernel);
             removed.addAll(RulesRemoval.removeAll(kernel, bridge));
             removed.addAll(PolicyRemoval.removeAll(kernel));
             return removed;

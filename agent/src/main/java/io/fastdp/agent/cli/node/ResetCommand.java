@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.DirectRoutingRemoval;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
@@ -12,6 +11,7 @@ import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
+import io.fastdp.direct.DirectRouting;
 import io.fastdp.firewall.RulesRemoval;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.enforcement.PolicyRemoval;
@@ -45,7 +45,7 @@ public final class ResetCommand {
     static List<String> removeAll(String bridge, String datapath) throws IOException {
         NetlinkKernel kernel = NetlinkKernel.host();
         List<String> removed = new ArrayList<>(NetworkTeardown.removeAll(kernel, bridge, datapath));
-        DirectRoutingRemoval.removeAll(kernel, bridge);
+        DirectRouting.remove(kernel);
         removed.addAll(RulesRemoval.removeAll(kernel, bridge));
         removed.addAll(PolicyRemoval.removeAll(kernel));
         return removed;

@@ -123,7 +123,9 @@ class DirectRoutingRestartIT {
             assertThat(DirectRoutingState.of(node)).isEmpty();
             assertThat(node.run("sh", "-c", "iptables-save; ip6tables-save; nft list ruleset")
                             .output())
-                    .doesNotContainIgnoringCase("weave", "fastdp-direct");
+                    .doesNotContainIgnoringCase("weave", "fastdp");
+            assertThat(node.run("ip", "neighbour", "show", "nud", "permanent").output())
+                    .isEmpty();
         }
     }
 }

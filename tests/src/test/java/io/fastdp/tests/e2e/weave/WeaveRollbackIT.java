@@ -34,7 +34,7 @@ class WeaveRollbackIT {
             assertThat(data).isNotEmptyFile();
             assertThat(node.run("sh", "-c", "iptables-save; iptables-legacy-save; nft list ruleset")
                             .output())
-                    .doesNotContainIgnoringCase("weave");
+                    .doesNotContainIgnoringCase("weave", "fastdp");
             assertThat(node.inside(() -> TransmitChecksum.isOffloaded("vethwe-bridge")))
                     .as("Weave Net sends frames as it captures them")
                     .isFalse();
