@@ -18,7 +18,9 @@ import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,9 @@ public final class FirewallSimulator {
 
     /** The ingress hook of the inet family. That of the netdev family has the number 0. */
     private static final int INET_INGRESS = 5;
+
+    /** {@code NF_IP_PRI_NAT_DST}: where conntrack gives the reply to a masqueraded packet its real destination. */
+    private static final int DESTINATION_NAT = -100;
 
     private final IptablesEvaluator iptables;
     private final IptablesEvaluator legacy;
@@ -177,6 +182,40 @@ public final class FirewallSimulator {
         return traversal().ofForwarded(packet);
     }
 
+    /**
+     * Returns the rule that is certain to refuse the reply from another network to a container. If the connection may be
+     * masqueraded, rules before NAT, such as those of the raw table, see this host's address as the destination.
+     */
+    public Optional<Refusal> ofExternalReply(SyntheticPacket reply) {
+        Optional<InetAddress> host = mayMasquerade(reply.request()) ? sourceTowards(reply.source()) : Optional.empty();
+        return new Traversal(0, true, host.map(reply::toHost)).ofForwarded(reply);
+    }
+
+    private boolean mayMasquerade(SyntheticPacket packet) {
+        for (Chain chain : chains(Hook.POSTROUTING, packet)) {
+            NftablesMatcher matcher =
+                    matcher(chain, new NftPacketFields(packet, devices, true), NftPacketFields.host(0));
+            ChainTraversal.outcomes(matcher, chain);
+            if (matcher.mayTranslate()) {
+                return true;
+            }
+        }
+        return legacy.mayMasquerade(packet);
+    }
+
+    private static Optional<InetAddress> sourceTowards(InetAddress destination) {
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            return route.routes().ask(RouteQuestion.to(destination)).source();
+        } catch (NetlinkException e) {
+            return Optional.empty();
+        }
+    }
+
+    private NftablesMatcher matcher(Chain chain, NftPacketFields packet, Value mark) {
+        return new NftablesMatcher(
+                rules.chains().getOrDefault(chain.table(), Map.of()), set -> set(chain.table(), set), packet, mark);
+    }
+
     /** Returns the rule that is certain to refuse a packet at one of these hooks. */
     public Optional<Refusal> refusal(SyntheticPacket packet, Hook... hooks) {
         return traversal().certainRefusal(packet, hooks);
@@ -193,7 +232,7 @@ public final class FirewallSimulator {
      * @param tracked whether conntrack sees the packet
      */
     public Traversal traversal(int mark, boolean tracked) {
-        return new Traversal(mark, tracked);
+        return new Traversal(mark, tracked, Optional.empty());
     }
 
     /**
@@ -202,9 +241,13 @@ public final class FirewallSimulator {
      */
     public final class Traversal {
         private final boolean tracked;
+        /** The packet as it arrives, if conntrack then translates its destination. */
+        private final Optional<SyntheticPacket> beforeNat;
+
         private Value mark;
 
-        private Traversal(int mark, boolean tracked) {
+        private Traversal(int mark, boolean tracked, Optional<SyntheticPacket> beforeNat) {
+            this.beforeNat = beforeNat;
             this.mark = NftPacketFields.host(mark);
             this.tracked = tracked;
         }
@@ -230,11 +273,11 @@ public final class FirewallSimulator {
         public Optional<Refusal> refusal(Hook hook, SyntheticPacket packet) {
             List<Refusal> found = new ArrayList<>(ofTrafficControl(hook, packet));
             for (Chain chain : chains(hook, packet)) {
-                NftablesMatcher matcher = new NftablesMatcher(
-                        rules.chains().getOrDefault(chain.table(), Map.of()),
-                        set -> set(chain.table(), set),
-                        new NftPacketFields(packet, devices, tracked),
-                        mark);
+                boolean early = hook == Hook.INGRESS
+                        || (hook == Hook.PREROUTING
+                                && chain.entry().orElseThrow().priority() < DESTINATION_NAT);
+                SyntheticPacket seen = early ? beforeNat.orElse(packet) : packet;
+                NftablesMatcher matcher = matcher(chain, new NftPacketFields(seen, devices, tracked), mark);
                 List<Outcome<Chain, Rule>> outcomes = ChainTraversal.outcomes(matcher, chain);
                 mark = matcher.mark();
                 List<Outcome<Chain, Rule>> refusing = outcomes.stream()
@@ -244,7 +287,8 @@ public final class FirewallSimulator {
                     found.add(named(refusing.get(0), refusing.size() == outcomes.size()));
                 }
             }
-            found.addAll(ofLegacy(hook, packet));
+            // In the prerouting hook, all tables of iptables that can refuse a packet come before NAT.
+            found.addAll(ofLegacy(hook, hook == Hook.PREROUTING ? beforeNat.orElse(packet) : packet));
             return found.stream()
                     .filter(Refusal::isCertain)
                     .findFirst()

@@ -28,7 +28,7 @@ import java.util.TreeSet;
  * misroutes it. It reads the calling thread's network namespace and changes nothing. Confined to one thread.
  */
 public final class HostRoutes {
-    private static final String STRICT = "1";
+    private static final int STRICT = 1;
 
     /** {@code RTPROT_RA}. */
     private static final int ADVERTISED = 9;
@@ -269,26 +269,33 @@ public final class HostRoutes {
     }
 
     /**
-     * Reports if strict reverse path filtering drops the packet, because replies would leave through another device.
+     * Reports if reverse path filtering drops the packet. Both modes need a route for replies, and the strict mode needs
+     * one through the device on which the packet arrives.
      */
     private Optional<HostFault> reversePath(RouteQuestion question, Link incoming) throws IOException {
-        boolean strict =
-                Sysctl.read("ipv4/conf/all/rp_filter").filter(STRICT::equals).isPresent()
-                        || Sysctl.read(perDevice(incoming, "rp_filter"))
-                                .filter(STRICT::equals)
-                                .isPresent();
+        // The kernel uses the higher of the two values.
+        int mode = Math.max(number("ipv4/conf/all/rp_filter"), number(perDevice(incoming, "rp_filter")));
         InetAddress source = question.source().orElse(question.destination());
         RouteAnswer back = lookUp(RouteQuestion.to(source));
-        if (!strict || back.link().equals(incoming.index())) {
+        String drops =
+                "drops packets that arrive on " + incoming.name() + " from " + InetAddresses.toAddrString(source);
+        if (mode != 0 && back.refusal().isPresent()) {
+            HostFault cause = refused(RouteQuestion.to(source), back.refusal().get());
+            return Optional.of(new HostFault(
+                    "rp_filter", drops + ", because replies cannot leave: " + cause, cause.toDo(), List.of()));
+        }
+        if (mode != STRICT || back.link().equals(incoming.index())) {
             return Optional.empty();
         }
-        String leaves = back.refusal().isPresent() ? "by no device" : "through " + name(back.link());
-        HostFault plain = setting("rp_filter", "drops", sysctlName(incoming, "rp_filter"), "2");
+        String setting = sysctlName(incoming, "rp_filter");
         return Optional.of(new HostFault(
-                plain.name(),
-                "drops packets that arrive on " + incoming.name() + " from " + InetAddresses.toAddrString(source)
-                        + ", because replies would leave " + leaves + " (" + sysctlName(incoming, "rp_filter") + "=1)",
-                "'" + String.join(" ", plain.repair()) + "' for loose mode, or fix the routes",
+                "rp_filter",
+                drops + ", because replies would leave through " + name(back.link()) + " (" + setting + "=1)",
+                "'sysctl -w " + setting + "=2' for loose mode, or fix the routes",
                 List.of()));
+    }
+
+    private static int number(String setting) throws IOException {
+        return Sysctl.read(setting).map(Integer::parseInt).orElse(0);
     }
 }

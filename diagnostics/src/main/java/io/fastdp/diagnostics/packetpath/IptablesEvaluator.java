@@ -71,6 +71,15 @@ public final class IptablesEvaluator {
         return all.isEmpty() ? List.of(ACCEPTED_BY_POLICY) : all;
     }
 
+    /** Returns whether a rule may translate the source address of a packet that leaves. */
+    boolean mayMasquerade(SyntheticPacket packet) {
+        return flavours.stream().anyMatch(tables -> {
+            IptablesMatcher matcher = new IptablesMatcher(tables, "nat", packet);
+            ChainTraversal.outcomes(matcher, "POSTROUTING");
+            return matcher.mayMasquerade();
+        });
+    }
+
     /** Returns whether kube-proxy rejects the packet because its service has no endpoints. */
     public boolean isForServiceWithoutEndpoints(SyntheticPacket packet) {
         return evaluate("filter", IptablesSnapshot.KUBE_SERVICES, packet).stream()

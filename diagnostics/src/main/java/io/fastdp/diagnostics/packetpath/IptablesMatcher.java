@@ -31,6 +31,7 @@ final class IptablesMatcher implements ChainTraversal.Matcher<String, List<Strin
     private final String table;
     private final SyntheticPacket packet;
     private long mark;
+    private boolean masquerades;
 
     IptablesMatcher(IptablesSnapshot tables, String table, SyntheticPacket packet) {
         this.tables = tables;
@@ -42,6 +43,11 @@ final class IptablesMatcher implements ChainTraversal.Matcher<String, List<Strin
     static RuleMatchResult matchExpression(NftExpression expression, SyntheticPacket packet) {
         return new IptablesMatcher(NO_TABLES, "", packet)
                 .matches(IptablesSnapshot.decode(expression, packet.source() instanceof Inet6Address));
+    }
+
+    /** Returns whether any rule that has been evaluated may translate the packet's source address. */
+    boolean mayMasquerade() {
+        return masquerades;
     }
 
     @Override
@@ -78,7 +84,10 @@ final class IptablesMatcher implements ChainTraversal.Matcher<String, List<Strin
             case "ACCEPT" -> Evaluation.of(match, new Decide<>(Verdict.ACCEPTED));
             case "DROP", "REJECT" -> Evaluation.of(match, new Decide<>(Verdict.REFUSED));
             case "DNAT", "REDIRECT" -> Evaluation.of(match, new Decide<>(Verdict.TRANSLATED));
-            case "MASQUERADE", "SNAT" -> new Evaluation<>(match, List.of(), false);
+            case "MASQUERADE", "SNAT" -> {
+                masquerades = true;
+                yield new Evaluation<>(match, List.of(), false);
+            }
             default -> Evaluation.nonTerminating(match);
         };
     }

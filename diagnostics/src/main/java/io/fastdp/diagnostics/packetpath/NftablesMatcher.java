@@ -37,6 +37,7 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
     private final SetReader sets;
     private final NftPacketFields packet;
     private Value mark;
+    private boolean translates;
 
     /** Reads a set of the table; returns empty if it cannot be read. */
     interface SetReader {
@@ -61,6 +62,11 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
     /** Returns the packet's mark after the rules that have been evaluated. */
     Value mark() {
         return mark;
+    }
+
+    /** Returns whether any rule that has been evaluated may translate an address of the packet. */
+    boolean mayTranslate() {
+        return translates;
     }
 
     @Override
@@ -172,7 +178,7 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
                     return lookup(each);
                 }
                 case "reject" -> verdicts.add(NftVerdict.DROP);
-                case "nat", "masq", "redir", "tproxy" -> verdicts.add(NftVerdict.ACCEPT);
+                case "nat", "masq", "redir", "tproxy" -> translate();
                 case "queue", "fwd" -> {
                     // A user-space program decides, or the packet goes to another device.
                     verdicts.add(NftVerdict.DROP);
@@ -189,6 +195,11 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
                 }
             }
             return RuleMatchResult.YES;
+        }
+
+        private void translate() {
+            translates = true;
+            verdicts.add(NftVerdict.ACCEPT);
         }
 
         private RuleMatchResult meta(NftExpression each) {
@@ -336,7 +347,7 @@ final class NftablesMatcher implements ChainTraversal.Matcher<Chain, Rule> {
             AttributeReader name = AttributeReader.of(each.attributes());
             switch (name.seek(TARGET_NAME) ? name.string() : "") {
                 case "REJECT" -> verdicts.add(NftVerdict.DROP);
-                case "DNAT", "SNAT", "MASQUERADE", "REDIRECT", "NETMAP", "TPROXY" -> verdicts.add(NftVerdict.ACCEPT);
+                case "DNAT", "SNAT", "MASQUERADE", "REDIRECT", "NETMAP", "TPROXY" -> translate();
                 case "NFQUEUE" -> {
                     verdicts.add(NftVerdict.DROP);
                     mayContinue = true;

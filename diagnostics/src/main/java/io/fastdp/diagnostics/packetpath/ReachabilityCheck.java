@@ -175,7 +175,8 @@ public final class ReachabilityCheck {
     private Optional<HostFault> refused(InetAddress from, InetAddress to, String in, String out, boolean isReply) {
         SyntheticPacket packet =
                 new SyntheticPacket(from, to, ProbePacket.TCP, SyntheticPacket.ANY_PORT, in, out, false, own, isReply);
-        return filter.flatMap(rules -> rules.ofForwarded(packet)).map(refusal -> refusal.toFault(bridge.name()));
+        return filter.flatMap(rules -> isReply ? rules.ofExternalReply(packet) : rules.ofForwarded(packet))
+                .map(refusal -> refusal.toFault(bridge.name()));
     }
 
     /** Records each fault once. Of the pods to which the host has no route, only the first is reported. */

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.packetpath;
 
+import com.google.common.collect.Sets;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Set;
@@ -39,6 +40,17 @@ public record SyntheticPacket(
             boolean bridged,
             Set<InetAddress> localAddresses) {
         this(source, destination, protocol, port, in, out, bridged, localAddresses, false);
+    }
+
+    /** For a reply, returns the packet that has opened its connection. */
+    SyntheticPacket request() {
+        return new SyntheticPacket(destination, source, protocol, port, out, in, bridged, localAddresses, false);
+    }
+
+    /** Returns this packet with an address of this host as its destination. */
+    SyntheticPacket toHost(InetAddress host) {
+        return new SyntheticPacket(
+                source, host, protocol, port, in, out, bridged, Sets.union(localAddresses, Set.of(host)), isReply);
     }
 
     boolean isIpv6() {

@@ -74,31 +74,29 @@ final class FirewallDropPredictor {
         return at(Hook.FORWARD, in, out, bridged).or(() -> at(Hook.POSTROUTING, in, out, bridged));
     }
 
-    /**
-     * Returns the step that is certain to refuse the reply from an external address, which conntrack has already
-     * translated back to the pod.
-     */
+    /** Returns the step that is certain to refuse the reply from an external address. */
     Optional<TraceStep> ofReply(Hop hop) {
-        return ofReply(context.rules().traversal(), hop.device());
+        return context.rules()
+                .ofExternalReply(reply(hop.device()))
+                .map(refusal -> DecisionSteps.refused(refusal, bridge));
     }
 
     /** Returns the step that is certain to refuse a reply that is routed directly. */
     Optional<TraceStep> ofReply(DirectRoute.Leg leg) {
-        return ofReply(traversal(leg), leg.in());
+        return traversal(leg).ofForwarded(reply(leg.in())).map(refusal -> DecisionSteps.refused(refusal, bridge));
     }
 
-    private Optional<TraceStep> ofReply(FirewallSimulator.Traversal back, String device) {
+    private SyntheticPacket reply(String device) {
         InetSocketAddress from = context.target().address();
-        return back.ofForwarded(new SyntheticPacket(
-                        from.getAddress(),
-                        context.question().source(),
-                        context.question().protocol(),
-                        from.getPort(),
-                        device,
-                        bridge,
-                        false,
-                        context.host().own(),
-                        true))
-                .map(refusal -> DecisionSteps.refused(refusal, bridge));
+        return new SyntheticPacket(
+                from.getAddress(),
+                context.question().source(),
+                context.question().protocol(),
+                from.getPort(),
+                device,
+                bridge,
+                false,
+                context.host().own(),
+                true);
     }
 }

@@ -127,11 +127,30 @@ class RouteSurveyKernelTest {
         assertThat(blockages()).as(name).isEmpty();
     }
 
-    @Test
-    void replyOverAnotherUplinkIsDroppedByStrictRpFilter() throws Exception {
-        sh("sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth1.rp_filter=1");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "iptables-nft | iptables-nft -t nat -A POSTROUTING -s 10.32.0.0/12 ! -d 10.32.0.0/12 -j MASQUERADE",
+                "iptables-legacy | iptables-legacy -t nat -A POSTROUTING -s 10.32.0.0/12 -j MASQUERADE",
+                "iptables-legacy | nft 'add table ip fastdp; add chain ip fastdp c { type nat hook postrouting priority 100; }; add rule ip fastdp c ip saddr 10.32.0.0/12 masquerade'"
+            })
+    void ruleForPodAddressesRefusesMasqueradedRepliesOnlyAfterNat(String iptables, String masquerade) throws Exception {
+        String rule = " -i eth0 -d 10.32.0.0/12 -j DROP";
+        sh(iptables + " -t nat -A POSTROUTING -s 172.30.0.0/16 -j MASQUERADE");
+        sh(iptables + " -t raw -A PREROUTING" + rule);
+        assertThat(blockages()).singleElement().asString().contains("PREROUTING", "pods get no replies");
 
-        HostFault obstacle = host.call(() -> {
+        sh(masquerade);
+        assertThat(blockages()).isEmpty();
+
+        sh(iptables + " -A FORWARD" + rule);
+        assertThat(blockages()).singleElement().asString().contains("FORWARD", "pods get no replies");
+    }
+
+    /** Returns why a packet from another network that arrives on eth1 does not reach a pod. */
+    private HostFault faultOfReplyOnEth1() throws IOException {
+        return host.call(() -> {
             try (RouteNetlink route = RouteNetlink.open(host.kernel())) {
                 Link weave = route.links().get("weave").orElseThrow();
                 return new HostRoutes(route, route.links().list(), Path.of("/"))
@@ -144,6 +163,33 @@ class RouteSurveyKernelTest {
                         .orElseThrow();
             }
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "1 | ip route del default | this host has no route to 198.51.100.7 | add one",
+                "2 | ip route del default | this host has no route to 198.51.100.7 | add one",
+                "1 | ip rule add to 198.51.100.7 unreachable priority 70 | routing rule 70 | delete it"
+            })
+    void looseRpFilterIsNotAdvisedWithoutAReturnRoute(int mode, String change, String cause, String advice)
+            throws Exception {
+        sh("sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth1.rp_filter=" + mode + "; " + change);
+
+        HostFault fault = faultOfReplyOnEth1();
+
+        assertThat(fault.toString())
+                .startsWith("rp_filter drops packets that arrive on eth1")
+                .contains(cause);
+        assertThat(fault.toDo()).startsWith(advice).doesNotContain("rp_filter");
+    }
+
+    @Test
+    void replyOverAnotherUplinkIsDroppedByStrictRpFilter() throws Exception {
+        sh("sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.eth1.rp_filter=1");
+
+        HostFault obstacle = faultOfReplyOnEth1();
 
         assertThat(obstacle)
                 .hasToString(
