@@ -335,7 +335,7 @@ final class AgentAssembly {
                 forwarder.loop()::state,
                 addresses.map(IpamIntegration::host),
                 services::ranges,
-                forwarder.programmer()::keepLocalNeighbours,
+                forwarder.programmer(),
                 clock);
         direct.onContainers(adopted.attached());
         attached.follow(direct::onContainers);

@@ -6,6 +6,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.direct.DirectRouting;
 import io.fastdp.direct.DirectRoutingHost;
 import io.fastdp.direct.DirectRoutingStatus;
@@ -25,7 +26,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -39,7 +39,7 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     private final Supplier<ForwardingState> state;
     private final Optional<AddressControl> allocator;
     private final Optional<ProbeAddress> probeAddress;
-    private final Consumer<Boolean> localNeighbours;
+    private final KernelProgrammer programmer;
     private volatile Optional<DirectRouting> running = Optional.empty();
     private volatile List<Attachment> containers = List.of();
     private volatile Ring ring = new Ring(List.of(), List.of());
@@ -50,16 +50,16 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     /** The allocator's ring, and its translation. */
     private record Ring(List<AllocatorStatus.Entry> entries, List<OwnedRange> ranges) {}
 
-    /** @param localNeighbours receives whether the bridge needs neighbour entries for this node's containers */
+    /** @param programmer maintains the bridge's neighbour entries */
     DirectRoutingAssembly(
             LaunchConfig config,
             BridgeType bridge,
             Supplier<ForwardingState> state,
             Optional<AddressControl> allocator,
             Supplier<? extends Collection<IpPrefix>> serviceRanges,
-            Consumer<Boolean> localNeighbours,
+            KernelProgrammer programmer,
             Supplier<Duration> clock) {
-        this.localNeighbours = localNeighbours;
+        this.programmer = programmer;
         this.config = config;
         this.bridge = bridge;
         this.state = state;
@@ -166,10 +166,15 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     }
 
     @Override
+    public boolean takeNeighbourDeleted() {
+        return programmer.notifications().takeNeighbourDeleted();
+    }
+
+    @Override
     public synchronized void receiving(boolean now) {
         if (now != mayArrive) {
             mayArrive = now;
-            localNeighbours.accept(now);
+            programmer.keepLocalNeighbours(now);
             firewall.ifPresent(HostRulesReconciler::changed);
         }
         if (!now && !config.datapath().directRouting()) {

@@ -28,6 +28,9 @@ public interface DirectRoutingHost {
     /** Why the agent's configuration rules direct routing out on this node, if it does. */
     Optional<TunnelReason> obstacle();
 
+    /** Whether a neighbour entry of the bridge may have been deleted since the previous call. */
+    boolean takeNeighbourDeleted();
+
     /**
      * Says whether direct packets may arrive. While they may, the host's firewall must forward packets between
      * container addresses to the bridge, and the bridge needs a neighbour entry for each local container.

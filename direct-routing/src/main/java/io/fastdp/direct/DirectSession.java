@@ -1,12 +1,14 @@
 package io.fastdp.direct;
 
 import com.google.common.collect.Sets;
+import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.kernel.TrafficCounts;
 import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.DestinationPlanner;
 import io.fastdp.direct.path.DirectPaths;
+import io.fastdp.direct.path.OwnedRange;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Probe;
 import io.fastdp.direct.path.TunnelReason;
@@ -55,6 +57,11 @@ final class DirectSession {
 
     private TrafficCounts traffic = TrafficCounts.NONE;
     private Set<PathId> direct = Set.of();
+    // The inputs from which the kernel was last programmed.
+    private EndpointTable endpoints = EndpointTable.EMPTY;
+    private List<OwnedRange> ring = List.of();
+    private long revision;
+
     private Duration nextAudit;
     private Duration lastTick = Duration.ZERO;
     private long ticks;
@@ -110,15 +117,21 @@ final class DirectSession {
             totals.addArrivals(kernel.traffic());
         }
         lastTick = now;
-        List<PathId> lost = paths.expire(now);
+        ForwardingState state = host.state();
+        List<PathId> lost = paths.expire(now, NeighbourFinder.missedHeartbeat(state.links()));
         boolean audits = !lost.isEmpty() || now.compareTo(nextAudit) >= 0;
         if (audits) {
             neighbours.forgetSegments();
         }
-        ForwardingState state = host.state();
         paths.connected(neighbours.find(state.links(), kernel.segments()::segmentOf));
         offers.drain(paths::offered);
-        program(state, lost);
+        if (hasNewInputs(state)) {
+            program(state, lost);
+        }
+        kernel.setContainers(host.containers());
+        if (host.takeNeighbourDeleted()) {
+            kernel.restoreProbeNeighbours();
+        }
         boolean reads = ++ticks % TICKS_PER_READING == 0;
         if ((reads || audits) && !kernel.hasValidRules()) {
             return false;
@@ -139,13 +152,20 @@ final class DirectSession {
         return true;
     }
 
+    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object, and comparing two is expensive.
+    private boolean hasNewInputs(ForwardingState state) {
+        return revision != paths.revision() || endpoints != state.endpoints() || !ring.equals(host.ring());
+    }
+
     private void program(ForwardingState state, List<PathId> lost) throws IOException {
+        revision = paths.revision();
+        endpoints = state.endpoints();
+        ring = host.ring();
         Map<PathId, Agreement> agreed = paths.agreed();
         Set<PathId> before = direct;
         direct = paths.direct();
-        kernel.update(
-                agreed, planner.update(state.endpoints(), host.ring(), agreed.keySet(), direct), planner.routes());
-        kernel.setContainers(host.containers());
+        kernel.update(agreed, planner.update(endpoints, ring, agreed.keySet(), direct), planner.routes());
+        kernel.guard(paths.segments());
         totals.fallbacks += lost.size();
         lost.forEach(path -> LOG.warn(
                 "Direct routing to {} has fallen back to the tunnel, because probes get no reply",

@@ -9,8 +9,10 @@ import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Derives from the forwarding state which peers are connected, whether their connections are encrypted, and on which
@@ -31,6 +33,18 @@ final class NeighbourFinder {
 
     void forgetSegments() {
         segments.clear();
+    }
+
+    /** The peers whose VXLAN tunnels are in service, but have lost their last heartbeat. */
+    static Set<PeerName> missedHeartbeat(NeighbourPaths links) {
+        Set<PeerName> peers = new HashSet<>();
+        for (NeighbourConnection connection : links.connections().values()) {
+            if (connection.carrier() == NeighbourConnection.Carrier.FASTDP
+                    && connection.heartbeats().isMissed()) {
+                peers.add(connection.peer().name());
+            }
+        }
+        return peers;
     }
 
     Map<PeerName, Neighbour> find(NeighbourPaths links, Segments lookup) throws IOException {

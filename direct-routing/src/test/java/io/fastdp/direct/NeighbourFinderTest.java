@@ -94,6 +94,23 @@ class NeighbourFinderTest {
     }
 
     @Test
+    void heartbeatCountsAsMissedUntilTheNextOneArrives() {
+        NeighbourConnection connection = confirmed(1, "192.0.2.2")
+                .acknowledged(Duration.ZERO)
+                .heartbeatSent(Duration.ZERO)
+                .answered(1, Duration.ZERO);
+        NeighbourConnection missed =
+                connection.heartbeatSent(Duration.ofSeconds(5)).answered(0, Duration.ofSeconds(5));
+        NeighbourConnection arrived =
+                missed.heartbeatSent(Duration.ofSeconds(6)).answered(1, Duration.ofSeconds(6));
+
+        assertThat(NeighbourFinder.missedHeartbeat(NeighbourPaths.NONE.with(missed)))
+                .containsExactly(PEER);
+        assertThat(NeighbourFinder.missedHeartbeat(NeighbourPaths.NONE.with(arrived)))
+                .isEmpty();
+    }
+
+    @Test
     void newerOfTwoConnectionsCounts() throws IOException {
         assertThat(find(finder(true, "192.0.2.0/24"), confirmed(2, "198.51.100.2"), confirmed(1, "192.0.2.2")))
                 .containsOnly(Map.entry(PEER, new Neighbour(2, true, SEGMENT)));

@@ -7,6 +7,7 @@ import io.fastdp.direct.path.ContainerRanges;
 import io.fastdp.direct.path.DestinationPlanner;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Probe;
+import io.fastdp.direct.path.Segment;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftErrors;
@@ -39,6 +40,7 @@ public final class DirectKernel implements Closeable {
     private final DirectTables tables;
     private final DirectRoutes routes;
     private final Set<LinkIndex> validMark;
+    private final Set<Segment> guarded = new HashSet<>();
 
     private Map<PathId, Agreement> agreed = Map.of();
     private List<Attachment> containers = List.of();
@@ -142,17 +144,31 @@ public final class DirectKernel implements Closeable {
             tables.setAgreed(agreed);
         }
         tables.changeReceivers(changes.added(), true);
-        if (!agreed.isEmpty() && !hasProbeNeighbour()) {
-            routes.reconcile(false);
+    }
+
+    /**
+     * Refuses packets between container addresses on these interfaces, unless they come from an agreed peer. An
+     * interface stays guarded when its peers disconnect.
+     */
+    public void guard(Set<Segment> segments) throws NetlinkException {
+        if (guarded.addAll(segments)) {
+            tables.addLinks(segments);
         }
     }
 
-    /** The kernel flushes the bridge's neighbours when an address is exposed. Probes cannot wait for the next audit. */
-    private boolean hasProbeNeighbour() throws NetlinkException {
-        return route.neighbours()
-                .get(node.bridge(), node.networks().get(0).probeAddress())
-                .filter(Neighbour::isPermanent)
-                .isPresent();
+    /**
+     * Restores the neighbour entries of the probe addresses if they are missing. The kernel flushes the bridge's
+     * neighbours when an address is exposed, and probes cannot wait for the next audit.
+     */
+    public void restoreProbeNeighbours() throws NetlinkException {
+        for (NodeSettings.Network network : node.networks()) {
+            if (route.neighbours()
+                    .get(node.bridge(), network.probeAddress())
+                    .filter(Neighbour::isPermanent)
+                    .isEmpty()) {
+                routes.reconcile(false);
+            }
+        }
     }
 
     /** Makes the reverse path filter pass direct packets, in both directions. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.DestinationPlanner.Receiver;
 import io.fastdp.direct.path.PathId;
+import io.fastdp.direct.path.Segment;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.FieldValue;
@@ -153,14 +154,6 @@ final class DirectTables {
                             .map(each -> key(each.segment().link(), each.mac()))
                             .collect(Collectors.toSet()),
                     changes);
-            changes.add(TableLayout.changes(version.family())
-                    .addElements(
-                            HostTable.LINKS,
-                            all.stream()
-                                    .map(Agreement::segment)
-                                    .distinct()
-                                    .map(each -> NftElement.of(key(each.link(), each.mac())))
-                                    .toList()));
         }
         Map<String, PathId> wanted =
                 agreed.keySet().stream().collect(Collectors.toMap(DirectTables::counter, Function.identity()));
@@ -172,6 +165,19 @@ final class DirectTables {
                 .filter(table -> !wanted.containsKey(name))
                 .forEach(table -> changes.add(table.deleteCounter(name))));
         counters = wanted;
+        nft.commit(changes);
+    }
+
+    /** Adds interfaces on which only agreed peers may send from container addresses. Those of earlier agents stay. */
+    void addLinks(Set<Segment> segments) throws NetlinkException {
+        List<NftChange> changes = new ArrayList<>();
+        for (IpVersion version : versions) {
+            SetId links = new SetId(version.family(), HostTable.LINKS);
+            Set<FieldValue> wanted = new HashSet<>(read(nft, links.family(), links.set()));
+            wanted.addAll(elements.getOrDefault(links, Set.of()));
+            segments.forEach(each -> wanted.add(key(each.link(), each.mac())));
+            replace(links, wanted, changes);
+        }
         nft.commit(changes);
     }
 

@@ -76,6 +76,8 @@ public final class DirectPaths {
     /** The time of the last probe, by IP version. */
     private final Map<Boolean, Duration> renewed = new HashMap<>();
 
+    private long revision;
+
     /** @param token a random number for this node's offers */
     public DirectPaths(ContainerRanges ranges, Inet4Address probeAddress, long token) {
         this.ranges = ranges;
@@ -93,10 +95,14 @@ public final class DirectPaths {
                 endPaths(name);
             }
         }
-        neighbours.forEach((name, neighbour) -> peers.computeIfAbsent(name, key -> new Peer(neighbour)));
+        if (peers.size() < neighbours.size()) {
+            neighbours.forEach((name, neighbour) -> peers.computeIfAbsent(name, key -> new Peer(neighbour)));
+            revision++;
+        }
     }
 
     private void endPaths(PeerName peer) {
+        revision++;
         for (boolean ipv6 : versions) {
             PathId id = new PathId(peer, ipv6);
             Path path = paths.remove(id);
@@ -127,7 +133,7 @@ public final class DirectPaths {
         peer.offer = terms;
         endPaths(from);
         for (boolean ipv6 : versions) {
-            if (segment.get().forwards(ipv6)) {
+            if (segment.get().forwards(ipv6) && offer.forwards(ipv6)) {
                 InetAddress address = ranges.address(offer.probeAddress(), ipv6);
                 PathId id = new PathId(from, ipv6);
                 paths.put(
@@ -139,13 +145,14 @@ public final class DirectPaths {
     }
 
     /**
-     * Returns the offers to send now: replies, and retries to peers without a direct path. Offers can be lost or
+     * Returns the offers to send now: replies, and retries to peers whose paths are not all direct.
+     * Offers can be lost or
      * outdated, and only answered probes show that both agents have the current ones.
      */
     public Map<PeerName, Offer> offers(Duration now) {
         Map<PeerName, Offer> due = new HashMap<>();
         peers.forEach((name, peer) -> peer.neighbour.usableSegment().ifPresent(segment -> {
-            if (hasDirectPath(name)) {
+            if (isSettled(name)) {
                 peer.requests = 0;
                 peer.nextRequest = now.plus(OFFERS.initial());
             }
@@ -154,21 +161,25 @@ public final class DirectPaths {
                 peer.nextRequest = now.plus(OFFERS.delay(peer.requests++));
             }
             if (asks || owedReplies.contains(name)) {
-                due.put(name, new Offer(token, segment.mac(), probeAddress, asks));
+                boolean ipv6 = segment.forwardsIpv6() && versions.contains(true);
+                due.put(name, new Offer(token, segment.mac(), probeAddress, segment.forwardsIpv4(), ipv6, asks));
             }
         }));
         owedReplies.clear();
         return due;
     }
 
-    private boolean hasDirectPath(PeerName peer) {
+    /** Whether a peer has agreed paths, and all of them are direct. */
+    private boolean isSettled(PeerName peer) {
+        boolean agreed = false;
         for (boolean ipv6 : versions) {
             Path path = paths.get(new PathId(peer, ipv6));
-            if (path != null && path.monitor.isDirect()) {
-                return true;
+            if (path != null && !path.monitor.isDirect()) {
+                return false;
             }
+            agreed |= path != null;
         }
-        return false;
+        return agreed;
     }
 
     /** Records that the kernel has sent packets on a path. */
@@ -179,12 +190,17 @@ public final class DirectPaths {
         }
     }
 
-    /** Gives up the paths that lack recent replies, and returns those that were direct. */
-    public List<PathId> expire(Duration now) {
+    /**
+     * Gives up the paths that lack recent replies, and returns those that were direct. Call this once per tick.
+     *
+     * @param missedHeartbeat the peers whose tunnels have lost their last heartbeat
+     */
+    public List<PathId> expire(Duration now, Set<PeerName> missedHeartbeat) {
         List<PathId> lost = new ArrayList<>();
         paths.forEach((id, path) -> {
             boolean wasDirect = path.monitor.isDirect();
-            path.monitor.expire(now);
+            path.monitor.expire(now, missedHeartbeat.contains(id.peer()));
+            revision += wasDirect == path.monitor.isDirect() ? 0 : 1;
             if (wasDirect && !path.monitor.isDirect()) {
                 lost.add(id);
             }
@@ -232,11 +248,25 @@ public final class DirectPaths {
             return Optional.empty();
         }
         if (probe.reply()) {
+            boolean wasDirect = path.monitor.isDirect();
             path.monitor.reply(probe.sequence());
+            revision += wasDirect == path.monitor.isDirect() ? 0 : 1;
             return Optional.empty();
         }
         return Optional.of(new Probe(
                 ranges.address(probeAddress, probe.isIpv6()), probe.source(), true, path.token, probe.sequence()));
+    }
+
+    /** A number that grows whenever {@link #segments}, {@link #agreed} or {@link #direct} may have changed. */
+    public long revision() {
+        return revision;
+    }
+
+    /** This host's interfaces towards the connected peers on its segments, whether or not those peers are agreed. */
+    public Set<Segment> segments() {
+        Set<Segment> segments = new HashSet<>();
+        peers.values().forEach(peer -> peer.neighbour.segment().ifPresent(segments::add));
+        return segments;
     }
 
     /** The paths that both ends have offered. */

@@ -13,17 +13,28 @@ import java.util.Optional;
  * @param token a random number that probes and replies to the offering agent must contain
  * @param mac the MAC address of the offering node's interface on the shared segment
  * @param probeAddress the container address that the offering node uses for probes
+ * @param forwardsIpv4 whether the offer holds for IPv4; an offer for neither IP version withdraws an earlier one
+ * @param forwardsIpv6 the same for IPv6
  * @param wantsReply whether the peer must answer with its own offer
  */
-public record Offer(long token, MacAddress mac, Inet4Address probeAddress, boolean wantsReply) {
+public record Offer(
+        long token,
+        MacAddress mac,
+        Inet4Address probeAddress,
+        boolean forwardsIpv4,
+        boolean forwardsIpv6,
+        boolean wantsReply) {
     private static final byte VERSION = 1;
     private static final int WANTS_REPLY = 1;
+    private static final int NO_IPV4 = 2;
+    private static final int NO_IPV6 = 4;
     private static final int BYTES = 2 + Long.BYTES + MacAddress.BYTES + Integer.BYTES;
 
     public byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(BYTES)
                 .put(VERSION)
-                .put((byte) (wantsReply ? WANTS_REPLY : 0))
+                .put((byte)
+                        ((wantsReply ? WANTS_REPLY : 0) | (forwardsIpv4 ? 0 : NO_IPV4) | (forwardsIpv6 ? 0 : NO_IPV6)))
                 .putLong(token);
         mac.writeTo(out);
         return out.put(probeAddress.getAddress()).array();
@@ -39,11 +50,17 @@ public record Offer(long token, MacAddress mac, Inet4Address probeAddress, boole
                 in.getLong(),
                 MacAddress.read(in),
                 InetSocketName.toAddress(in.getInt()),
+                (payload[1] & NO_IPV4) == 0,
+                (payload[1] & NO_IPV6) == 0,
                 (payload[1] & WANTS_REPLY) != 0);
         return offer.mac.isGroup() || offer.mac.isZero() ? Optional.empty() : Optional.of(offer);
     }
 
     Offer wantingReply(boolean wanted) {
-        return new Offer(token, mac, probeAddress, wanted);
+        return new Offer(token, mac, probeAddress, forwardsIpv4, forwardsIpv6, wanted);
+    }
+
+    boolean forwards(boolean ipv6) {
+        return ipv6 ? forwardsIpv6 : forwardsIpv4;
     }
 }

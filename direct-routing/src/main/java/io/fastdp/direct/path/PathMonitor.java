@@ -27,6 +27,11 @@ final class PathMonitor {
     /** The first probes often fail only because the peer is not ready yet. */
     private static final Backoff RETRY = new Backoff(Duration.ofMillis(500), IDLE_INTERVAL);
 
+    /** A lossy path is probed this often, so that it is soon known to have recovered. */
+    private static final Duration LOSSY_INTERVAL = Duration.ofMillis(500);
+
+    private final PartialLoss loss = new PartialLoss();
+
     /** When the probes that may still be answered were sent, by sequence number. */
     private final Duration[] sentAt = new Duration[MAX_UNANSWERED];
 
@@ -41,6 +46,10 @@ final class PathMonitor {
     private Duration usedUntil = Duration.ZERO;
 
     boolean isDirect() {
+        return isProven() && !loss.isLossy();
+    }
+
+    private boolean isProven() {
         return replies >= PROOFS;
     }
 
@@ -49,7 +58,8 @@ final class PathMonitor {
         if (isDirect()) {
             return Optional.empty();
         }
-        return Optional.of(failures > 0 && replies == 0 ? TunnelReason.PROBES_LOST : TunnelReason.PROBING);
+        return Optional.of(
+                loss.isLossy() || (failures > 0 && replies == 0) ? TunnelReason.PROBES_LOST : TunnelReason.PROBING);
     }
 
     Duration lastProbe() {
@@ -62,10 +72,12 @@ final class PathMonitor {
     }
 
     /**
-     * Gives the path up if too many probes are unanswered, or if its proof is too old. Call this once per tick, before
-     * {@link #isDue}.
+     * Gives the path up if too many probes are unanswered or lost, or if its proof is too old. Call this once per tick,
+     * before {@link #isDue}.
+     *
+     * @param heartbeatMissed whether the tunnel to the same peer has lost its last heartbeat
      */
-    void expire(Duration now) {
+    void expire(Duration now, boolean heartbeatMissed) {
         if (unanswered >= MAX_UNANSWERED) {
             // A path that has lost packets rests for the full interval, so that a flapping one does little harm.
             next = now.plus(isDirect() ? IDLE_INTERVAL : RETRY.delay(failures));
@@ -75,6 +87,7 @@ final class PathMonitor {
             next = now;
             forgetProbes();
         }
+        loss.update(now, heartbeatMissed);
     }
 
     private void forgetProbes() {
@@ -85,8 +98,10 @@ final class PathMonitor {
 
     /** Whether this tick must send a probe. */
     boolean isDue(Duration now) {
-        boolean undecided = unanswered > 0 || (replies > 0 && !isDirect());
-        return undecided || (isDirect() && now.compareTo(usedUntil) < 0) || now.compareTo(next) >= 0;
+        boolean undecided = unanswered > 0 || (replies > 0 && !isProven());
+        boolean recovering =
+                isProven() && loss.isLossy() && now.minus(lastProbe).compareTo(LOSSY_INTERVAL) >= 0;
+        return undecided || recovering || (isDirect() && now.compareTo(usedUntil) < 0) || now.compareTo(next) >= 0;
     }
 
     /** Records a probe, and returns its sequence number. */
@@ -101,11 +116,12 @@ final class PathMonitor {
     /** Records a reply. Duplicates, and replies to probes from before a failure, prove nothing. */
     void reply(long sequence) {
         if (sequence > answered && sequence <= sent) {
+            loss.answered((int) (sequence - answered - 1));
             answered = sequence;
             lastAnsweredProbe = sentAt[(int) (sequence % MAX_UNANSWERED)];
             unanswered = (int) (sent - sequence);
             replies = Math.min(PROOFS, replies + 1);
-            failures = isDirect() ? 0 : failures;
+            failures = isProven() ? 0 : failures;
         }
     }
 }

@@ -22,6 +22,6 @@ public enum TunnelReason {
     FORWARDING_OFF,
     /** The first probes are under way. */
     PROBING,
-    /** Probes get no reply. The network or a firewall drops packets with container addresses in one direction. */
+    /** All or many probes get no reply. The network or a firewall drops packets with container addresses. */
     PROBES_LOST
 }

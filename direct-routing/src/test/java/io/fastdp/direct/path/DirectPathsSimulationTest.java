@@ -2,6 +2,7 @@ package io.fastdp.direct.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ class DirectPathsSimulationTest {
     @Test
     void idleNodesKeepTheirLeasesWithFewProbesAndNoOffers() {
         network.offersSent = 0;
+        network.updates = 0;
         network.probesSent = 0;
 
         for (int second = 0; second < 60; second++) {
@@ -32,6 +34,7 @@ class DirectPathsSimulationTest {
         }
 
         assertThat(network.offersSent).isZero();
+        assertThat(network.updates).isZero();
         // Each of 3 nodes sends a probe for each of 2 IP versions every 2 s, and gets a reply.
         assertThat(network.probesSent).isLessThanOrEqualTo(3 * 2 * 30 * 2);
     }
@@ -70,6 +73,78 @@ class DirectPathsSimulationTest {
         network.run(15);
 
         assertThat(network.isAllDirect()).isTrue();
+    }
+
+    @Test
+    void peerThatStopsForwardingWithdrawsItsOfferUntilItForwardsAgain() {
+        Optional<TunnelReason> notOffered = Optional.of(TunnelReason.NOT_OFFERED);
+
+        b.forward(false, false);
+        network.run(1);
+        assertThat(a.reasons(b)).containsOnly(notOffered);
+
+        b.forward(true, false);
+        network.run(2);
+        assertThat(a.reasons(b)).containsExactly(Optional.empty(), notOffered);
+
+        b.forward(true, true);
+        network.run(2);
+        assertThat(network.isAllDirect()).isTrue();
+    }
+
+    /** Two nodes with a direct path that one of them uses. Each direction then begins to lose a share of the probes. */
+    private static SimulatedSegment lossy(long seed, double probeLoss) {
+        SimulatedSegment pair = new SimulatedSegment(seed, 2);
+        pair.nodes.forEach(node -> node.forward(true, false));
+        pair.nodes.get(0).busy = true;
+        pair.run(10);
+        pair.probeLoss = probeLoss;
+        return pair;
+    }
+
+    /** Runs the simulation, and returns for how many of its seconds the first node has sent directly. */
+    private static int secondsDirect(SimulatedSegment pair, int seconds) {
+        int direct = 0;
+        for (int second = 0; second < seconds; second++) {
+            pair.run(1);
+            direct += (int) pair.nodes.get(0).versionsSentTo(pair.nodes.get(1));
+        }
+        return direct;
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0.25, 0.4})
+    void lossyPathStaysInTheTunnelUntilItIsRepaired(double loss) {
+        for (long seed = 0; seed < 10; seed++) {
+            SimulatedSegment pair = lossy(seed, loss);
+            pair.run(60);
+
+            assertThat(secondsDirect(pair, 200)).as("seed %d", seed).isZero();
+
+            pair.probeLoss = 0;
+            pair.run(29);
+            assertThat(secondsDirect(pair, 1)).as("seed %d", seed).isOne();
+        }
+    }
+
+    @Test
+    void slightLossCausesNoFallback() {
+        for (long seed = 0; seed < 10; seed++) {
+            assertThat(secondsDirect(lossy(seed, 0.02), 200))
+                    .as("seed %d", seed)
+                    .isEqualTo(200);
+        }
+    }
+
+    /** Four lost probes in a row still cause a short fallback. */
+    @Test
+    void congestionThatAlsoAffectsTheTunnelLeavesThePathDirectMostOfTheTime() {
+        for (long seed = 0; seed < 10; seed++) {
+            SimulatedSegment pair = lossy(seed, 0.15);
+            pair.heartbeatLoss = 0.15;
+
+            assertThat(secondsDirect(pair, 400)).as("seed %d", seed).isGreaterThan(200);
+        }
     }
 
     @Test
@@ -137,6 +212,7 @@ class DirectPathsSimulationTest {
             faulty.nodes.forEach(node -> {
                 node.running = true;
                 node.busy = false;
+                node.forward(true, true);
             });
             faulty.run(140); // The longest pause between offers is two minutes.
 
@@ -147,7 +223,7 @@ class DirectPathsSimulationTest {
     private static void injectFault(SimulatedSegment faulty) {
         Random random = faulty.random;
         SimulatedSegment.Node node = faulty.nodes.get(random.nextInt(faulty.nodes.size()));
-        switch (random.nextInt(7)) {
+        switch (random.nextInt(9)) {
             case 0 -> node.restartSession();
             case 1 -> node.reconnect();
             case 2 -> node.running = !node.running;
@@ -156,6 +232,8 @@ class DirectPathsSimulationTest {
                 faulty.broken.add(
                         new SimulatedSegment.Direction(node, faulty.nodes.get(random.nextInt(faulty.nodes.size()))));
             case 5 -> faulty.broken.clear();
+            case 6 -> node.forward(random.nextBoolean(), random.nextBoolean());
+            case 7 -> faulty.heartbeatLoss = random.nextInt(3) * 0.2;
             default -> faulty.probeLoss = random.nextInt(3) * 0.2;
         }
     }

@@ -27,7 +27,7 @@ class DirectPathsTest {
     private static final Optional<Segment> IPV4_ONLY =
             Optional.of(new Segment(new LinkIndex(2), "eth0", MacAddress.of(1), true, false));
     private static final Neighbour NEIGHBOUR = new Neighbour(1, false, IPV4_ONLY);
-    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true);
+    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, true, true);
     private static final Probe PROBE = new Probe(THEIRS, OWN, false, TOKEN, 5);
 
     private final DirectPaths paths = new DirectPaths(SimulatedSegment.RANGES, OWN, TOKEN);
@@ -65,6 +65,27 @@ class DirectPathsTest {
     }
 
     @Test
+    void versionThatThePeerDoesNotForwardIsNotOffered() {
+        agree();
+
+        paths.offered(PEER, new Offer(22, OFFER.mac(), THEIRS, false, true, true));
+
+        assertThat(paths.agreed()).isEmpty();
+        assertThat(reasons()).startsWith(TunnelReason.NOT_OFFERED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void segmentOfAPeerWithoutAnAgreementIsReported(boolean encrypted) {
+        long before = paths.revision();
+
+        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, IPV4_ONLY)));
+
+        assertThat(paths.segments()).containsExactly(IPV4_ONLY.orElseThrow());
+        assertThat(paths.revision()).isGreaterThan(before);
+    }
+
+    @Test
     void offerOfAPeerWithoutAConnectionIsIgnored() {
         paths.offered(PEER, OFFER);
 
@@ -76,7 +97,7 @@ class DirectPathsTest {
     void offerOfAForeignOrOurOwnAddressIsIgnored(String address) {
         paths.connected(Map.of(PEER, NEIGHBOUR));
 
-        paths.offered(PEER, new Offer(22, OFFER.mac(), Cidr.parseAddress(address), true));
+        paths.offered(PEER, new Offer(22, OFFER.mac(), Cidr.parseAddress(address), true, true, true));
 
         assertThat(reasons()).startsWith(TunnelReason.NOT_OFFERED);
     }
@@ -109,7 +130,7 @@ class DirectPathsTest {
         paths.offered(PEER, OFFER);
 
         assertThat(paths.offers(DirectPaths.TICK))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, false)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, false, false)));
         assertThat(paths.offers(DirectPaths.TICK.multipliedBy(2))).isEmpty();
     }
 
@@ -119,7 +140,7 @@ class DirectPathsTest {
         paths.offers(Duration.ZERO);
 
         assertThat(paths.offers(Duration.ofSeconds(2)))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, false, true)));
     }
 
     @Test
@@ -138,7 +159,7 @@ class DirectPathsTest {
         PeerName duplicate = PeerName.of(3);
         agree();
         paths.connected(Map.of(PEER, NEIGHBOUR, duplicate, NEIGHBOUR));
-        paths.offered(duplicate, new Offer(33, MacAddress.of(3), THEIRS, false));
+        paths.offered(duplicate, new Offer(33, MacAddress.of(3), THEIRS, true, true, false));
 
         paths.connected(Map.of(PEER, NEIGHBOUR));
 

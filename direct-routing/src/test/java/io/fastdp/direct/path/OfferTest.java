@@ -11,12 +11,18 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OfferTest {
     private static final String BYTES = "01" + "01" + "0102030405060708" + "02aabbccddee" + "0a200001";
-    private static final Offer OFFER =
-            new Offer(0x0102030405060708L, MacAddress.parse("02:aa:bb:cc:dd:ee"), Cidr.parseAddress("10.32.0.1"), true);
+    private static final Offer OFFER = new Offer(
+            0x0102030405060708L,
+            MacAddress.parse("02:aa:bb:cc:dd:ee"),
+            Cidr.parseAddress("10.32.0.1"),
+            true,
+            true,
+            true);
 
     private static Optional<Offer> decode(String hex) {
         return Offer.decode(HexFormat.of().parseHex(hex));
@@ -29,9 +35,18 @@ class OfferTest {
         assertThat(decode(BYTES)).contains(OFFER);
     }
 
+    @ParameterizedTest
+    @CsvSource({"02, false, true", "04, true, false", "06, false, false"})
+    void flagsExcludeIpVersions(String flags, boolean ipv4, boolean ipv6) {
+        Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), ipv4, ipv6, false);
+
+        assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo("01" + flags + BYTES.substring(4));
+        assertThat(Offer.decode(offer.encode())).contains(offer);
+    }
+
     @Test
     void fieldsAndFlagsOfLaterReleasesAreIgnored() {
-        assertThat(decode("01fe" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
+        assertThat(decode("01f8" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
     }
 
     @Test

@@ -17,7 +17,7 @@ class PathMonitorTest {
     private List<Integer> run(int millis, boolean answered) {
         List<Integer> probes = new ArrayList<>();
         for (int at = 0; at < millis; at += (int) DirectPaths.TICK.toMillis()) {
-            monitor.expire(now);
+            monitor.expire(now, false);
             if (monitor.isDue(now)) {
                 probes.add(at);
                 lastSequence = monitor.probe(now);
@@ -79,6 +79,38 @@ class PathMonitorTest {
     }
 
     @Test
+    void pathThatLosesEveryThirdProbeFallsBack() {
+        run(1000, true);
+
+        loseEvery(3, 10);
+        assertThat(monitor.isDirect()).isTrue();
+
+        loseEvery(3, 2);
+        assertThat(monitor.whyNot()).contains(TunnelReason.PROBES_LOST);
+    }
+
+    @Test
+    void lossThatCausesNoFallbackDoesNotEndOneEither() {
+        run(1000, true);
+        loseEvery(5, 40);
+        assertThat(monitor.isDirect()).isTrue();
+
+        loseEvery(2, 20);
+        for (int round = 0; round < 40; round++) {
+            loseEvery(5, 1);
+            assertThat(monitor.isDirect()).isFalse();
+        }
+    }
+
+    /** Loses the first of so many probes of a path in use, in each round. */
+    private void loseEvery(int probes, int rounds) {
+        for (int sent = 0; sent < probes * rounds; ) {
+            monitor.used(now);
+            sent += run(250, sent % probes != 0).size();
+        }
+    }
+
+    @Test
     void failedPathRestsForTenSeconds() {
         run(1000, true);
         monitor.used(now);
@@ -133,7 +165,7 @@ class PathMonitorTest {
 
         now = now.plus(PathMonitor.PROOF_LIFETIME);
         monitor.reply(waiting);
-        monitor.expire(now);
+        monitor.expire(now, false);
 
         assertThat(monitor.whyNot()).contains(TunnelReason.PROBING);
         assertThat(run(1000, true)).containsExactly(0, 250, 500);

@@ -1,5 +1,7 @@
 package io.fastdp.direct.path;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.direct.path.DirectPaths.Neighbour;
 import io.fastdp.ipam.address.Cidr;
@@ -37,12 +39,17 @@ final class SimulatedSegment {
     final Set<Direction> broken = new HashSet<>();
     final Random random;
     double probeLoss;
+    /** The share of the tunnels' heartbeats that is lost. */
+    double heartbeatLoss;
+
     double offerLoss;
     /** The longest delay of an offer. Delays reorder offers. */
     int offerDelayMillis;
 
     int offersSent;
     int probesSent;
+    /** How often an agent has programmed its kernel. */
+    int updates;
 
     private final long seed;
     private final List<Message> inFlight = new ArrayList<>();
@@ -64,14 +71,16 @@ final class SimulatedSegment {
         /** Whether containers send to all peers. */
         boolean busy;
 
-        private final Segment segment;
         private final Inet4Address address;
         private final Map<PeerName, Offer> waiting = new TreeMap<>();
         private final Map<Boolean, Duration> sendsUntil = new HashMap<>();
         private final Map<PathId, Duration> acceptsUntil = new HashMap<>();
         private Set<PathId> agreed = Set.of();
         private Set<PathId> diverted = Set.of();
+        private final Set<PeerName> missedHeartbeat = new HashSet<>();
+        private Segment segment;
         private DirectPaths paths;
+        private long revision;
         private long connection;
 
         private Node(int number) {
@@ -84,8 +93,21 @@ final class SimulatedSegment {
         /** Starts a new session, which the peers' mesh connections do not show. */
         void restartSession() {
             paths = new DirectPaths(RANGES, address, random.nextLong());
+            revision = 0;
             agreed = Set.of();
             diverted = Set.of();
+        }
+
+        void forward(boolean ipv4, boolean ipv6) {
+            segment = new Segment(segment.link(), segment.name(), segment.mac(), ipv4, ipv6);
+        }
+
+        /** Why each IP version takes the tunnel to a peer. */
+        List<Optional<TunnelReason>> reasons(Node peer) {
+            return paths.states().stream()
+                    .filter(state -> state.id().peer().equals(peer.name))
+                    .map(DirectPaths.State::tunnelled)
+                    .toList();
         }
 
         /** Replaces the mesh connections, before the peers notice. */
@@ -104,16 +126,36 @@ final class SimulatedSegment {
             return now.compareTo(sendsUntil.getOrDefault(path.ipv6(), Duration.ZERO)) < 0;
         }
 
+        /** A tunnel sends a heartbeat every 750 ms if it is in use or has lost one, and otherwise every 10 s. */
+        private void sendHeartbeat(Node peer) {
+            boolean fast =
+                    missedHeartbeat.contains(peer.name) || (busy && !diverted.contains(new PathId(peer.name, false)));
+            if (now.dividedBy(DirectPaths.TICK) % (fast ? 3 : 40) == 0) {
+                missedHeartbeat.remove(peer.name);
+                if (heartbeatLoss > 0 && random.nextDouble() < heartbeatLoss) {
+                    missedHeartbeat.add(peer.name);
+                }
+            }
+        }
+
         private void tick() {
-            paths.expire(now);
+            nodes.forEach(this::sendHeartbeat);
+            paths.expire(now, missedHeartbeat);
             Map<PeerName, Neighbour> neighbours = new HashMap<>();
             nodes.forEach(peer -> neighbours.put(peer.name, new Neighbour(connection, false, Optional.of(segment))));
             neighbours.remove(name);
             paths.connected(neighbours);
             waiting.forEach(paths::offered);
             waiting.clear();
-            agreed = paths.agreed().keySet();
-            diverted = paths.direct();
+            if (revision != paths.revision()) {
+                revision = paths.revision();
+                agreed = paths.agreed().keySet();
+                diverted = paths.direct();
+                updates++;
+            }
+            assertThat(diverted)
+                    .as("seed %d: paths at revision %d", seed, revision)
+                    .isEqualTo(paths.direct());
             // The agent reads the counters in every second tick.
             if (busy && now.dividedBy(DirectPaths.TICK) % 2 == 0) {
                 diverted.forEach(path -> paths.used(path, now));

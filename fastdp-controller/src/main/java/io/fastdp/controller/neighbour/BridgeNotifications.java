@@ -14,7 +14,8 @@ import java.util.Optional;
  * audit then checks only these entries, instead of dumping the tables. A dump of the FDB takes more than a second with
  * 500 ports and 50,000 entries, because the kernel walks all entries once for each port (ADR 53).
  *
- * <p>{@link LocalEndpointWatch} adds the notifications, and the kernel programmer's thread takes them. Thread-safe.
+ * <p>{@link LocalEndpointWatch} adds the notifications, and the threads that program the kernel take
+ * them. Thread-safe.
  */
 public final class BridgeNotifications {
     /** More changed entries than these count as lost notifications. */
@@ -26,6 +27,7 @@ public final class BridgeNotifications {
     private boolean watched;
     private boolean complete;
     private boolean remotesChanged = true;
+    private boolean neighbourDeleted = true;
 
     /**
      * The newest state of each entry that has changed; empty if it was deleted.
@@ -42,6 +44,7 @@ public final class BridgeNotifications {
     }
 
     synchronized void onNeighbour(Neighbour neighbour, boolean present) {
+        neighbourDeleted |= neighbour.link().equals(bridge) && !(present && neighbour.isPermanent());
         if (neighbour.link().equals(bridge) && hasRoom()) {
             neighbours.put(neighbour.address(), present ? Optional.of(neighbour) : Optional.empty());
         }
@@ -70,6 +73,7 @@ public final class BridgeNotifications {
     synchronized void onMissed() {
         complete = false;
         remotesChanged = true;
+        neighbourDeleted = true;
     }
 
     /** Returns the changes since the previous call. */
@@ -79,6 +83,13 @@ public final class BridgeNotifications {
         forwarding = new HashMap<>();
         complete = watched;
         return changes;
+    }
+
+    /** Whether a permanent neighbour entry of the bridge may have been deleted since the previous call. */
+    public synchronized boolean takeNeighbourDeleted() {
+        boolean deleted = neighbourDeleted;
+        neighbourDeleted = !watched;
+        return deleted;
     }
 
     /** Whether the remote address of some VXLAN device may have changed since the previous call. */

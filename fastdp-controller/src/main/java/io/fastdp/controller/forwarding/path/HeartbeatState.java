@@ -176,7 +176,7 @@ public record HeartbeatState(
     }
 
     /** Whether the last heartbeat did not arrive. */
-    boolean isMissed() {
+    public boolean isMissed() {
         return answers.streak() < 0;
     }
 

@@ -1,5 +1,7 @@
 package io.fastdp.tests.e2e.direct;
 
+import io.fastdp.tests.lab.traffic.UdpFrame;
+import io.fastdp.tests.lab.Await;
 import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -48,6 +50,24 @@ class DirectRoutingPeersIT {
 
             assertNoPodAddressOnTheSwitch(cluster);
             assertThat(DirectRoutingState.of(cluster.node(2))).isEmpty();
+        }
+    }
+
+    @Test
+    void podSourcesAreRefusedFromAPeerWithoutTheFlag() {
+        try (DirectCluster cluster = DirectCluster.start(2, DirectCluster.OFF)) {
+            restart(cluster, 1);
+            Node sender = cluster.node(2);
+            String target = cluster.node(1).run("cat", "/sys/class/net/eth0/address").orFail().output().strip();
+            String source = sender.run("cat", "/sys/class/net/eth0/address").orFail().output().strip();
+            UdpFrame frame = new UdpFrame(source, target, cluster.pod(2).address(), cluster.pod(1).address(), 0);
+
+            Await.until("refusal", Lab.COMMAND_LIMIT, cluster::describe, () -> {
+                frame.send(cluster.lab(), sender.name(), "eth0");
+                return cluster.agent(1).metric("fastdp_direct_refused_packets_total") > 0;
+            });
+
+            cluster.await(TUNNEL);
         }
     }
 

@@ -1,0 +1,55 @@
+package io.fastdp.direct.path;
+
+import java.time.Duration;
+
+/**
+ * Decides whether a direct path loses so many of its probes that the tunnel is the better path. The thresholds for
+ * leaving the path and for returning to it are far apart, so that a path does not flap.
+ *
+ * <p>Congestion or a bad cable affects the tunnel too, which would then only add its cost. The path therefore does not
+ * count as lossy while the tunnel loses heartbeats. An idle tunnel sends few heartbeats, so that often shows only a few
+ * seconds after a fallback. Not thread-safe.
+ */
+final class PartialLoss {
+    /** A path becomes lossy if a third of its last 32 probes are lost. */
+    private static final int MIN_LOST = 11;
+    /** It stays lossy until it has lost no more than this many of them. */
+    private static final int MAX_LOST_TO_RETURN = 1;
+
+    /** A missed heartbeat lasts about three ticks, so this stands for three of them within 64 ticks. */
+    private static final int MIN_MISSED_TICKS = 8;
+    /** How long the loss of heartbeats counts, because the tunnel is hardly tested once the path is direct again. */
+    private static final Duration TUNNEL_MEMORY = Duration.ofMinutes(2);
+
+    /** One bit for each recent probe, which is set if the probe was lost. The lowest bit is the newest. */
+    private int lostProbes;
+    /** The same for the recent ticks, and whether the tunnel's last heartbeat was missed at that time. */
+    private long missedTicks;
+
+    private Duration tunnelLossyUntil = Duration.ZERO;
+    private boolean lossy;
+
+    boolean isLossy() {
+        return lossy;
+    }
+
+    /**
+     * Records an answered probe.
+     *
+     * @param lostBefore the unanswered probes that precede it, apart from those of a complete outage
+     */
+    void answered(int lostBefore) {
+        int gap = (1 << lostBefore) - 1;
+        lostProbes = ((lostProbes << lostBefore) | gap) << 1;
+    }
+
+    /** Updates the decision. Call this once per tick. */
+    void update(Duration now, boolean heartbeatMissed) {
+        missedTicks = (missedTicks << 1) | (heartbeatMissed ? 1 : 0);
+        if (Long.bitCount(missedTicks) >= MIN_MISSED_TICKS) {
+            tunnelLossyUntil = now.plus(TUNNEL_MEMORY);
+        }
+        int lost = Integer.bitCount(lostProbes);
+        lossy = now.compareTo(tunnelLossyUntil) >= 0 && (lossy ? lost > MAX_LOST_TO_RETURN : lost >= MIN_LOST);
+    }
+}
