@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.packetpath;
 import io.fastdp.diagnostics.packetpath.ChainTraversal.Outcome;
 import io.fastdp.diagnostics.packetpath.NftRegisters.Value;
 import io.fastdp.diagnostics.packetpath.NftablesMatcher.SetContent;
+import io.fastdp.direct.kernel.DirectRoutingSets;
 import io.fastdp.firewall.iptables.IptablesSnapshot;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;

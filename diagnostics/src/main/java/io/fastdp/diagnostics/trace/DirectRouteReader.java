@@ -2,11 +2,11 @@ package io.fastdp.diagnostics.trace;
 
 import com.google.common.primitives.Ints;
 import io.fastdp.controller.attach.ContainerDevice;
-import io.fastdp.diagnostics.packetpath.DirectRoutingSets;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.TunnelReasonText;
 import io.fastdp.diagnostics.trace.DirectRoute.Leg;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
+import io.fastdp.direct.kernel.DirectRoutingSets;
 import io.fastdp.direct.kernel.PacketMarks;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;

@@ -1,8 +1,8 @@
 package io.fastdp.diagnostics.verify;
 
-import io.fastdp.diagnostics.packetpath.DirectRoutingSets;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.direct.kernel.DirectRoutingSets;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;

@@ -25,7 +25,7 @@ final class BridgeTable {
     static final PacketField DESTINATION_MAC = PacketField.link(0, MacAddress.BYTES);
 
     /** The IP versions that may be sent directly. */
-    private static final NftSet LEASE = NftSet.of("lease", FieldType.ETHER_TYPE);
+    static final NftSet LEASE = NftSet.of("lease", FieldType.ETHER_TYPE);
 
     private static final int LEASE_SIZE = 16;
 

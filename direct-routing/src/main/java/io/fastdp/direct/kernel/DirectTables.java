@@ -191,7 +191,7 @@ final class DirectTables {
                 + path.peer().toString().replace(":", "");
     }
 
-    private static FieldValue key(LinkIndex link, MacAddress mac) {
+    static FieldValue key(LinkIndex link, MacAddress mac) {
         return FieldValue.joined(FieldValue.u32(link.value()), FieldValue.mac(mac));
     }
 

@@ -33,6 +33,9 @@ final class HostTable {
     /** The interfaces on which the agent has turned on {@code src_valid_mark}, and its old value. No rule uses it. */
     static final NftSet VALID_MARK = NftSet.of("src-valid-mark", FieldType.INTERFACE_INDEX, FieldType.MARK);
 
+    /** The chain that exists only if conntrack sees direct packets. */
+    static final String OUTBOUND = "outbound";
+
     static final String RECEIVED = "received";
     static final String REFUSED = "refused";
 
@@ -144,7 +147,7 @@ final class HostTable {
         NftChain translated = NftChain.of("translated");
         table.chains()
                 .put(
-                        NftChain.at(NftHook.PREROUTING, OUTBOUND_PRIORITY, false, "outbound"),
+                        NftChain.at(NftHook.PREROUTING, OUTBOUND_PRIORITY, false, OUTBOUND),
                         List.of(fromBridge(node, true)
                                 .anyBit(PacketField.CONNECTION_STATUS, FieldValue.u32(SNAT | DNAT), true)
                                 .goTo(translated.name())));

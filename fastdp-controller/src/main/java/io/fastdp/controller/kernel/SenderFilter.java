@@ -2,7 +2,6 @@ package io.fastdp.controller.kernel;
 
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldType;
@@ -11,6 +10,7 @@ import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftCounter;
 import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
@@ -212,8 +212,8 @@ public final class SenderFilter implements AutoCloseable {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
             return delete(nft).stream().map(table -> "table " + table).toList();
         } catch (NetlinkException e) {
-            if (e.is(Errno.EPROTONOSUPPORT)) {
-                return List.of(); // This kernel has no netfilter.
+            if (NftErrors.isUnsupported(e)) {
+                return List.of();
             }
             throw e;
         }
@@ -229,8 +229,8 @@ public final class SenderFilter implements AutoCloseable {
                 }
             }
         } catch (NetlinkException e) {
-            if (e.is(Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT, Errno.EINVAL)) {
-                return List.of(); // This kernel has no nftables.
+            if (NftErrors.isUnsupported(e)) {
+                return List.of();
             }
             throw e;
         }

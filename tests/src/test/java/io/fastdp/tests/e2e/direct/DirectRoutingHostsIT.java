@@ -1,11 +1,11 @@
 package io.fastdp.tests.e2e.direct;
 
-import io.fastdp.tests.lab.Await;
 import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -149,7 +149,11 @@ class DirectRoutingHostsIT {
             cluster.node(1).enableForwarding();
             cluster.node(2).run("sysctl", "-qw", "net.ipv4.ip_forward=0").orFail();
             cluster.assertStaysInTunnel(cluster.pod(1), cluster.pod(2));
-            Await.until("the reason", Lab.COMMAND_LIMIT, cluster::describe, () -> cluster.agent(1).connections().contains("has not offered"));
+            Await.until(
+                    "the reason",
+                    Lab.COMMAND_LIMIT,
+                    cluster::describe,
+                    () -> cluster.agent(1).connections().contains("has not offered"));
 
             cluster.node(2).enableForwarding();
 

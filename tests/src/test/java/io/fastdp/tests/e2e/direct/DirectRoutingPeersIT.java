@@ -1,12 +1,11 @@
 package io.fastdp.tests.e2e.direct;
 
-import io.fastdp.tests.lab.traffic.UdpFrame;
-import io.fastdp.tests.lab.Await;
 import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -14,6 +13,7 @@ import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.PacketCapture;
+import io.fastdp.tests.lab.traffic.UdpFrame;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -58,9 +58,17 @@ class DirectRoutingPeersIT {
         try (DirectCluster cluster = DirectCluster.start(2, DirectCluster.OFF)) {
             restart(cluster, 1);
             Node sender = cluster.node(2);
-            String target = cluster.node(1).run("cat", "/sys/class/net/eth0/address").orFail().output().strip();
-            String source = sender.run("cat", "/sys/class/net/eth0/address").orFail().output().strip();
-            UdpFrame frame = new UdpFrame(source, target, cluster.pod(2).address(), cluster.pod(1).address(), 0);
+            String target = cluster.node(1)
+                    .run("cat", "/sys/class/net/eth0/address")
+                    .orFail()
+                    .output()
+                    .strip();
+            String source = sender.run("cat", "/sys/class/net/eth0/address")
+                    .orFail()
+                    .output()
+                    .strip();
+            UdpFrame frame = new UdpFrame(
+                    source, target, cluster.pod(2).address(), cluster.pod(1).address(), 0);
 
             Await.until("refusal", Lab.COMMAND_LIMIT, cluster::describe, () -> {
                 frame.send(cluster.lab(), sender.name(), "eth0");

@@ -1,4 +1,4 @@
-package io.fastdp.diagnostics.packetpath;
+package io.fastdp.direct.kernel;
 
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -24,27 +24,24 @@ import java.util.stream.Collectors;
  * and which direct packets it accepts (ADR 52). Immutable.
  */
 public final class DirectRoutingSets {
-    private static final String TABLE = "fastdp-direct";
-    private static final int IPV4 = 0x0800;
-    private static final int IPV6 = 0x86dd;
-
-    private final boolean ipv6;
+    private final IpVersion version;
     private final boolean tracked;
     /** The keys of the sets in the bridge table and in the table of the IP version, by the name of the set. */
     private final Map<String, Set<FieldValue>> sets;
 
-    private DirectRoutingSets(boolean ipv6, boolean tracked, Map<String, Set<FieldValue>> sets) {
-        this.ipv6 = ipv6;
+    private DirectRoutingSets(IpVersion version, boolean tracked, Map<String, Set<FieldValue>> sets) {
+        this.version = version;
         this.tracked = tracked;
         this.sets = sets;
     }
 
     /** Reads the sets. Returns empty if the kernel has no tables of direct routing for this IP version. */
     public static Optional<DirectRoutingSets> read(boolean ipv6) throws NetlinkException {
-        TableName host = new TableName(ipv6 ? NftFamily.IP6 : NftFamily.IP, TABLE);
+        IpVersion version = IpVersion.of(ipv6);
+        TableName host = TableLayout.name(version.family());
         Map<String, Set<FieldValue>> sets = new HashMap<>();
         try (NftNetlink nft = NftNetlink.open(NetlinkKernel.host())) {
-            for (TableName table : new TableName[] {host, new TableName(NftFamily.BRIDGE, TABLE)}) {
+            for (TableName table : new TableName[] {host, TableLayout.name(NftFamily.BRIDGE)}) {
                 for (NftSet set : nft.sets(table)) {
                     sets.put(
                             set.name(),
@@ -53,11 +50,11 @@ public final class DirectRoutingSets {
                                     .collect(Collectors.toSet()));
                 }
             }
-            return sets.containsKey("accepted")
+            return sets.containsKey(HostTable.ACCEPTED.name())
                     ? Optional.of(new DirectRoutingSets(
-                            ipv6,
+                            version,
                             nft.chains(host).stream()
-                                    .anyMatch(chain -> chain.name().equals("outbound")),
+                                    .anyMatch(chain -> chain.name().equals(HostTable.OUTBOUND)),
                             sets))
                     : Optional.empty();
         } catch (NetlinkException e) {
@@ -75,14 +72,14 @@ public final class DirectRoutingSets {
 
     /** Whether the agent's probes have lately renewed the permission to send directly. */
     public boolean isLeased() {
-        return keys("lease").contains(FieldValue.be16(ipv6 ? IPV6 : IPV4));
+        return keys(BridgeTable.LEASE).contains(version.etherType());
     }
 
     /** Whether a local container may send directly from this address. */
     public boolean isSender(InetAddress address) {
         byte[] wanted = address.getAddress();
         // A key is the index of the container's port, followed by its address.
-        return keys(ipv6 ? "senders6" : "senders4").stream()
+        return keys(BridgeTable.senders(version)).stream()
                 .map(FieldValue::octets)
                 .anyMatch(key -> key.length > Integer.BYTES
                         && Arrays.equals(key, Integer.BYTES, key.length, wanted, 0, wanted.length));
@@ -90,30 +87,26 @@ public final class DirectRoutingSets {
 
     /** Whether this is the address of a container on a direct path. */
     public boolean isReceiver(InetAddress address) {
-        return keys("receivers").contains(FieldValue.address(address));
+        return keys(HostTable.receivers(version)).contains(FieldValue.address(address));
     }
 
     /** Whether frames for this MAC and IP address are diverted from the bridge. */
     public boolean isReceiver(MacAddress mac, InetAddress address) {
-        return keys(ipv6 ? "receivers6" : "receivers4")
+        return keys(BridgeTable.receivers(version))
                 .contains(FieldValue.joined(FieldValue.mac(mac), FieldValue.address(address)));
     }
 
     /** Whether containers' packets are accepted from this MAC address on an underlay interface. */
     public boolean accepts(LinkIndex link, MacAddress peer) {
-        return keys("accepted").contains(key(link, peer));
+        return keys(HostTable.ACCEPTED).contains(DirectTables.key(link, peer));
     }
 
     /** Whether containers' packets from other senders are dropped on the interface that has this MAC address. */
     public boolean guards(LinkIndex link, MacAddress own) {
-        return keys("links").contains(key(link, own));
+        return keys(HostTable.LINKS).contains(DirectTables.key(link, own));
     }
 
-    private static FieldValue key(LinkIndex link, MacAddress mac) {
-        return FieldValue.joined(FieldValue.u32(link.value()), FieldValue.mac(mac));
-    }
-
-    private Set<FieldValue> keys(String set) {
-        return sets.getOrDefault(set, Set.of());
+    private Set<FieldValue> keys(NftSet set) {
+        return sets.getOrDefault(set.name(), Set.of());
     }
 }
