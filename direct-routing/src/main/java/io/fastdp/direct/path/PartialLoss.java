@@ -33,14 +33,13 @@ final class PartialLoss {
         return lossy;
     }
 
-    /**
-     * Records an answered probe.
-     *
-     * @param lostBefore the unanswered probes that precede it, apart from those of a complete outage
-     */
-    void answered(int lostBefore) {
-        int gap = (1 << lostBefore) - 1;
-        lostProbes = ((lostProbes << lostBefore) | gap) << 1;
+    /** Records a few consecutive probes that were lost. */
+    void lost(int probes) {
+        lostProbes = (lostProbes << probes) | ((1 << probes) - 1);
+    }
+
+    void answered() {
+        lostProbes <<= 1;
     }
 
     /** Updates the decision. Call this once per tick. */

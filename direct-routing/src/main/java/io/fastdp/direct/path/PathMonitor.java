@@ -81,6 +81,8 @@ final class PathMonitor {
         if (unanswered >= MAX_UNANSWERED) {
             // A path that has lost packets rests for the full interval, so that a flapping one does little harm.
             next = now.plus(isDirect() ? IDLE_INTERVAL : RETRY.delay(failures));
+            // Only the beginning of an outage counts as loss, so that a repaired path soon returns.
+            loss.lost(isProven() ? unanswered : 0);
             failures++;
             forgetProbes();
         } else if (replies > 0 && now.minus(lastAnsweredProbe).compareTo(PROOF_LIFETIME) >= 0) {
@@ -116,7 +118,8 @@ final class PathMonitor {
     /** Records a reply. Duplicates, and replies to probes from before a failure, prove nothing. */
     void reply(long sequence) {
         if (sequence > answered && sequence <= sent) {
-            loss.answered((int) (sequence - answered - 1));
+            loss.lost((int) (sequence - answered - 1));
+            loss.answered();
             answered = sequence;
             lastAnsweredProbe = sentAt[(int) (sequence % MAX_UNANSWERED)];
             unanswered = (int) (sent - sequence);

@@ -102,6 +102,22 @@ class PathMonitorTest {
         }
     }
 
+    @Test
+    void pathThatFailsAgainAndAgainMustStayHealthyForLonger() {
+        for (int outage = 0; outage < 3; outage++) {
+            run(11_000, true);
+            assertThat(monitor.isDirect()).isTrue();
+            monitor.used(now);
+            run(1000, false);
+        }
+
+        run(11_000, true);
+        assertThat(monitor.isDirect()).isFalse();
+
+        run(16_000, true);
+        assertThat(monitor.isDirect()).isTrue();
+    }
+
     /** Loses the first of so many probes of a path in use, in each round. */
     private void loseEvery(int probes, int rounds) {
         for (int sent = 0; sent < probes * rounds; ) {
