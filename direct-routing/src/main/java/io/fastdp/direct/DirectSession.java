@@ -118,7 +118,7 @@ final class DirectSession {
         }
         lastTick = now;
         ForwardingState state = host.state();
-        List<PathId> lost = paths.expire(now, NeighbourFinder.missedHeartbeat(state.links()));
+        List<PathId> lost = paths.expire(now, NeighbourFinder.tunnelLosses(state.links()));
         boolean audits = !lost.isEmpty() || now.compareTo(nextAudit) >= 0;
         if (audits) {
             neighbours.forgetSegments();

@@ -9,10 +9,8 @@ import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Derives from the forwarding state which peers are connected, whether their connections are encrypted, and on which
@@ -35,16 +33,15 @@ final class NeighbourFinder {
         segments.clear();
     }
 
-    /** The peers whose VXLAN tunnels are in service, but have lost their last heartbeat. */
-    static Set<PeerName> missedHeartbeat(NeighbourPaths links) {
-        Set<PeerName> peers = new HashSet<>();
+    /** How often each peer's VXLAN tunnel has been found to lose packets. Peers without such a finding are left out. */
+    static Map<PeerName, Integer> tunnelLosses(NeighbourPaths links) {
+        Map<PeerName, Integer> losses = new HashMap<>();
         for (NeighbourConnection connection : links.connections().values()) {
-            if (connection.carrier() == NeighbourConnection.Carrier.FASTDP
-                    && connection.heartbeats().isMissed()) {
-                peers.add(connection.peer().name());
+            if (connection.size().lossySurveys() > 0) {
+                losses.merge(connection.peer().name(), connection.size().lossySurveys(), Math::max);
             }
         }
-        return peers;
+        return losses;
     }
 
     Map<PeerName, Neighbour> find(NeighbourPaths links, Segments lookup) throws IOException {

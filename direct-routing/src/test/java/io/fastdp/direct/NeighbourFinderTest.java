@@ -93,21 +93,27 @@ class NeighbourFinderTest {
         assertThat(find(finder(false), prepared(1, "192.0.2.2"))).isEmpty();
     }
 
-    @Test
-    void heartbeatCountsAsMissedUntilTheNextOneArrives() {
-        NeighbourConnection connection = confirmed(1, "192.0.2.2")
+    /** A report of no heartbeat starts a survey of 32. If the report has overtaken the heartbeat, 33 arrive. */
+    @ParameterizedTest
+    @CsvSource({"33, 0", "29, 0", "28, 1", "10, 1", "0, 0"})
+    void tunnelIsLossyOnlyIfTheSurveyAfterAMissedHeartbeatLosesAPart(int arrived, int losses) {
+        Duration now = Duration.ofSeconds(5);
+        NeighbourConnection surveying = confirmed(1, "192.0.2.2")
+                .measured(1450)
                 .acknowledged(Duration.ZERO)
                 .heartbeatSent(Duration.ZERO)
-                .answered(1, Duration.ZERO);
-        NeighbourConnection missed =
-                connection.heartbeatSent(Duration.ofSeconds(5)).answered(0, Duration.ofSeconds(5));
-        NeighbourConnection arrived =
-                missed.heartbeatSent(Duration.ofSeconds(6)).answered(1, Duration.ofSeconds(6));
+                .answered(1, Duration.ZERO)
+                .heartbeatSent(now)
+                .answered(0, now)
+                .heartbeatSent(now);
+        assertThat(surveying.heartbeatSizes()).hasSize(32);
 
-        assertThat(NeighbourFinder.missedHeartbeat(NeighbourPaths.NONE.with(missed)))
-                .containsExactly(PEER);
-        assertThat(NeighbourFinder.missedHeartbeat(NeighbourPaths.NONE.with(arrived)))
-                .isEmpty();
+        NeighbourConnection surveyed =
+                surveying.answered(arrived, now).heartbeatSent(now).answered(0, now);
+
+        assertThat(NeighbourFinder.tunnelLosses(NeighbourPaths.NONE.with(surveyed))
+                        .getOrDefault(PEER, 0))
+                .isEqualTo(losses);
     }
 
     @Test

@@ -193,13 +193,13 @@ public final class DirectPaths {
     /**
      * Gives up the paths that lack recent replies, and returns those that were direct. Call this once per tick.
      *
-     * @param missedHeartbeat the peers whose tunnels have lost their last heartbeat
+     * @param tunnelLosses how often the tunnel to each peer has been found to lose packets, if ever
      */
-    public List<PathId> expire(Duration now, Set<PeerName> missedHeartbeat) {
+    public List<PathId> expire(Duration now, Map<PeerName, Integer> tunnelLosses) {
         List<PathId> lost = new ArrayList<>();
         paths.forEach((id, path) -> {
             boolean wasDirect = path.monitor.isDirect();
-            path.monitor.expire(now, missedHeartbeat.contains(id.peer()));
+            path.monitor.expire(now, tunnelLosses.getOrDefault(id.peer(), 0));
             revision += wasDirect == path.monitor.isDirect() ? 0 : 1;
             if (wasDirect && !path.monitor.isDirect()) {
                 lost.add(id);

@@ -16,15 +16,13 @@ final class PartialLoss {
     /** It stays lossy until it has lost no more than this many of them. */
     private static final int MAX_LOST_TO_RETURN = 1;
 
-    /** A missed heartbeat lasts about three ticks, so this stands for three of them within 64 ticks. */
-    private static final int MIN_MISSED_TICKS = 8;
     /** How long the loss of heartbeats counts, because the tunnel is hardly tested once the path is direct again. */
     private static final Duration TUNNEL_MEMORY = Duration.ofMinutes(2);
 
     /** One bit for each recent probe, which is set if the probe was lost. The lowest bit is the newest. */
     private int lostProbes;
-    /** The same for the recent ticks, and whether the tunnel's last heartbeat was missed at that time. */
-    private long missedTicks;
+    /** The tunnel's count at the previous tick. The initial value ignores findings that are older than the path. */
+    private int knownTunnelLosses = Integer.MAX_VALUE;
 
     private Duration tunnelLossyUntil = Duration.ZERO;
     private boolean lossy;
@@ -42,12 +40,12 @@ final class PartialLoss {
         lostProbes <<= 1;
     }
 
-    /** Updates the decision. Call this once per tick. */
-    void update(Duration now, boolean heartbeatMissed) {
-        missedTicks = (missedTicks << 1) | (heartbeatMissed ? 1 : 0);
-        if (Long.bitCount(missedTicks) >= MIN_MISSED_TICKS) {
+    /** Updates the decision, given how often the tunnel has been found to lose packets. */
+    void update(Duration now, int tunnelLosses) {
+        if (tunnelLosses > knownTunnelLosses) {
             tunnelLossyUntil = now.plus(TUNNEL_MEMORY);
         }
+        knownTunnelLosses = tunnelLosses;
         int lost = Integer.bitCount(lostProbes);
         lossy = now.compareTo(tunnelLossyUntil) >= 0 && (lossy ? lost > MAX_LOST_TO_RETURN : lost >= MIN_LOST);
     }

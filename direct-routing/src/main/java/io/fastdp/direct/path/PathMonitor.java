@@ -75,9 +75,9 @@ final class PathMonitor {
      * Gives the path up if too many probes are unanswered or lost, or if its proof is too old. Call this once per tick,
      * before {@link #isDue}.
      *
-     * @param heartbeatMissed whether the tunnel to the same peer has lost its last heartbeat
+     * @param tunnelLosses how often the tunnel to the same peer has been found to lose packets
      */
-    void expire(Duration now, boolean heartbeatMissed) {
+    void expire(Duration now, int tunnelLosses) {
         if (unanswered >= MAX_UNANSWERED) {
             // A path that has lost packets rests for the full interval, so that a flapping one does little harm.
             next = now.plus(isDirect() ? IDLE_INTERVAL : RETRY.delay(failures));
@@ -89,7 +89,7 @@ final class PathMonitor {
             next = now;
             forgetProbes();
         }
-        loss.update(now, heartbeatMissed);
+        loss.update(now, tunnelLosses);
     }
 
     private void forgetProbes() {

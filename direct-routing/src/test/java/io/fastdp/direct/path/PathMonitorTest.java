@@ -17,7 +17,7 @@ class PathMonitorTest {
     private List<Integer> run(int millis, boolean answered) {
         List<Integer> probes = new ArrayList<>();
         for (int at = 0; at < millis; at += (int) DirectPaths.TICK.toMillis()) {
-            monitor.expire(now, false);
+            monitor.expire(now, 0);
             if (monitor.isDue(now)) {
                 probes.add(at);
                 lastSequence = monitor.probe(now);
@@ -181,7 +181,7 @@ class PathMonitorTest {
 
         now = now.plus(PathMonitor.PROOF_LIFETIME);
         monitor.reply(waiting);
-        monitor.expire(now, false);
+        monitor.expire(now, 0);
 
         assertThat(monitor.whyNot()).contains(TunnelReason.PROBING);
         assertThat(run(1000, true)).containsExactly(0, 250, 500);

@@ -77,7 +77,7 @@ final class SimulatedSegment {
         private final Map<PathId, Duration> acceptsUntil = new HashMap<>();
         private Set<PathId> agreed = Set.of();
         private Set<PathId> diverted = Set.of();
-        private final Set<PeerName> missedHeartbeat = new HashSet<>();
+        private final Map<PeerName, Integer> tunnelLosses = new HashMap<>();
         private Segment segment;
         private DirectPaths paths;
         private long revision;
@@ -126,21 +126,25 @@ final class SimulatedSegment {
             return now.compareTo(sendsUntil.getOrDefault(path.ipv6(), Duration.ZERO)) < 0;
         }
 
-        /** A tunnel sends a heartbeat every 750 ms if it is in use or has lost one, and otherwise every 10 s. */
+        /** A tunnel sends a heartbeat every 750 ms if it is in use, and otherwise every 10 s. A miss starts a survey. */
         private void sendHeartbeat(Node peer) {
-            boolean fast =
-                    missedHeartbeat.contains(peer.name) || (busy && !diverted.contains(new PathId(peer.name, false)));
-            if (now.dividedBy(DirectPaths.TICK) % (fast ? 3 : 40) == 0) {
-                missedHeartbeat.remove(peer.name);
-                if (heartbeatLoss > 0 && random.nextDouble() < heartbeatLoss) {
-                    missedHeartbeat.add(peer.name);
-                }
+            boolean inUse = busy && !diverted.contains(new PathId(peer.name, false));
+            if (now.dividedBy(DirectPaths.TICK) % (inUse ? 3 : 40) == 0
+                    && lostHeartbeats(1) == 1
+                    && lostHeartbeats(32) >= 4) {
+                tunnelLosses.merge(peer.name, 1, Integer::sum);
             }
+        }
+
+        private long lostHeartbeats(int sent) {
+            return heartbeatLoss == 0
+                    ? 0
+                    : random.doubles(sent).filter(each -> each < heartbeatLoss).count();
         }
 
         private void tick() {
             nodes.forEach(this::sendHeartbeat);
-            paths.expire(now, missedHeartbeat);
+            paths.expire(now, tunnelLosses);
             Map<PeerName, Neighbour> neighbours = new HashMap<>();
             nodes.forEach(peer -> neighbours.put(peer.name, new Neighbour(connection, false, Optional.of(segment))));
             neighbours.remove(name);

@@ -176,7 +176,7 @@ public record HeartbeatState(
     }
 
     /** Whether the last heartbeat did not arrive. */
-    public boolean isMissed() {
+    boolean isMissed() {
         return answers.streak() < 0;
     }
 

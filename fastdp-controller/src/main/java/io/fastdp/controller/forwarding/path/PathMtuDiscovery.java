@@ -28,8 +28,11 @@ import java.util.Optional;
  * @param next when larger sizes are tried again, if the route allows more than {@code verified}
  * @param outstanding the number of requested reports that have not arrived yet
  * @param survey the current survey
+ * @param lossySurveys how many surveys after a missed heartbeat have shown that the path loses a part of its packets. A
+ *     single miss does not show that, because the request for a report may overtake the heartbeat
  */
-public record PathMtuDiscovery(int fits, int verified, Duration next, int outstanding, Survey survey) {
+public record PathMtuDiscovery(
+        int fits, int verified, Duration next, int outstanding, Survey survey, int lossySurveys) {
     /** The purpose of a survey. */
     enum Purpose {
         /** Finds a smaller size that passes. */
@@ -90,7 +93,7 @@ public record PathMtuDiscovery(int fits, int verified, Duration next, int outsta
     public static final int WEAVE_NET_SIZE = 0;
 
     /** The kernel has not been asked yet. */
-    static final PathMtuDiscovery UNKNOWN = new PathMtuDiscovery(0, 0, Duration.ZERO, 0, Survey.NONE);
+    static final PathMtuDiscovery UNKNOWN = new PathMtuDiscovery(0, 0, Duration.ZERO, 0, Survey.NONE, 0);
 
     /** Time until a larger size is tried after a smaller one was chosen, as frames may have been lost by chance. */
     static final Duration SOON = Duration.ofSeconds(3);
@@ -113,8 +116,11 @@ public record PathMtuDiscovery(int fits, int verified, Duration next, int outsta
      */
     private static final int EXTRA_PROBES = 10;
 
+    /** A survey is lossy if it loses one in so many heartbeats, but not all. */
+    private static final int LOSSY_ONE_IN = 8;
+
     private PathMtuDiscovery with(Survey nextSurvey, int nextOutstanding) {
-        return new PathMtuDiscovery(fits, verified, next, nextOutstanding, nextSurvey);
+        return new PathMtuDiscovery(fits, verified, next, nextOutstanding, nextSurvey, lossySurveys);
     }
 
     /** The kernel reports the size that fits. A larger one than before is assumed to pass until heartbeats are lost. */
@@ -124,7 +130,12 @@ public record PathMtuDiscovery(int fits, int verified, Duration next, int outsta
         }
         boolean keeps = verified < fits || routeMtu < verified;
         return new PathMtuDiscovery(
-                routeMtu, keeps ? Math.min(verified, routeMtu) : routeMtu, Duration.ZERO, outstanding, Survey.NONE);
+                routeMtu,
+                keeps ? Math.min(verified, routeMtu) : routeMtu,
+                Duration.ZERO,
+                outstanding,
+                Survey.NONE,
+                lossySurveys);
     }
 
     /**
@@ -189,15 +200,19 @@ public record PathMtuDiscovery(int fits, int verified, Duration next, int outsta
         // If none passes, the size is not the cause.
         int largest = passed == 0 ? verified : probeSizes.get(passed - 1);
         boolean larger = after.isFor(Purpose.LARGER);
+        int sent = probeSizes.size() * PROBES_PER_SIZE + EXTRA_PROBES;
+        boolean lossy = !larger && after.heard() > 0 && (sent - after.heard()) * LOSSY_ONE_IN >= sent;
+        int lossyNow = lossySurveys + (lossy ? 1 : 0);
         if (!larger && largest < verified && !after.isConfirmed()) {
-            return with(after.toConfirm(), left);
+            return new PathMtuDiscovery(fits, verified, next, left, after.toConfirm(), lossyNow);
         }
         return new PathMtuDiscovery(
                 fits,
                 larger ? Math.max(verified, largest) : largest,
                 now.plus(larger ? SELDOM : SOON),
                 left,
-                Survey.NONE);
+                Survey.NONE,
+                lossyNow);
     }
 
     /** Whether heartbeats of the current survey have been received. */
