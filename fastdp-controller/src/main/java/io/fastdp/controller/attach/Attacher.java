@@ -33,6 +33,7 @@ import java.util.function.Supplier;
  */
 public final class Attacher {
     private final RouteNetlink route;
+    private final AttachmentSearch search;
     private final String bridge;
     private final PortAttacher plug;
     private final Supplier<List<IpPrefix>> services;
@@ -46,6 +47,7 @@ public final class Attacher {
     public Attacher(RouteNetlink route, String bridge, PortAttacher plug, Supplier<List<IpPrefix>> services) {
         this.services = services;
         this.route = route;
+        this.search = new AttachmentSearch(route);
         this.bridge = bridge;
         this.plug = plug;
     }
@@ -102,7 +104,7 @@ public final class Attacher {
         }
         Optional<MacAddress> present = inside(namespace, wanted.interfaceName(), (inside, inner) -> inner.mac());
         if (present.isEmpty()) {
-            RequestedMacValidator.requireFree(mac.get(), wanted, master, new AttachmentSearch(route).of(master));
+            RequestedMacValidator.requireFree(mac.get(), wanted, master, search.of(master));
         } else if (!present.equals(mac)) {
             throw new BridgeException("interface \"" + wanted.interfaceName() + "\" exists already with MAC address "
                     + present.get() + ", not " + mac.get() + ": remove it first");
@@ -344,7 +346,7 @@ public final class Attacher {
     List<String> removeInterfaces(String identifier) throws BridgeException {
         return withErrorContext("remove the interfaces of " + identifier, () -> {
             List<String> gone = new ArrayList<>();
-            for (Link port : new AttachmentSearch(route).ports(bridge())) {
+            for (Link port : search.ports(bridge())) {
                 if (Attachment.isOf(port, identifier) && route.links().delete(port.index())) {
                     gone.add(port.name());
                 }
@@ -430,7 +432,7 @@ public final class Attacher {
 
     /** All attached interfaces. They are read from the kernel, so the list is complete after a restart. */
     public List<Attachment> list() throws BridgeException {
-        return withErrorContext("list what is attached to " + bridge, () -> new AttachmentSearch(route).of(bridge()));
+        return withErrorContext("list what is attached to " + bridge, () -> search.of(bridge()));
     }
 
     /** The bridge's own addresses. */

@@ -1,11 +1,13 @@
 package io.fastdp.controller.attach;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -27,14 +29,16 @@ import java.util.stream.Collectors;
 /**
  * Finds the network namespace and the container-side interface of each veth on the bridge. The kernel reports only a
  * numeric id (nsid) for the namespace of a veth's other end. So this class compares that id with the id of every
- * candidate: the namespaces that {@code ip netns} or Docker has mounted, and those of all processes. Confined to one
- * thread.
+ * candidate: the namespaces that {@code ip netns} or Docker has mounted, and those of all processes. Thread-safe.
  */
 public final class AttachmentSearch {
     private static final List<Path> MOUNTS = List.of(Path.of("/run/netns"), Path.of("/run/docker/netns"));
     private static final Path PROC = Path.of("/proc");
 
     private final RouteNetlink route;
+
+    /** The MACs that the previous search read from the bridge. Each reading makes the kernel walk the whole FDB. */
+    private volatile Map<LinkIndex, MacAddress> hiddenMacs = Map.of();
 
     public AttachmentSearch(RouteNetlink route) {
         this.route = route;
@@ -62,13 +66,14 @@ public final class AttachmentSearch {
 
     /** The host ends of containers' interfaces on a bridge. */
     public List<Link> ports(Link bridge) throws NetlinkException {
-        return route.links().portsOf(bridge.index()).stream()
+        // A list of all ports would include a VXLAN device for each peer.
+        return route.links().ofKind("veth").stream()
+                .filter(port -> port.master().filter(bridge.index()::equals).isPresent())
                 .filter(port -> DeviceNames.isOurs(port)
                         && !port.name().equals(DeviceNames.ROUTER_PORT)
                         && !port.name().equals(DeviceNames.SLEEVE_PORT)
                         && !port.name().equals(DirectRoutingResources.PORT)
-                        && !DeviceNames.isJoin(port)
-                        && !DeviceNames.isTunnel(port))
+                        && !DeviceNames.isJoin(port))
                 .toList();
     }
 
@@ -77,22 +82,26 @@ public final class AttachmentSearch {
      * attached.
      */
     private List<Attachment> remembered(Link bridge, Collection<List<Link>> hidden) throws NetlinkException {
-        if (hidden.isEmpty()) {
-            return List.of();
-        }
         Map<LinkIndex, MacAddress> macs = new HashMap<>();
-        route.fdb().forEach(bridge.index(), entry -> {
-            if (entry.isStatic() && !entry.isLocal() && entry.vlan().isEmpty()) {
-                macs.put(entry.port(), entry.mac());
+        List<Attachment> found = new ArrayList<>();
+        for (Link port : Iterables.concat(hidden)) {
+            MacAddress known = hiddenMacs.get(port.index());
+            Optional<MacAddress> mac = known != null ? Optional.of(known) : pinnedMac(bridge, port);
+            if (mac.isPresent()) {
+                macs.put(port.index(), mac.get());
+                found.add(Attachment.remembered(port, mac.get()));
             }
-        });
-        return hidden.stream()
-                .flatMap(List::stream)
-                .flatMap(port ->
-                        Optional.ofNullable(macs.get(port.index()))
-                                .map(mac -> Attachment.remembered(port, mac))
-                                .stream())
-                .toList();
+        }
+        hiddenMacs = macs;
+        return found;
+    }
+
+    private Optional<MacAddress> pinnedMac(Link bridge, Link port) throws NetlinkException {
+        return route.fdb().ofPort(bridge.index(), port.index()).stream()
+                .filter(entry ->
+                        entry.isStatic() && !entry.isLocal() && entry.vlan().isEmpty())
+                .map(FdbEntry::mac)
+                .findFirst();
     }
 
     /**

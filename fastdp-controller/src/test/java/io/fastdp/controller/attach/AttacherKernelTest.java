@@ -449,13 +449,22 @@ class AttacherKernelTest {
                     .fdb()
                     .putAll(List.of(FdbEntry.stat(node.link("vethwepl1234567").index(), MAC)));
 
-            List<Attachment> found = node.namespace.call(() -> node.attacher().list());
+            Attacher attacher = node.attacher();
+            List<Attachment> found = node.namespace.call(attacher::list);
 
             assertThat(found).singleElement().satisfies(a -> {
                 assertThat(a.hostLink()).isEqualTo("vethwepl1234567");
                 assertThat(a.mac()).isEqualTo(MAC);
                 assertThat(a.addresses()).isEqualTo(Set.of(InetAddress.getByName("10.32.0.5")));
             });
+
+            node.route
+                    .fdb()
+                    .deleteAll(
+                            List.of(FdbEntry.stat(node.link("vethwepl1234567").index(), MAC)));
+            assertThat(node.namespace.call(attacher::list))
+                    .as("without reading the FDB again")
+                    .isEqualTo(found);
         }
     }
 

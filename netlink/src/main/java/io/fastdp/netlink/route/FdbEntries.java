@@ -45,6 +45,16 @@ public final class FdbEntries {
         });
     }
 
+    /** The entries of one port. From Linux 4.20 on, the kernel walks the table once, instead of once for each port. */
+    public List<FdbEntry> ofPort(LinkIndex bridge, LinkIndex port) throws NetlinkException {
+        return socket
+                .dump(query("list forwarding entries of port " + port), NeighbourCodec.listFdb(bridge, port))
+                .stream()
+                .filter(entry -> entry.port().equals(port)
+                        && entry.master().filter(bridge::equals).isPresent())
+                .toList();
+    }
+
     /** The entry of one address without a VLAN. From Linux 5.0 on this needs no dump of the table. */
     public Optional<FdbEntry> get(LinkIndex bridge, MacAddress mac) throws NetlinkException {
         String operation = "get forwarding entry " + mac + " of bridge " + bridge;

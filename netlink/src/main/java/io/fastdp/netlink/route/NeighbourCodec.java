@@ -44,7 +44,11 @@ final class NeighbourCodec {
     }
 
     static AttributeWriter listFdb(LinkIndex bridge) {
-        return header(AF_BRIDGE, LinkIndex.NONE, 0, 0).u32(NDA_MASTER, bridge.value());
+        return listFdb(bridge, LinkIndex.NONE);
+    }
+
+    static AttributeWriter listFdb(LinkIndex bridge, LinkIndex port) {
+        return header(AF_BRIDGE, port, 0, 0).u32(NDA_MASTER, bridge.value());
     }
 
     static AttributeWriter header(int family, LinkIndex link, int state, int flags) {

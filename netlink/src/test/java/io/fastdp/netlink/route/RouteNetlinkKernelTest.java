@@ -11,6 +11,7 @@ import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.testing.RecordingTransport;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -263,6 +264,30 @@ class RouteNetlinkKernelTest {
         assertThat(sockets)
                 .singleElement()
                 .satisfies(socket -> assertThat(socket.sent()).hasSize(4));
+    }
+
+    @Test
+    void theKernelListsOnlyTheForwardingEntriesOfOnePort() throws IOException {
+        LinkIndex bridge = bridge();
+        LinkIndex port = port("a", bridge);
+        LinkIndex other = port("b", bridge);
+        route.fdb().putAll(List.of(FdbEntry.stat(port, MAC)));
+        route.fdb()
+                .putAll(IntStream.range(1000, 2000)
+                        .mapToObj(i -> FdbEntry.stat(other, mac(i)))
+                        .toList());
+        List<RecordingTransport> sockets = new ArrayList<>();
+
+        try (RouteNetlink recorded = RouteNetlink.open(RecordingTransport.around(host.kernel(), sockets::add))) {
+            assertThat(recorded.fdb().ofPort(bridge, port))
+                    .extracting(FdbEntry::mac)
+                    .contains(MAC);
+        }
+
+        assertThat(sockets.get(0).received().stream()
+                        .mapToInt(ByteBuffer::remaining)
+                        .sum())
+                .isLessThan(4000);
     }
 
     @Test
