@@ -1,5 +1,7 @@
 package io.fastdp.agent.status;
 
+import com.google.common.base.Suppliers;
+import com.google.common.collect.ForwardingList;
 import com.google.common.collect.Lists;
 import io.fastdp.agent.status.DatapathStatus.MacStatus;
 import io.fastdp.agent.status.DatapathStatus.MacStatus.Origin;
@@ -15,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Builds the list of known MAC addresses for {@code fastdp report}, each with the peer at which it is located. Entries
- * are formatted lazily, since the other status pages do not read them. Pure.
+ * Builds the list of known MAC addresses for {@code fastdp report}, each with the peer at which it is located. The list
+ * is built and formatted lazily, since the other status pages do not read it. Pure.
  */
 final class MacStatusBuilder {
     private MacStatusBuilder() {}
@@ -28,6 +30,17 @@ final class MacStatusBuilder {
      * @param wallClock the same moment in wall-clock time
      */
     static List<MacStatus> of(ForwardingState state, Map<PeerName, String> nickNames, Duration now, Instant wallClock) {
+        Supplier<List<MacStatus>> listed = Suppliers.memoize(() -> list(state, nickNames, now, wallClock));
+        return new ForwardingList<>() {
+            @Override
+            protected List<MacStatus> delegate() {
+                return listed.get();
+            }
+        };
+    }
+
+    private static List<MacStatus> list(
+            ForwardingState state, Map<PeerName, String> nickNames, Duration now, Instant wallClock) {
         List<Supplier<MacStatus>> macs = new ArrayList<>();
         Function<PeerName, String> nickName = peer -> nickNames.getOrDefault(peer, "");
         PeerName self = state.self();

@@ -1,5 +1,6 @@
 package io.fastdp.controller.mtu;
 
+import com.google.common.collect.ComparisonChain;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.FallbackReason;
@@ -8,10 +9,12 @@ import io.fastdp.controller.forwarding.path.NeighbourConnection.Carrier;
 import io.fastdp.controller.forwarding.path.PathMtuDiscovery;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 /**
  * The MTU for container interfaces, with the reason for that value. Immutable.
@@ -46,12 +49,31 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
      * @return empty if no path to any peer is known
      */
     static Optional<PodMtu> of(ForwardingState state, Set<PeerName> weavePeers) {
-        return Stream.concat(
-                        state.links().connections().values().stream().flatMap(n -> bound(state, n).stream()),
-                        weavePeers.stream()
-                                .filter(peer -> !isWithoutFastdp(state, peer))
-                                .map(peer -> ofWeavePeer(peer.toString())))
-                .min(Comparator.comparingInt(PodMtu::mtu).thenComparing(PodMtu::why));
+        List<Limit> limits = new ArrayList<>();
+        for (NeighbourConnection neighbour : state.links().connections().values()) {
+            limit(state, neighbour).ifPresent(limits::add);
+        }
+        weavePeers.stream()
+                .filter(peer -> !isWithoutFastdp(state, peer))
+                .forEach(peer -> limits.add(ofWeavePeer(peer, peer.toString())));
+        return limits.stream().min(Comparator.naturalOrder()).map(Limit::explain);
+    }
+
+    /** What one peer allows. Paths are compared every second, so only the smallest limit has its reason formatted. */
+    private record Limit(int mtu, PeerName peer, boolean weaveNet, boolean blackHole, Supplier<String> why)
+            implements Comparable<Limit> {
+        @Override
+        public int compareTo(Limit other) {
+            return ComparisonChain.start()
+                    .compare(mtu, other.mtu)
+                    .compareTrueFirst(weaveNet, other.weaveNet)
+                    .compare(peer, other.peer)
+                    .result();
+        }
+
+        PodMtu explain() {
+            return new PodMtu(mtu, why.get(), blackHole);
+        }
     }
 
     /** The smallest MTU that peers in the mesh announce for their own paths; empty if none does. */
@@ -75,24 +97,26 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
                 .isPresent();
     }
 
-    private static Optional<PodMtu> bound(ForwardingState state, NeighbourConnection neighbour) {
-        if (runsWeaveNet(neighbour)
-                && !state.endpoints().announcing().contains(neighbour.peer().name())) {
-            return Optional.of(ofWeavePeer(neighbour.peer().toString()));
+    private static Optional<Limit> limit(ForwardingState state, NeighbourConnection neighbour) {
+        PeerName peer = neighbour.peer().name();
+        if (runsWeaveNet(neighbour) && !state.endpoints().announcing().contains(peer)) {
+            return Optional.of(ofWeavePeer(peer, neighbour.peer().toString()));
         }
         PathMtuDiscovery size = neighbour.size();
         if (neighbour.excluded().isEmpty() && neighbour.established() && size.verified() > 0) {
-            return Optional.of(new PodMtu(
+            return Optional.of(new Limit(
                     size.verified(),
-                    fast(neighbour.peer(), neighbour.encryption().isPresent(), size),
-                    size.verified() < size.fits()));
+                    peer,
+                    false,
+                    size.verified() < size.fits(),
+                    () -> fast(neighbour.peer(), neighbour.encryption().isPresent(), size)));
         }
         // Sleeve also carries larger frames, in fragments; that is acceptable for a while, so only a permanent limit
         // counts.
         boolean onlySleeve = neighbour.excluded().isPresent() && neighbour.carrier() == Carrier.SLEEVE;
         int mtu = neighbour.sleeve().mtu();
         return onlySleeve && mtu > 0 && mtu < UNKNOWN
-                ? Optional.of(new PodMtu(mtu, "path to " + neighbour.peer() + " over sleeve"))
+                ? Optional.of(new Limit(mtu, peer, false, false, () -> "path to " + neighbour.peer() + " over sleeve"))
                 : Optional.empty();
     }
 
@@ -101,8 +125,8 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
         return size.verified() < size.fits() ? path + "; black hole, route MTU is " + size.fits() : path;
     }
 
-    private static PodMtu ofWeavePeer(String peer) {
-        return new PodMtu(WEAVE_NET, peer + " runs Weave Net, whose containers use this MTU");
+    private static Limit ofWeavePeer(PeerName peer, String label) {
+        return new Limit(WEAVE_NET, peer, true, false, () -> label + " runs Weave Net, whose containers use this MTU");
     }
 
     /** Weave Net acknowledges heartbeats, but does not report how many it has received. */

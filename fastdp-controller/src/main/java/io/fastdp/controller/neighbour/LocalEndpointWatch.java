@@ -56,7 +56,7 @@ public final class LocalEndpointWatch implements Closeable {
     private final BridgeNotifications notifications;
     private final Thread reader;
 
-    /** The size of the bridge's forwarding table when it was last read. */
+    /** The size of the bridge's forwarding table when it was last read, adjusted by the remote endpoints since then. */
     private int entries;
 
     private LocalEndpointWatch(
@@ -208,6 +208,9 @@ public final class LocalEndpointWatch implements Closeable {
         @Override
         public void onFdbChanged(RouteEvent.FdbChanged event) {
             notifications.onEntry(event.entry(), event.present());
+            if (event.entry().isStatic() && view.leadsToPeers(event.entry().port())) {
+                entries = Math.max(0, entries + (event.present() ? 1 : -1));
+            }
             view.onEntry(event.entry(), event.present()).ifPresent(listener::post);
         }
 
