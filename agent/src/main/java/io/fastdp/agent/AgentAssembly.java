@@ -113,7 +113,7 @@ final class AgentAssembly {
     private final ReadWriteLock containers = new ReentrantReadWriteLock();
 
     private final ServiceRangeReconciler services = new ServiceRangeReconciler(containers.writeLock(), problems);
-    private final Supplier<Duration> clock;
+    private final AlignedClock clock = AlignedClock.start();
 
     AgentAssembly(LaunchConfig config, NetlinkKernel kernel, Closer parts, Consumer<AgentLifecycle.Outcome> onEnd) {
         this.config = config;
@@ -122,8 +122,6 @@ final class AgentAssembly {
         this.parts = parts;
         this.onEnd = onEnd;
         this.self = PeerName.parse(config.identity().name().orElseThrow());
-        long start = System.nanoTime();
-        this.clock = () -> Duration.ofNanos(System.nanoTime() - start);
     }
 
     RunningAgent assemble(HttpApi api) throws IOException, BridgeException {

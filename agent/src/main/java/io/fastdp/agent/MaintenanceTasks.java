@@ -21,7 +21,6 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * Starts the work that keeps a running agent's node in order: the periodic repairs and scans on the kernel programmer's
@@ -35,7 +34,7 @@ record MaintenanceTasks(
         Closer parts,
         EventQueue queue,
         ServiceRangeReconciler services,
-        Supplier<Duration> clock) {
+        AlignedClock clock) {
     private static final Duration LIST_INTERVAL = Duration.ofSeconds(10);
     private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(1);
 
@@ -62,6 +61,7 @@ record MaintenanceTasks(
                 LIST_INTERVAL,
                 "former prefixes",
                 () -> host.gateway().expire(host.attacher(), loop.state().endpoints()));
+        programmer.every(AlignedClock.INTERVAL, "clock", clock::align);
         programmer.every(BacklogLogger.INTERVAL, "event backlog", new BacklogLogger(queue, loop::hang));
         programmer.every(PRUNE_INTERVAL, "stale announcements", () -> {
             RoutingTable now = loop.state().routingTable();

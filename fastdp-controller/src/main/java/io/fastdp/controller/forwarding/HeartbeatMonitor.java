@@ -60,13 +60,9 @@ final class HeartbeatMonitor {
 
     /** The connection that a heartbeat is valid for, if the data path does not tell which peer sent it. */
     static Optional<NeighbourConnection> sender(ForwardingState state, byte[] frame) {
-        long uid = HeartbeatFrame.connectionUid(frame);
-        for (NeighbourConnection each : state.links().connections().values()) {
-            if (each.connectionUid() == uid) {
-                return sender(state, each.link().peer(), frame);
-            }
-        }
-        return Optional.empty();
+        return state.links()
+                .withUid(HeartbeatFrame.connectionUid(frame))
+                .flatMap(named -> sender(state, named.link().peer(), frame));
     }
 
     /** Accepts a valid heartbeat; the first one is acknowledged. */

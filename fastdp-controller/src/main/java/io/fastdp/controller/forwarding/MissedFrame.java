@@ -79,7 +79,7 @@ public final class MissedFrame {
     }
 
     /** Both addresses zero: the mark of a heartbeat. */
-    boolean isHeartbeat() {
+    public boolean isHeartbeat() {
         return destination().isZero() && source().isZero();
     }
 

@@ -22,6 +22,11 @@ public final class AgentLoop implements AutoCloseable {
     private static final Duration MAX_WAIT = Duration.ofHours(1);
     private static final Duration MAX_TURN = Duration.ofMinutes(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    /** With more connections than these, a heartbeat waits for those of other peers, which are due at the same time. */
+    private static final int FEW_CONNECTIONS = 50;
+
+    private static final Duration HEARTBEAT_BATCHING = Duration.ofMillis(10);
     private static final Logger LOG = LoggerFactory.getLogger(AgentLoop.class);
 
     private final EventQueue queue;
@@ -61,7 +66,7 @@ public final class AgentLoop implements AutoCloseable {
         guarded("the initial state", () -> output.forward(state));
         try {
             while (true) {
-                List<AgentEvent> batch = queue.take(untilNextWake());
+                List<AgentEvent> batch = queue.take(untilNextWake(), batching());
                 turnBegan = Optional.of(clock.get());
                 turn(batch);
                 turnBegan = Optional.empty();
@@ -69,6 +74,10 @@ public final class AgentLoop implements AutoCloseable {
         } catch (InterruptedException e) {
             LOG.debug("The agent loop ends");
         }
+    }
+
+    private Duration batching() {
+        return state.links().connections().size() > FEW_CONNECTIONS ? HEARTBEAT_BATCHING : Duration.ZERO;
     }
 
     private Duration untilNextWake() {

@@ -27,6 +27,8 @@ import java.util.concurrent.locks.ReentrantLock;
  *   <li>Of the mesh topology and of the peers' address announcements, only the newest version is kept.
  *   <li>Consecutive {@code LocalSeen} events, which report local MAC addresses, are merged, since an event with one
  *       address costs as much to handle as one with thousands.
+ *   <li>Heartbeats, and the messages that count them, can wait briefly for others, so that one turn of the loop handles
+ *       many. Requests for a count come last, so that it includes the heartbeats that arrived with the request.
  * </ul>
  */
 public final class EventQueue implements EventSink {
@@ -43,6 +45,7 @@ public final class EventQueue implements EventSink {
     private final Queue<AgentEvent> control = new ArrayDeque<>();
     private final Multiset<Long> peerMessages = HashMultiset.create();
     private final Queue<AgentEvent> misses = new ArrayDeque<>();
+    private final Queue<AgentEvent> countRequests = new ArrayDeque<>();
 
     /** Ordered by generation, since two threads may post their changes in the wrong order. */
     private final LatestValue<MeshView> view = new LatestValue<>(MeshView::generation);
@@ -51,15 +54,31 @@ public final class EventQueue implements EventSink {
     private long droppedFrames;
     private boolean closed;
 
+    /** Whether an event waits that must not be delayed. */
+    private boolean urgent;
+
     @Override
     public void post(AgentEvent event) {
         lock.lock();
         try {
+            boolean first = isEmpty();
             enqueue(event);
-            posted.signal();
+            urgent |= !isRoutine(event);
+            if (first || urgent) {
+                posted.signal();
+            }
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Whether working paths cause this event all the time. */
+    private static boolean isRoutine(AgentEvent event) {
+        return event instanceof AgentEvent.HeartbeatArrived
+                || event instanceof AgentEvent.HeartbeatCountRequested
+                || (event instanceof AgentEvent.HeartbeatCountReported report && report.count() > 0)
+                || (event instanceof AgentEvent.FrameMissed missed
+                        && missed.frame().isHeartbeat());
     }
 
     private void enqueue(AgentEvent event) {
@@ -77,7 +96,7 @@ public final class EventQueue implements EventSink {
             claims.put(changed.claims());
         } else if (!(event instanceof AgentEvent.PeerMessage message)
                 || peerMessages.add(message.connection(), 1) < MAX_PEER_MESSAGES) {
-            control.add(event);
+            (event instanceof AgentEvent.HeartbeatCountRequested ? countRequests : control).add(event);
         }
     }
 
@@ -85,14 +104,19 @@ public final class EventQueue implements EventSink {
      * Waits for events.
      *
      * @param timeout longest wait
+     * @param batching how long to wait for further events while all are heartbeats or their counts
      * @return all waiting events in the order to handle them; empty after the timeout
      * @throws InterruptedException the queue was closed, or the thread interrupted
      */
-    List<AgentEvent> take(Duration timeout) throws InterruptedException {
+    List<AgentEvent> take(Duration timeout, Duration batching) throws InterruptedException {
         lock.lock();
         try {
             long left = timeout.toNanos();
             while (!closed && isEmpty() && left > 0) {
+                left = posted.awaitNanos(left);
+            }
+            left = Math.min(left, batching.toNanos());
+            while (!closed && !urgent && left > 0) {
                 left = posted.awaitNanos(left);
             }
             if (closed) {
@@ -105,7 +129,7 @@ public final class EventQueue implements EventSink {
     }
 
     private boolean isEmpty() {
-        return control.isEmpty() && misses.isEmpty() && view.isEmpty() && claims.isEmpty();
+        return control.isEmpty() && misses.isEmpty() && countRequests.isEmpty() && view.isEmpty() && claims.isEmpty();
     }
 
     private List<AgentEvent> takeAll() {
@@ -114,6 +138,9 @@ public final class EventQueue implements EventSink {
         claims.take().map(AgentEvent.EndpointsChanged::new).ifPresent(batch::add);
         batch.addAll(misses);
         misses.clear();
+        batch.addAll(countRequests);
+        countRequests.clear();
+        urgent = false;
         return batch;
     }
 
@@ -148,7 +175,7 @@ public final class EventQueue implements EventSink {
     int length() {
         lock.lock();
         try {
-            return control.size() + misses.size();
+            return control.size() + misses.size() + countRequests.size();
         } finally {
             lock.unlock();
         }

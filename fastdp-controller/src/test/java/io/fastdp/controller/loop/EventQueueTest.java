@@ -8,14 +8,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.controller.forwarding.AgentEvent;
+import io.fastdp.controller.forwarding.MissedFrame;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.Octets;
+import io.fastdp.odp.FlowKey;
+import io.fastdp.odp.FlowKeys;
+import io.fastdp.odp.VportNumber;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class EventQueueTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration FOREVER = Duration.ofDays(1);
+    private static final AgentEvent HEARTBEAT = new AgentEvent.HeartbeatArrived(Octets.EMPTY);
+    private static final AgentEvent REQUEST = new AgentEvent.HeartbeatCountRequested(1);
 
     private final EventQueue queue = new EventQueue();
 
@@ -29,9 +43,9 @@ class EventQueueTest {
         queue.post(new AgentEvent.Tick());
         queue.post(miss(2));
 
-        assertThat(queue.take(PATIENCE))
+        assertThat(queue.take(PATIENCE, Duration.ZERO))
                 .containsExactly(local(1), new AgentEvent.Tick(), view, claims(1), miss(1), miss(2));
-        assertThat(queue.take(Duration.ZERO)).isEmpty();
+        assertThat(queue.take(Duration.ZERO, Duration.ZERO)).isEmpty();
     }
 
     @Test
@@ -42,7 +56,8 @@ class EventQueueTest {
             queue.post(relayed);
         }
 
-        assertThat(queue.take(PATIENCE).size() + queue.droppedFrames()).isEqualTo(3000);
+        assertThat(queue.take(PATIENCE, Duration.ZERO).size() + queue.droppedFrames())
+                .isEqualTo(3000);
         assertThat(queue.droppedFrames()).isPositive();
     }
 
@@ -53,7 +68,7 @@ class EventQueueTest {
         queue.post(new AgentEvent.Tick());
         queue.post(local(3));
 
-        assertThat(queue.take(PATIENCE)).hasSize(3).last().isEqualTo(local(3));
+        assertThat(queue.take(PATIENCE, Duration.ZERO)).hasSize(3).last().isEqualTo(local(3));
     }
 
     @Test
@@ -65,7 +80,7 @@ class EventQueueTest {
         queue.post(claims(3));
         queue.post(claims(2));
 
-        assertThat(queue.take(PATIENCE))
+        assertThat(queue.take(PATIENCE, Duration.ZERO))
                 .hasSize(2)
                 .contains(claims(3))
                 .anySatisfy(event -> assertThat(event)
@@ -79,12 +94,12 @@ class EventQueueTest {
     void viewsOlderThanTheOneTakenAreIgnored() throws InterruptedException {
         queue.post(mesh(3));
         queue.post(claims(3));
-        queue.take(PATIENCE);
+        queue.take(PATIENCE, Duration.ZERO);
 
         queue.post(mesh(2));
         queue.post(claims(2));
 
-        assertThat(queue.take(Duration.ZERO)).isEmpty();
+        assertThat(queue.take(Duration.ZERO, Duration.ZERO)).isEmpty();
     }
 
     @Test
@@ -94,10 +109,10 @@ class EventQueueTest {
             queue.post(new AgentEvent.Tick());
         }
 
-        assertThat(queue.take(PATIENCE)).hasSize(5000 + 2048);
+        assertThat(queue.take(PATIENCE, Duration.ZERO)).hasSize(5000 + 2048);
         assertThat(queue.droppedFrames()).isEqualTo(5000 - 2048);
         queue.post(miss(1));
-        assertThat(queue.take(PATIENCE)).containsExactly(miss(1));
+        assertThat(queue.take(PATIENCE, Duration.ZERO)).containsExactly(miss(1));
     }
 
     @Test
@@ -108,11 +123,59 @@ class EventQueueTest {
         queue.post(new AgentEvent.HeartbeatAcknowledged(2));
         queue.post(new AgentEvent.ConnectionConfirmed(1));
 
-        assertThat(queue.take(PATIENCE))
+        assertThat(queue.take(PATIENCE, Duration.ZERO))
                 .hasSize(256 + 2)
-                .endsWith(new AgentEvent.HeartbeatAcknowledged(2), new AgentEvent.ConnectionConfirmed(1));
+                .startsWith(new AgentEvent.HeartbeatAcknowledged(2), new AgentEvent.ConnectionConfirmed(1));
         queue.post(new AgentEvent.HeartbeatCountRequested(1));
-        assertThat(queue.take(PATIENCE)).hasSize(1);
+        assertThat(queue.take(PATIENCE, Duration.ZERO)).hasSize(1);
+    }
+
+    @Test
+    void aCountIncludesTheHeartbeatsThatWaitedWithItsRequest() throws InterruptedException {
+        queue.post(REQUEST);
+        queue.post(HEARTBEAT);
+
+        assertThat(queue.take(PATIENCE, Duration.ZERO)).containsExactly(HEARTBEAT, REQUEST);
+    }
+
+    static Stream<AgentEvent> urgentEvents() {
+        byte[] frame = new byte[14];
+        frame[0] = 2;
+        return Stream.of(
+                new AgentEvent.FrameMissed(MissedFrame.of(FlowKeys.of(new FlowKey.InPort(new VportNumber(9))), frame)
+                        .orElseThrow()),
+                new AgentEvent.HeartbeatAcknowledged(1),
+                new AgentEvent.HeartbeatCountReported(1, 0));
+    }
+
+    @ParameterizedTest
+    @MethodSource("urgentEvents")
+    void heartbeatsWaitForMoreUntilAnUrgentEventComes(AgentEvent urgent) throws Exception {
+        queue.post(local(1));
+        queue.take(PATIENCE, Duration.ZERO);
+        queue.post(HEARTBEAT);
+        queue.post(REQUEST);
+        queue.post(new AgentEvent.HeartbeatCountReported(1, 1));
+        FutureTask<List<AgentEvent>> taken = new FutureTask<>(() -> queue.take(FOREVER, FOREVER));
+        Thread loop = new Thread(taken);
+        loop.start();
+        while (loop.isAlive() && loop.getState() != Thread.State.TIMED_WAITING) {
+            Thread.sleep(1);
+        }
+
+        queue.post(urgent);
+
+        assertThat(taken.get(30, TimeUnit.SECONDS)).hasSize(4);
+    }
+
+    @Test
+    @Timeout(30)
+    void heartbeatsWaitNoLongerThanTheBatchingTimeOrTheTimeout() throws InterruptedException {
+        queue.post(HEARTBEAT);
+        assertThat(queue.take(FOREVER, Duration.ofMillis(1))).containsExactly(HEARTBEAT);
+
+        queue.post(REQUEST);
+        assertThat(queue.take(Duration.ofMillis(1), FOREVER)).containsExactly(REQUEST);
     }
 
     @Test
@@ -126,7 +189,7 @@ class EventQueueTest {
 
     private int takeSize() {
         try {
-            return queue.take(PATIENCE).size();
+            return queue.take(PATIENCE, Duration.ZERO).size();
         } catch (InterruptedException e) {
             return -1;
         }
@@ -140,6 +203,6 @@ class EventQueueTest {
         queue.post(local(1));
 
         assertThat(waiting.get(30, TimeUnit.SECONDS)).isEqualTo(-1);
-        assertThatThrownBy(() -> queue.take(PATIENCE)).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> queue.take(PATIENCE, Duration.ZERO)).isInstanceOf(InterruptedException.class);
     }
 }

@@ -20,7 +20,7 @@ public interface MeshScheduler {
     /** Monotonic time since the loop began; all intervals are measured with it. */
     Duration uptime();
 
-    /** Wall-clock time, only for people to read. */
+    /** Wall-clock time, for people to read and to align periodic messages with those of other peers. */
     Instant now();
 
     /** A scheduled task. */

@@ -304,7 +304,8 @@ public final class PeerConnection implements ByteStream.Listener {
             return;
         }
         if (now.compareTo(nextHeartbeat) >= 0) {
-            nextHeartbeat = now.plus(HEARTBEAT);
+            // On whole seconds of the wall clock, so that a peer receives the heartbeats of many others at once.
+            nextHeartbeat = now.plus(HEARTBEAT).minusNanos(scheduler.now().getNano());
             send(new ProtocolMessage.Heartbeat());
         }
         if (!ended) {

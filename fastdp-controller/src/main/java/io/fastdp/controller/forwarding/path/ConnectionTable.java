@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The forwarding state's table of connections to neighbouring peers. It maps the number that identifies a connection to
- * its {@link NeighbourConnection}, in insertion order, and is also indexed by peer and by address. Immutable.
+ * its {@link NeighbourConnection}, in insertion order, and is also indexed by UID, by peer and by address. Immutable.
  *
  * <p>Every heartbeat changes the state of one connection, so replacing an entry is cheap: it copies one block of entries
  * and reuses the index. The index is rebuilt only when a connection is added, removed or changes its address.
@@ -41,6 +41,7 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
     /** Positions in {@link #values}. */
     private record Index(
             Map<Long, Integer> byHandle,
+            Map<Long, Integer> byUid,
             ListMultimap<PeerName, Integer> byPeer,
             ListMultimap<InetAddress, Integer> byAddress) {}
 
@@ -87,11 +88,13 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
     private static ConnectionTable of(List<NeighbourConnection> connections) {
         Index index = new Index(
                 new HashMap<>(),
+                new HashMap<>(),
                 ArrayListMultimap.create(connections.size(), 1),
                 ArrayListMultimap.create(connections.size(), 1));
         for (int i = 0; i < connections.size(); i++) {
             NeighbourConnection each = connections.get(i);
             index.byHandle.put(each.connection(), i);
+            index.byUid.putIfAbsent(each.connectionUid(), i);
             index.byPeer.put(each.link().peer(), i);
             index.byAddress.put(each.link().remote(), i);
             if (!each.home().equals(each.link().remote())) {
@@ -125,6 +128,10 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
 
     List<NeighbourConnection> to(PeerName peer) {
         return at(index.byPeer.get(peer));
+    }
+
+    Optional<NeighbourConnection> withUid(long connectionUid) {
+        return Optional.ofNullable(index.byUid.get(connectionUid)).map(this::at);
     }
 
     /** Those whose other end has this address, or had it when they began. */

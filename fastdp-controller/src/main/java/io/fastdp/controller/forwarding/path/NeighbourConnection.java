@@ -301,7 +301,7 @@ public record NeighbourConnection(
         HeartbeatState beats = heartbeats.answer(good, now);
         PathMtuDiscovery known = size.heard(count, encapsulation(), now);
         boolean slowed = idle && beats.areVerified() && known.isSettled();
-        // Idle paths are due on whole seconds, so that one wake-up serves many of them.
+        // Idle paths are due on whole seconds, so that one wake-up serves many of them, at both ends.
         return with(slowed ? beats.due(now.plus(HeartbeatState.SLOW).truncatedTo(ChronoUnit.SECONDS)) : beats)
                 .with(known);
     }

@@ -197,6 +197,11 @@ public final class NeighbourPaths {
         return Optional.ofNullable(connections.get(handle));
     }
 
+    /** The connection whose heartbeats carry this UID. */
+    public Optional<NeighbourConnection> withUid(long connectionUid) {
+        return connections.withUid(connectionUid);
+    }
+
     /** The connection to a peer, one that carries frames first. */
     public Optional<NeighbourConnection> to(PeerName peer) {
         return first(peer, n -> n.carrier() != Carrier.NONE).or(() -> first(peer, n -> true));

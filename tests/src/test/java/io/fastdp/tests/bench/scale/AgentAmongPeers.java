@@ -85,10 +85,10 @@ record AgentAmongPeers(Variant variant, int nodes) {
                 record("CPU time until all pods are known", cpuSeconds(agent), "s");
                 Await.pause(SETTLING);
 
-                measureNewPods(agent, others, measureIdle(agent));
+                measureNewPods(agent, others, measureIdle(agent, others));
                 record("memory", agent.resourceUsage().residentMebibytes(), "MiB", 180);
                 record("threads", agent.resourceUsage().threads(), "");
-                measurePages(node);
+                measurePages(node, agent);
                 record("memory just after these requests", agent.resourceUsage().residentMebibytes(), "MiB");
                 record("live heap", agent.liveMebibytes(), "MiB");
 
@@ -138,12 +138,18 @@ record AgentAmongPeers(Variant variant, int nodes) {
     }
 
     /** Returns the share of one CPU that the idle agent uses. */
-    private double measureIdle(Agent agent) {
+    private double measureIdle(Agent agent, SimulatedPeers others) {
         int seconds = Environment.number("FASTDP_E2E_IDLE_SECONDS", 60);
+        others.emptyReports.takePercent();
+        others.alignedPackets.takePercent();
         double before = cpuSeconds(agent);
         Await.pause(Duration.ofSeconds(seconds));
         double share = (cpuSeconds(agent) - before) / seconds;
         record("CPU use when idle", share * 100, "%", 3);
+        record("heartbeats and probes sent on whole seconds", others.alignedPackets.takePercent(), "%");
+        if (variant.overlay.equals("fastdp")) {
+            record("heartbeats that were counted late", others.emptyReports.takePercent(), "%");
+        }
         return share;
     }
 
@@ -158,11 +164,13 @@ record AgentAmongPeers(Variant variant, int nodes) {
         record("CPU time per new pod on another node", (cpuSeconds(agent) - before - idle) * 1e3 / NEW_PODS, "ms");
     }
 
-    private void measurePages(Node node) {
+    private void measurePages(Node node, Agent agent) {
         for (String page : List.of("/status", "/metrics", "/status/page", "/status/peers")) {
             record("GET " + page, responseSeconds(node, page), "s");
         }
+        double before = cpuSeconds(agent);
         record("GET /report", responseSeconds(node, "/report"), "s", 2);
+        record("CPU time for GET /report", cpuSeconds(agent) - before, "s");
     }
 
     private static double responseSeconds(Node node, String page) {

@@ -34,6 +34,7 @@ import io.fastdp.sleeve.path.ControlMessage;
 import io.fastdp.sleeve.wire.PacketFormat;
 import io.fastdp.sleeve.wire.PacketReader;
 import io.fastdp.sleeve.wire.SpecialFrame;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.weave.WeaveFastdpOverlay;
 import io.fastdp.tests.scale.LargeMesh;
@@ -48,7 +49,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -63,6 +67,11 @@ final class SimulatedPeers implements AutoCloseable {
     private static final Duration APART = Duration.ofMillis(50);
 
     private static final Duration REDIAL = Duration.ofSeconds(10);
+
+    /** How far a peer's clock may be ahead of the agent's, or behind it. The default is a poor result for NTP. */
+    private static final Duration CLOCK_ERROR = Duration.ofMillis(Environment.number("FASTDP_E2E_CLOCK_ERROR_MS", 10));
+
+    private static final Duration ALIGNED = Duration.ofMillis(50);
 
     /** The tags of the fastdp overlay's control messages. */
     private static final int HEARTBEAT_ACK = 0;
@@ -83,7 +92,33 @@ final class SimulatedPeers implements AutoCloseable {
     private final MeshScheduler loop = transport.scheduler();
     private final DatagramSocket socket = new DatagramSocket();
     private final DatagramSocket vxlan = new DatagramSocket(MeshConfig.DEFAULT_PORT + 1);
+    private final RandomGenerator random = new SplittableRandom(1);
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
+
+    /** The agent's reports that counted no heartbeat. A real peer would probe the path after each of them. */
+    final Share emptyReports = new Share();
+
+    /** The agent's heartbeats and probes that came just after a whole second, when the simulated peers send theirs. */
+    final Share alignedPackets = new Share();
+
+    /** Counts how often something is true. Thread-safe. */
+    static final class Share {
+        private long all;
+        private long matching;
+
+        synchronized void add(boolean matches) {
+            all++;
+            matching += matches ? 1 : 0;
+        }
+
+        /** Returns the percentage since the previous call. */
+        synchronized double takePercent() {
+            double percent = 100.0 * matching / Math.max(1, all);
+            all = 0;
+            matching = 0;
+            return percent;
+        }
+    }
 
     /** To be called in the namespace that the peers are in. */
     SimulatedPeers(Node node, int size, int pods, Optional<Ipv6Range> ipv6) throws IOException {
@@ -125,12 +160,17 @@ final class SimulatedPeers implements AutoCloseable {
         loop.execute(() -> peer.announce(peer.pods + 1));
     }
 
+    private void receive(DatagramSocket from, DatagramPacket packet) throws IOException {
+        from.receive(packet);
+        alignedPackets.add(loop.now().getNano() < ALIGNED.toNanos());
+    }
+
     private void answerProbes() {
         DatagramPacket packet = new DatagramPacket(new byte[1 << 16], 1 << 16);
         PacketReader reader = new PacketReader();
         try {
             while (true) {
-                socket.receive(packet);
+                receive(socket, packet);
                 ByteBuffer octets = ByteBuffer.wrap(packet.getData());
                 reader.read(octets, PacketFormat.headerLength(false), packet.getLength());
                 while (reader.next()) {
@@ -151,11 +191,12 @@ final class SimulatedPeers implements AutoCloseable {
         ByteBuffer octets = ByteBuffer.wrap(packet.getData());
         try {
             while (true) {
-                vxlan.receive(packet);
+                receive(vxlan, packet);
                 int shortId = octets.getInt(Integer.BYTES) >>> (Byte.SIZE + SHORT_ID_BITS);
                 Peer peer = peers.get((long) avoidingAgent(shortId));
                 if (peer != null && octets.getLong(VXLAN_HEADER) == 0) {
-                    loop.execute(peer::acknowledge);
+                    long uid = octets.getLong(VXLAN_HEADER + ETHERNET_HEADER);
+                    loop.execute(() -> peer.acknowledge(uid));
                 }
             }
         } catch (IOException e) {
@@ -179,6 +220,7 @@ final class SimulatedPeers implements AutoCloseable {
         private final int number;
         private final PeerName name;
         private final EndpointGossip endpoints;
+        private final PeerClock clock;
         private int pods;
         private boolean heardByVxlan;
         private boolean acknowledged;
@@ -190,10 +232,15 @@ final class SimulatedPeers implements AutoCloseable {
 
         private PeerConnection connection;
 
+        /** Present from the introduction until the connection ends. */
+        private OptionalLong connectionUid = OptionalLong.empty();
+
         Peer(int number, int pods) {
             this.number = number;
             this.name = PeerName.of(number);
             this.pods = pods;
+            this.clock = new PeerClock(
+                    loop, Duration.ofNanos(random.nextLong(-CLOCK_ERROR.toNanos(), CLOCK_ERROR.toNanos() + 1)));
             this.endpoints = new EndpointGossip(name, EndpointClaims.NONE, InstantSource.system(), claims -> {});
         }
 
@@ -218,7 +265,7 @@ final class SimulatedPeers implements AutoCloseable {
                     Optional.empty(),
                     features,
                     MeshEnvironment.host().keys());
-            connection = new PeerConnection(stream, true, loop, settings, this);
+            connection = new PeerConnection(stream, true, clock, settings, this);
             connection.start();
         }
 
@@ -229,10 +276,11 @@ final class SimulatedPeers implements AutoCloseable {
                 fast = theirs.peer().shortId();
             }
 
-            long connectionUid = theirs.connectionId();
-            sleeve = new SimulatedSleeve(name, connectionUid, socket, agent, loop, this::tell);
+            long uid = theirs.connectionId();
+            connectionUid = OptionalLong.of(uid);
+            sleeve = new SimulatedSleeve(name, uid, socket, agent, clock, this::tell);
             sleeve.start(size - 1);
-            fast.ifPresent(to -> beat(connection, heartbeat(to, connectionUid)));
+            fast.ifPresent(to -> beat(connection, heartbeat(to, uid)));
 
             ChangeCodec.Entry whole = new ChangeCodec.Entry(DescriptionChange.of(description()), true);
             ChangeCodec.encode(List.of(whole))
@@ -251,22 +299,26 @@ final class SimulatedPeers implements AutoCloseable {
                 throw new UncheckedIOException(e);
             }
             tellFastdp(HEARTBEAT_SENT);
-            loop.schedule(acknowledged ? HeartbeatState.SLOW : HeartbeatState.FAST, () -> beat(of, heartbeat));
+            Duration idle = HeartbeatState.SLOW.minusNanos(clock.uptime().getNano());
+            loop.schedule(acknowledged ? idle : HeartbeatState.FAST, () -> beat(of, heartbeat));
         }
 
-        private byte[] heartbeat(ShortId to, long connectionUid) {
+        private byte[] heartbeat(ShortId to, long uid) {
             int length = WeaveFastdpOverlay.MTU + ETHERNET_HEADER;
             return ByteBuffer.allocate(VXLAN_HEADER + length)
                     .putInt(HAS_VNI)
                     .putInt((avoidingAgent(number) | to.value() << SHORT_ID_BITS) << Byte.SIZE)
                     .position(VXLAN_HEADER + ETHERNET_HEADER)
-                    .putLong(connectionUid)
+                    .putLong(uid)
                     .putShort((short) length)
                     .array();
         }
 
-        /** A heartbeat has arrived over VXLAN. */
-        void acknowledge() {
+        /** A heartbeat has arrived over VXLAN. A late one must not use up the next connection's acknowledgement. */
+        void acknowledge(long uid) {
+            if (!connectionUid.equals(OptionalLong.of(uid))) {
+                return;
+            }
             unreported = Math.min(unreported + 1, 0xff);
             if (!heardByVxlan) {
                 heardByVxlan = true;
@@ -327,6 +379,8 @@ final class SimulatedPeers implements AutoCloseable {
                 ControlMessage.parse(control.tag(), control.body().toArray()).ifPresent(sleeve::receive);
             } else if (control.tag() == HEARTBEAT_ACK) {
                 acknowledged = true;
+            } else if (control.tag() == HEARTBEATS_HEARD) {
+                emptyReports.add(control.body().toArray()[0] == 0);
             } else if (control.tag() == HEARTBEAT_SENT) {
                 // The request may have overtaken its heartbeat, which another thread reads.
                 loop.schedule(unreported > 0 ? Duration.ZERO : APART, this::report);
@@ -343,6 +397,7 @@ final class SimulatedPeers implements AutoCloseable {
 
         @Override
         public void onEnd(PeerConnection ended, CloseReason reason, String text) {
+            connectionUid = OptionalLong.empty();
             if (sleeve != null) {
                 sleeve.stop();
             }

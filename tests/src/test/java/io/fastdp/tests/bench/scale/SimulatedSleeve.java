@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A simulated peer's end of its sleeve path to the real agent. It runs the agent's own {@link SleevePath} on a clock of
- * its own, and so sends the heartbeats and MTU probes of a real peer. Confined to the peers' event loop.
+ * A simulated peer's end of its sleeve path to the real agent. It runs the agent's own {@link SleevePath} on the
+ * peer's clock, and so sends the heartbeats and MTU probes of a real peer. Confined to the peers' event loop.
  */
 final class SimulatedSleeve implements PathEffect.Handler {
     private static final int UNDERLAY_MTU = 1500;
@@ -32,7 +32,6 @@ final class SimulatedSleeve implements PathEffect.Handler {
     private final MeshScheduler loop;
     private final Consumer<ControlMessage> controls;
     private final SleevePath path;
-    private final long start = System.nanoTime();
     private Duration nextTick = SleevePath.NEVER;
 
     SimulatedSleeve(
@@ -69,7 +68,7 @@ final class SimulatedSleeve implements PathEffect.Handler {
     }
 
     private Duration now() {
-        return Duration.ofNanos(System.nanoTime() - start);
+        return loop.uptime();
     }
 
     private void run(List<PathEffect> effects) {
