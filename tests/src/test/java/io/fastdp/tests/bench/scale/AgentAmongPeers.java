@@ -88,11 +88,12 @@ record AgentAmongPeers(Variant variant, int nodes) {
                 measureNewPods(agent, others, measureIdle(agent, others));
                 record("memory", agent.resourceUsage().residentMebibytes(), "MiB", 180);
                 record("threads", agent.resourceUsage().threads(), "");
+                assertAllEstablished(agent, "before the requests");
                 measurePages(node, agent);
                 record("memory just after these requests", agent.resourceUsage().residentMebibytes(), "MiB");
                 record("live heap", agent.liveMebibytes(), "MiB");
 
-                assertThat(established(agent)).isEqualTo(nodes - 1);
+                assertAllEstablished(agent, "after the requests");
                 assertThat(neighbours(node)).isEqualTo((nodes - 1) * PODS + NEW_PODS);
             }
         }
@@ -127,6 +128,12 @@ record AgentAmongPeers(Variant variant, int nodes) {
                 .lines()
                 .filter(line -> line.matches(".*established +" + variant.overlay + ".*"))
                 .count();
+    }
+
+    private void assertAllEstablished(Agent agent, String when) {
+        assertThat(established(agent))
+                .as(() -> "connections " + when + ":\n" + agent.connections() + "\n" + agent.log())
+                .isEqualTo(nodes - 1);
     }
 
     private static long neighbours(Node node) {
