@@ -57,7 +57,7 @@ record ApiResponse(int status, String contentType, String body, Optional<Rest> r
     }
 
     private static Part part(Iterator<String> pieces, int length) {
-        StringBuilder text = new StringBuilder();
+        StringBuilder text = new StringBuilder(PART + PART / 8);
         while (pieces.hasNext() && text.length() < length) {
             text.append(pieces.next());
         }

@@ -2,6 +2,7 @@ package io.fastdp.base.json;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -10,12 +11,14 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes a value exactly as Go's {@code encoding/json} does, one member per chunk. A member is read only when its
- * chunk is requested. The report of 500 nodes has two million members, so the common case copies whole strings. Not
+ * Serializes a value exactly as Go's {@code encoding/json} does, in chunks of about 16 kB. A member is read only when
+ * its chunk is requested. The report of 500 nodes has two million members, so the common case copies whole strings. Not
  * thread-safe.
  */
 final class GoJsonChunks implements Iterator<String> {
     private static final String INDENT = "    ";
+    private static final int CHUNK_LENGTH = 16 << 10;
+    private static final int MAX_NAMES = 256;
     private static final int LINE_SEPARATOR = 0x2028;
     private static final int PARAGRAPH_SEPARATOR = 0x2029;
 
@@ -39,6 +42,9 @@ final class GoJsonChunks implements Iterator<String> {
     private final boolean indented;
     private final StringBuilder chunk = new StringBuilder();
 
+    /** The quoted names of members, each with its colon. Most objects of a long list have the same names. */
+    private final Map<String, String> names = new HashMap<>();
+
     /** Innermost first. */
     private final Deque<Container> open = new ArrayDeque<>();
 
@@ -57,7 +63,7 @@ final class GoJsonChunks implements Iterator<String> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        if (!open.isEmpty()) {
+        while (!open.isEmpty() && chunk.length() < CHUNK_LENGTH) {
             step(open.getFirst());
         }
         String text = chunk.toString();
@@ -79,11 +85,24 @@ final class GoJsonChunks implements Iterator<String> {
         chunk.append(container.newLine);
         Object member = container.members.next();
         if (container.isObject && member instanceof Map.Entry<?, ?> entry) {
-            quote(String.valueOf(entry.getKey()));
-            chunk.append(indented ? ": " : ":");
+            name(String.valueOf(entry.getKey()));
             member = entry.getValue();
         }
         begin(member);
+    }
+
+    private void name(String name) {
+        String known = names.get(name);
+        if (known != null) {
+            chunk.append(known);
+            return;
+        }
+        int start = chunk.length();
+        quote(name);
+        chunk.append(indented ? ": " : ":");
+        if (names.size() < MAX_NAMES) {
+            names.put(name, chunk.substring(start));
+        }
     }
 
     private String newLine() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +56,10 @@ class JsonWriterTest {
     @Test
     void chunksReadAListOnlyAsFarAsRequested() {
         List<Integer> read = new ArrayList<>();
-        Iterator<String> chunks = JsonWriter.goIndentedChunks(Lists.transform(List.of(1, 2, 3), read::add));
+        Iterator<String> chunks =
+                JsonWriter.goIndentedChunks(Lists.transform(Collections.nCopies(100_000, 1), read::add));
 
-        assertThat(chunks.next()).isEqualTo("[\n    true");
-        assertThat(read).containsExactly(1);
+        assertThat(chunks.next()).startsWith("[\n    true,");
+        assertThat(read).hasSizeLessThan(2000);
     }
 }
