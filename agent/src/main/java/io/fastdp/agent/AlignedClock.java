@@ -2,6 +2,7 @@ package io.fastdp.agent;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.temporal.ChronoField;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -45,7 +46,7 @@ final class AlignedClock implements Supplier<Duration> {
      */
     synchronized void align() {
         long before = nanoTime.getAsLong();
-        int wallNanos = wallClock.instant().getNano();
+        int wallNanos = wallClock.instant().get(ChronoField.NANO_OF_SECOND);
         long after = nanoTime.getAsLong();
         long behind = Math.floorMod(wallNanos - (after - origin), SECOND_NANOS);
         // A thread that was preempted between the readings cannot compare them.

@@ -11,6 +11,7 @@ import io.fastdp.mesh.wire.ProtocolMessage;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.temporal.ChronoField;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -305,7 +306,7 @@ public final class PeerConnection implements ByteStream.Listener {
         }
         if (now.compareTo(nextHeartbeat) >= 0) {
             // On whole seconds of the wall clock, so that a peer receives the heartbeats of many others at once.
-            nextHeartbeat = now.plus(HEARTBEAT).minusNanos(scheduler.now().getNano());
+            nextHeartbeat = now.plus(HEARTBEAT).minusNanos(scheduler.now().get(ChronoField.NANO_OF_SECOND));
             send(new ProtocolMessage.Heartbeat());
         }
         if (!ended) {

@@ -46,6 +46,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,7 +163,7 @@ final class SimulatedPeers implements AutoCloseable {
 
     private void receive(DatagramSocket from, DatagramPacket packet) throws IOException {
         from.receive(packet);
-        alignedPackets.add(loop.now().getNano() < ALIGNED.toNanos());
+        alignedPackets.add(loop.now().get(ChronoField.MILLI_OF_SECOND) < ALIGNED.toMillis());
     }
 
     private void answerProbes() {
@@ -299,7 +300,7 @@ final class SimulatedPeers implements AutoCloseable {
                 throw new UncheckedIOException(e);
             }
             tellFastdp(HEARTBEAT_SENT);
-            Duration idle = HeartbeatState.SLOW.minusNanos(clock.uptime().getNano());
+            Duration idle = HeartbeatState.SLOW.minusNanos(clock.uptime().toNanosPart());
             loop.schedule(acknowledged ? idle : HeartbeatState.FAST, () -> beat(of, heartbeat));
         }
 
