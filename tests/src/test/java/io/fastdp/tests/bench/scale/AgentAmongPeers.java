@@ -172,12 +172,13 @@ record AgentAmongPeers(Variant variant, int nodes) {
     }
 
     private void measurePages(Node node, Agent agent) {
-        for (String page : List.of("/status", "/metrics", "/status/page", "/status/peers")) {
-            record("GET " + page, responseSeconds(node, page), "s");
-        }
         double before = cpuSeconds(agent);
         record("GET /report", responseSeconds(node, "/report"), "s", 2);
         record("CPU time for GET /report", cpuSeconds(agent) - before, "s");
+        // The web page comes last, because it starts the doctor's checks, which go on after the response.
+        for (String page : List.of("/status", "/metrics", "/status/peers", "/status/page")) {
+            record("GET " + page, responseSeconds(node, page), "s");
+        }
     }
 
     private static double responseSeconds(Node node, String page) {
