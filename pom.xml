@@ -23,6 +23,7 @@
     <module>fastdp-controller</module>
     <module>dns</module>
     <module>direct-routing</module>
+    <module>multicast</module>
     <module>cni</module>
     <module>docker</module>
     <module>diagnostics</module>
@@ -124,6 +125,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>direct-routing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>multicast</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -22,6 +22,8 @@ import java.util.OptionalInt;
  * @param masqueradeLocal whether traffic to local containers is masqueraded, off by {@code --no-masq-local}
  * @param rules where the host's packet filter rules are kept, {@code --host-rules}
  * @param directRouting whether packets to nodes on the same segment may bypass the tunnel, {@code --direct-routing}
+ * @param multicastSnooping whether a group's frames are sent only towards its subscribers, {@code
+ *     --multicast-snooping}
  */
 public record DatapathOptions(
         String bridge,
@@ -34,7 +36,8 @@ public record DatapathOptions(
         ExternalPolicyMode hooks,
         boolean masqueradeLocal,
         FirewallMode rules,
-        boolean directRouting) {
+        boolean directRouting,
+        boolean multicastSnooping) {
 
     /** The datapath's name, or the default if none was given. */
     public String datapathName() {
@@ -53,6 +56,7 @@ public record DatapathOptions(
                 others,
                 masqueradeLocal,
                 rules,
-                directRouting);
+                directRouting,
+                multicastSnooping);
     }
 }

@@ -134,6 +134,9 @@ class ArchitectureTest {
                 "io.fastdp.kubernetes.peers..",
                 "io.fastdp.policy",
                 "io.fastdp.direct.path..",
+                "io.fastdp.multicast.group..",
+                "io.fastdp.multicast.membership..",
+                "io.fastdp.multicast.plan..",
                 "io.fastdp.policy.model..",
                 "io.fastdp.policy.table.."
             })

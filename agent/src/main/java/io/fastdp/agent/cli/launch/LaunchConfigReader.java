@@ -202,7 +202,8 @@ public final class LaunchConfigReader {
                 values.on(LaunchFlag.EXPECT_NPC) ? ExternalPolicyMode.ON : ExternalPolicyMode.OFF,
                 !values.on(LaunchFlag.NO_MASQ_LOCAL),
                 ruleTables(),
-                values.on(LaunchFlag.DIRECT_ROUTING));
+                values.on(LaunchFlag.DIRECT_ROUTING),
+                values.on(LaunchFlag.MULTICAST_SNOOPING));
     }
 
     private FirewallMode ruleTables() throws FlagException {

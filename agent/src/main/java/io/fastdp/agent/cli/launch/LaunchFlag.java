@@ -49,6 +49,7 @@ public enum LaunchFlag {
     METRICS_ADDR("metrics-addr", Kind.TEXT, "", Support.ACTIVE),
     MIN_PROTOCOL_VERSION("min-protocol-version", Kind.NUMBER, "1", Support.ACTIVE),
     MTU("mtu", Kind.NUMBER, "0", Support.ACTIVE),
+    MULTICAST_SNOOPING("multicast-snooping", Kind.SWITCH, "false", Support.ACTIVE),
     NAME("name", Kind.TEXT, "", Support.ACTIVE),
     NICKNAME("nickname", Kind.TEXT, "", Support.ACTIVE),
     NO_BRIDGED_FASTDP("no-bridged-fastdp", Kind.SWITCH, "false", Support.ACTIVE),

@@ -144,6 +144,10 @@ public final class LaunchUsage {
                         LaunchFlag.DIRECT_ROUTING,
                         "Route the containers' packets without a tunnel to nodes on the same Ethernet segment, for as"
                                 + " long as probes prove that the path works. Both nodes need this flag.")
+                .flag(
+                        LaunchFlag.MULTICAST_SNOOPING,
+                        "Send a multicast group's frames only to nodes whose containers have joined the group. Nodes"
+                                + " without this flag are sent all groups.")
                 .flag(LaunchFlag.WEAVE_BRIDGE, "NAME", "The name of the bridge to which containers are attached.")
                 .flag(
                         LaunchFlag.DATAPATH,

@@ -48,6 +48,7 @@ class LaunchFlagTest {
             metrics-addr TEXT ""
             min-protocol-version NUMBER "1"
             mtu NUMBER "0"
+            multicast-snooping SWITCH "false"
             name TEXT ""
             nickname TEXT ""
             no-bridged-fastdp SWITCH "false"
@@ -121,6 +122,7 @@ class LaunchFlagTest {
                         "WEAVE_METRICS_ADDR metrics-addr",
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",
+                        "MULTICAST_SNOOPING multicast-snooping",
                         "DOCKER_HOST docker-api",
                         "IPTABLES_BACKEND host-rules");
     }
