@@ -8,6 +8,7 @@ import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.function.Consumer;
  * @param names the state of the DNS server, if it is on
  * @param ipv6 the IPv6 addresses of containers
  * @param directRouting the state of direct routing, if it is on
+ * @param multicast the state of multicast snooping, if it is on
  * @param hang present if the agent's main loop is stuck
  */
 public record AgentStatus(
@@ -49,6 +51,7 @@ public record AgentStatus(
         Optional<DnsStatus> names,
         Ipv6 ipv6,
         Optional<DirectRoutingStatus> directRouting,
+        Optional<MulticastStatus> multicast,
         Optional<Problem> hang) {
 
     /**
@@ -84,6 +87,7 @@ public record AgentStatus(
                 Optional.empty(),
                 Ipv6.NONE,
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -99,6 +103,7 @@ public record AgentStatus(
         private Optional<DnsStatus> names;
         private Ipv6 ipv6;
         private Optional<DirectRoutingStatus> directRouting;
+        private Optional<MulticastStatus> multicast;
         private Optional<Problem> hang;
 
         Copy(AgentStatus of) {
@@ -112,6 +117,7 @@ public record AgentStatus(
             names = of.names;
             ipv6 = of.ipv6;
             directRouting = of.directRouting;
+            multicast = of.multicast;
             hang = of.hang;
         }
     }
@@ -134,6 +140,7 @@ public record AgentStatus(
                 copy.names,
                 copy.ipv6,
                 copy.directRouting,
+                copy.multicast,
                 copy.hang);
     }
 
@@ -183,6 +190,11 @@ public record AgentStatus(
     /** Returns a copy with the status of direct routing. */
     public AgentStatus with(DirectRoutingStatus status) {
         return with(copy -> copy.directRouting = Optional.of(status));
+    }
+
+    /** Returns a copy with the status of multicast snooping. */
+    public AgentStatus with(MulticastStatus status) {
+        return with(copy -> copy.multicast = Optional.of(status));
     }
 
     /** Returns a copy with the result of {@link AgentControl#hang}. */
