@@ -26,6 +26,9 @@ final class FrameSender {
     private final NativeMemory part = NativeMemory.ofNetworkOrder(1 << 16);
     private final NativeMemory answer = NativeMemory.ofNetworkOrder(TooBigAnswer.LONGEST_OF_IPV6);
 
+    /** The frames and fragments that were added to the outbox. */
+    private long queued;
+
     FrameSender(SleeveState state, PacketOutbox outbox, LocalDelivery delivery, SleeveListener listener) {
         this.state = state;
         this.outbox = outbox;
@@ -86,6 +89,7 @@ final class FrameSender {
             state.counts().drop(SleeveDrop.TOO_BIG);
         } else {
             outbox.add(outlet, source, destination, frame, offset, length);
+            queued++;
         }
     }
 
@@ -105,11 +109,22 @@ final class FrameSender {
         }
     }
 
-    /** Sends a copy to each of the next hops, addressed to that hop. */
+    /** Sends a copy to each of the next hops that the multicast filter allows, addressed to that hop. */
     void broadcast(ImmutableList<Hop> hops, long source, ByteBuffer frame, int offset, int length) {
+        GroupFilter groups = state.groups();
+        boolean filtered = groups.appliesTo(frame, offset, length);
         for (int i = 0; i < hops.size(); i++) {
             Hop hop = hops.get(i);
-            send(hop.connection(), source, hop.destination().value(), frame, offset, length, true);
+            long neighbour = hop.destination().value();
+            if (filtered && !groups.sends(neighbour, MacField.destination(frame, offset))) {
+                state.counts().groupCopySuppressed(length);
+                continue;
+            }
+            long before = queued;
+            send(hop.connection(), source, neighbour, frame, offset, length, true);
+            if (filtered && queued != before) {
+                state.counts().groupCopySent(length);
+            }
         }
     }
 

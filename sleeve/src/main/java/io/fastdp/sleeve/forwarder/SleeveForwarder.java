@@ -1,5 +1,7 @@
 package io.fastdp.sleeve.forwarder;
 
+import java.util.function.LongPredicate;
+import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -104,6 +106,23 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
         if (!endpoints.isEmpty()) {
             inbox.amend(endpoints);
         }
+    }
+
+    /**
+     * Replaces the multicast filter, which removes copies of the frames that this node floods or relays. It applies
+     * only to untagged IPv4 and IPv6 packets. Until the first call, every neighbour is sent all frames.
+     *
+     * @param wanted the group addresses that are sent to a neighbour; a neighbour without an entry is sent all frames
+     * @param filterable whether a group address, given as by {@link MacAddress#toLong}, may be filtered at all; it runs
+     *     on sleeve's thread for each multicast frame
+     */
+    public void filterGroups(Map<PeerName, ImmutableSet<MacAddress>> wanted, LongPredicate filterable) {
+        inbox.filterGroups(wanted, filterable);
+    }
+
+    /** The copies that {@link #filterGroups} has passed and removed since this forwarder was opened. */
+    public GroupCopies groupCopies() {
+        return loop.counts().groupCopies();
     }
 
     /** The current counters. Drops of the kernel appear up to ten seconds late. */

@@ -1,5 +1,8 @@
 package io.fastdp.sleeve.forwarder;
 
+import io.fastdp.mesh.peer.PeerName;
+import java.util.function.LongPredicate;
+import com.google.common.collect.ImmutableSet;
 import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -14,8 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * Passes work from other threads to the event loop of sleeve, the user-space UDP overlay. It queues commands that
- * concern connections, and Ethernet frames that sleeve is to relay. It also holds the latest forwarding table.
- * Thread-safe.
+ * concern connections, and Ethernet frames that sleeve is to relay. It also holds the latest forwarding table and
+ * multicast filter. Thread-safe.
  */
 final class SleeveInbox {
     /** The maximum number of queued peer messages, which bounds their memory. */
@@ -34,6 +37,7 @@ final class SleeveInbox {
     private final AtomicBoolean awake = new AtomicBoolean();
     private final Runnable wake;
     private volatile ForwardingTable table;
+    private volatile GroupFilter groups = GroupFilter.NONE;
 
     /** @param wake ends the thread's wait */
     SleeveInbox(ForwardingTable table, Runnable wake) {
@@ -87,6 +91,14 @@ final class SleeveInbox {
 
     synchronized void amend(Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
         table = table.amend(endpoints);
+    }
+
+    synchronized void filterGroups(Map<PeerName, ImmutableSet<MacAddress>> wanted, LongPredicate filterable) {
+        groups = groups.next(wanted, filterable);
+    }
+
+    GroupFilter groups() {
+        return groups;
     }
 
     ForwardingTable table() {

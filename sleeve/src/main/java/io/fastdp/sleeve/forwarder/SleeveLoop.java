@@ -80,6 +80,7 @@ final class SleeveLoop implements Runnable {
             int ready = pending == 0 ? sockets.poll().await(millis()) : pending;
             pending = 0;
             state.begin(inbox.table(), clock.get());
+            state.filterBy(inbox.groups());
             inbox.drain(paths);
             if (paths.takeChanged() || filter.nextUpdate().compareTo(state.now()) <= 0) {
                 filter.update(state.links(), state.now());

@@ -4,12 +4,13 @@ import java.time.Duration;
 
 /**
  * The mutable state that the forwarding classes of sleeve, the user-space UDP overlay, share: connections, forwarding
- * table, counters and current time. Only the thread of the sleeve event loop may use it.
+ * table, multicast filter, counters and current time. Only the thread of the sleeve event loop may use it.
  */
 final class SleeveState {
     private final SleeveLinks links = new SleeveLinks();
     private final TrafficCounters counts = new TrafficCounters();
     private ForwardingTable table;
+    private GroupFilter groups = GroupFilter.NONE;
     private Duration now = Duration.ZERO;
 
     SleeveState(ForwardingTable table) {
@@ -20,6 +21,14 @@ final class SleeveState {
     void begin(ForwardingTable current, Duration time) {
         table = current;
         now = time;
+    }
+
+    void filterBy(GroupFilter current) {
+        groups = current;
+    }
+
+    GroupFilter groups() {
+        return groups;
     }
 
     SleeveLinks links() {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts the packets, frames and drops of sleeve, the user-space UDP overlay. Only the thread of the sleeve event loop
- * updates the counts; other threads may call only {@link #snapshot}. To avoid an atomic operation per frame, they see
+ * updates the counts; other threads may call only {@link #snapshot} and {@link #groupCopies}. To avoid an atomic operation per frame, they see
  * new counts only after {@link #publish}.
  */
 final class TrafficCounters {
@@ -30,6 +30,10 @@ final class TrafficCounters {
     private long framesOut;
     private long captured;
     private long delivered;
+    private long groupFramesSent;
+    private long groupBytesSent;
+    private long groupFramesSuppressed;
+    private long groupBytesSuppressed;
     private long nowSeconds;
 
     /** Drops for one reason. */
@@ -74,6 +78,16 @@ final class TrafficCounters {
         delivered++;
     }
 
+    void groupCopySent(int bytes) {
+        groupFramesSent++;
+        groupBytesSent += bytes;
+    }
+
+    void groupCopySuppressed(int bytes) {
+        groupFramesSuppressed++;
+        groupBytesSuppressed += bytes;
+    }
+
     void drop(SleeveDrop reason) {
         of(reason).number++;
     }
@@ -114,6 +128,11 @@ final class TrafficCounters {
     void publish(long nowSeconds) {
         this.nowSeconds = nowSeconds;
         VarHandle.releaseFence();
+    }
+
+    GroupCopies groupCopies() {
+        VarHandle.acquireFence();
+        return new GroupCopies(groupFramesSent, groupBytesSent, groupFramesSuppressed, groupBytesSuppressed);
     }
 
     SleeveCounters snapshot() {
