@@ -1,9 +1,9 @@
 package io.fastdp.sleeve.forwarder;
 
-import io.fastdp.sleeve.wire.PacketFormat;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.sleeve.wire.PacketFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -45,7 +45,9 @@ final class GroupFilter {
         LongTable<Wanted> next = new LongTable<>(wanted.size());
         wanted.forEach((neighbour, addresses) -> {
             Wanted before = byNeighbour.get(neighbour.value());
-            next.put(neighbour.value(), before != null && before.given.equals(addresses) ? before : new Wanted(addresses));
+            next.put(
+                    neighbour.value(),
+                    before != null && before.given.equals(addresses) ? before : new Wanted(addresses));
         });
         return new GroupFilter(next, nextFilterable);
     }
@@ -57,7 +59,9 @@ final class GroupFilter {
         }
         short etherType = frame.getShort(offset + ETHER_TYPE);
         long destination = MacField.destination(frame, offset);
-        return (etherType == IPV4 || etherType == IPV6) && MacField.isGroup(destination) && filterable.test(destination);
+        return (etherType == IPV4 || etherType == IPV6)
+                && MacField.isGroup(destination)
+                && filterable.test(destination);
     }
 
     /** Whether a neighbour is sent a frame to which the filter {@linkplain #appliesTo applies}. */

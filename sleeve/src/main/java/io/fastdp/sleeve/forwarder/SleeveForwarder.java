@@ -1,6 +1,5 @@
 package io.fastdp.sleeve.forwarder;
 
-import java.util.function.LongPredicate;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**

@@ -1,8 +1,7 @@
 package io.fastdp.sleeve.forwarder;
 
-import io.fastdp.mesh.peer.PeerName;
-import java.util.function.LongPredicate;
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
 import java.util.Map;
@@ -14,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Passes work from other threads to the event loop of sleeve, the user-space UDP overlay. It queues commands that
