@@ -65,6 +65,7 @@ final class Nft {
     static final int NFTA_SET_DESC = 9;
     static final int NFTA_SET_ID = 10;
     static final int NFTA_SET_TIMEOUT = 11;
+    static final int NFTA_SET_USERDATA = 13;
     static final int NFTA_SET_OBJ_TYPE = 15;
     static final int NFTA_SET_DESC_SIZE = 1;
     static final int NFTA_SET_DESC_CONCAT = 2;

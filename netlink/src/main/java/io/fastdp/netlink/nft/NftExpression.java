@@ -82,12 +82,21 @@ public record NftExpression(String name, ByteBuffer attributes) {
         return andThenXor(mask, new byte[mask.length]);
     }
 
+    /** The same in another register. */
+    static NftExpression and(byte[] mask, int register) {
+        return andThenXor(mask, new byte[mask.length], register);
+    }
+
     /** Ands the register with the mask, and then inverts some bits. */
     static NftExpression andThenXor(byte[] mask, byte[] turned) {
+        return andThenXor(mask, turned, Nft.NFT_REG_1);
+    }
+
+    private static NftExpression andThenXor(byte[] mask, byte[] turned, int register) {
         return of(
                 "bitwise",
-                to -> to.be32(1, Nft.NFT_REG_1)
-                        .be32(2, Nft.NFT_REG_1)
+                to -> to.be32(1, register)
+                        .be32(2, register)
                         .be32(3, mask.length)
                         .nestFlagged(4, value -> value.bytes(Nft.NFTA_DATA_VALUE, mask))
                         .nestFlagged(5, value -> value.bytes(Nft.NFTA_DATA_VALUE, turned)));

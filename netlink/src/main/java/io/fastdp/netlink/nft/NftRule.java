@@ -223,7 +223,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         private Builder load(PacketField... fields) {
             int register = Nft.NFT_REG32_00;
             for (PacketField field : fields) {
-                expressions.add(field.load(register));
+                expressions.addAll(field.load(register));
                 register += field.registers();
             }
             return this;

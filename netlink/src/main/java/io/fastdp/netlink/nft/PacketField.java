@@ -1,6 +1,9 @@
 package io.fastdp.netlink.nft;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Identifies a packet header field, or an item of the kernel's metadata about a packet, for use in nftables rules. A
@@ -70,11 +73,20 @@ public final class PacketField {
     public static final PacketField DESTINATION_TYPE = addressType(Nft.NFTA_FIB_F_DADDR);
 
     private final int length;
-    private final IntFunction<NftExpression> load;
+    private final IntFunction<List<NftExpression>> load;
+    private final Optional<Position> position;
+
+    /** Where a header field is, in octets. */
+    record Position(int header, int offset, int length) {}
 
     private PacketField(int length, IntFunction<NftExpression> load) {
+        this(length, register -> List.of(load.apply(register)), Optional.empty());
+    }
+
+    private PacketField(int length, IntFunction<List<NftExpression>> load, Optional<Position> position) {
         this.length = length;
         this.load = load;
+        this.position = position;
     }
 
     private static PacketField meta(int key, int length) {
@@ -105,7 +117,25 @@ public final class PacketField {
     }
 
     private static PacketField payload(int header, int offset, int length) {
-        return new PacketField(length, register -> NftExpression.payload(header, offset, length, register));
+        return new PacketField(
+                length,
+                register -> List.of(NftExpression.payload(header, offset, length, register)),
+                Optional.of(new Position(header, offset, length)));
+    }
+
+    /** This field with only the bits that a mask of the same length selects. The others read as zero. */
+    public PacketField and(FieldValue mask) {
+        return new PacketField(
+                length,
+                register -> Stream.concat(
+                                load(register).stream(), Stream.of(NftExpression.and(mask.octets(), register)))
+                        .toList(),
+                position);
+    }
+
+    /** Empty for metadata. */
+    Optional<Position> position() {
+        return position;
     }
 
     /** How many registers of four octets it fills. */
@@ -113,7 +143,7 @@ public final class PacketField {
         return FieldValue.padded(length) / Nft.NFT_REG32_SIZE;
     }
 
-    NftExpression load(int register) {
+    List<NftExpression> load(int register) {
         return load.apply(register);
     }
 }

@@ -53,6 +53,17 @@ public final class TableChanges {
                         .be32(Nft.NFTA_TABLE_FLAGS, Nft.NFT_TABLE_F_OWNER | Nft.NFT_TABLE_F_PERSIST));
     }
 
+    /**
+     * Adds a table that only the committing socket can change, and that the kernel deletes when that socket is closed.
+     * Kernels before Linux 5.13 refuse it, and so do all kernels if the table exists but was added in another way.
+     */
+    public NftChange addTemporaryTable() {
+        return change(
+                "add temporary",
+                Nft.NFT_MSG_NEWTABLE,
+                to -> to.string(Nft.NFTA_TABLE_NAME, table.name()).be32(Nft.NFTA_TABLE_FLAGS, Nft.NFT_TABLE_F_OWNER));
+    }
+
     /** Recreates the table empty, whether it exists or not. */
     public List<NftChange> emptyTable() {
         // The deletion fails if there is none.
@@ -157,6 +168,16 @@ public final class TableChanges {
                                 Nft.NFTA_SET_DESC_CONCAT, fields -> set.key().forEach(field -> length(field, fields))));
             }
         });
+    }
+
+    /**
+     * Adds a set of single keys that rules look up by raw header fields. The program {@code nft} prints it with {@code
+     * typeof}; it would otherwise refuse to load its own listing, because raw fields have no data type.
+     *
+     * @param key the header fields, as long as the set's types
+     */
+    public NftChange addSetOfFields(NftSet set, PacketField... key) {
+        return addSet(set, 0, to -> to.bytes(Nft.NFTA_SET_USERDATA, SetKeyCodec.typeOf(List.of(key))));
     }
 
     /**
