@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.node;
 
+import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.agent.WeaveNetHandBackResult;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
@@ -66,6 +67,7 @@ public final class HandBackCommand {
             NetlinkKernel kernel = NetlinkKernel.host();
             List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
             DirectRouting.remove(kernel);
+        removed.addAll(VxlanFilter.remove(kernel));
             removed.addAll(RulesRemoval.removeAll(kernel, bridge));
             removed.addAll(PolicyRemoval.removeAll(kernel));
             return removed;

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.node;
 
+import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
@@ -46,6 +47,7 @@ public final class ResetCommand {
         NetlinkKernel kernel = NetlinkKernel.host();
         List<String> removed = new ArrayList<>(NetworkTeardown.removeAll(kernel, bridge, datapath));
         DirectRouting.remove(kernel);
+        removed.addAll(VxlanFilter.remove(kernel));
         removed.addAll(RulesRemoval.removeAll(kernel, bridge));
         removed.addAll(PolicyRemoval.removeAll(kernel));
         return removed;
