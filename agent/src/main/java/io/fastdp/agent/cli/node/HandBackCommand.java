@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.agent.WeaveNetHandBackResult;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
@@ -18,6 +17,7 @@ import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.firewall.RulesRemoval;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.enforcement.PolicyRemoval;
 import java.io.IOException;
@@ -67,7 +67,7 @@ public final class HandBackCommand {
             NetlinkKernel kernel = NetlinkKernel.host();
             List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
             DirectRouting.remove(kernel);
-        removed.addAll(VxlanFilter.remove(kernel));
+            removed.addAll(VxlanFilter.remove(kernel));
             removed.addAll(RulesRemoval.removeAll(kernel, bridge));
             removed.addAll(PolicyRemoval.removeAll(kernel));
             return removed;

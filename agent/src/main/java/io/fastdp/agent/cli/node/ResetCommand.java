@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
@@ -14,6 +13,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.direct.DirectRouting;
 import io.fastdp.firewall.RulesRemoval;
+import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.enforcement.PolicyRemoval;
 import java.io.IOException;
