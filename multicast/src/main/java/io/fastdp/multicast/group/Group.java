@@ -53,7 +53,11 @@ public record Group(InetAddress address) implements Comparable<Group> {
      * neighbour discovery must never wait for an announcement, so the addresses of those groups are always flooded.
      */
     public static boolean isFilterable(MacAddress mac) {
-        long bits = mac.toLong();
+        return isFilterable(mac.toLong());
+    }
+
+    /** The same for an address as {@link MacAddress#toLong} gives it, so that a packet path need not create an object. */
+    public static boolean isFilterable(long bits) {
         if ((bits & ~IPV4_BITS) == IPV4_PREFIX) {
             return (bits & IPV4_BITS) > CONTROL_BITS;
         }
