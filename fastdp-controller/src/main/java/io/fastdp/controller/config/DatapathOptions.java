@@ -24,6 +24,7 @@ import java.util.OptionalInt;
  * @param directRouting whether packets to nodes on the same segment may bypass the tunnel, {@code --direct-routing}
  * @param multicastSnooping whether a group's frames are sent only towards its subscribers, {@code
  *     --multicast-snooping}
+ * @param role whether this is the containers' main network or an additional one, {@code --secondary}
  */
 public record DatapathOptions(
         String bridge,
@@ -37,7 +38,8 @@ public record DatapathOptions(
         boolean masqueradeLocal,
         FirewallMode rules,
         boolean directRouting,
-        boolean multicastSnooping) {
+        boolean multicastSnooping,
+        NetworkRole role) {
 
     /** The datapath's name, or the default if none was given. */
     public String datapathName() {
@@ -57,6 +59,7 @@ public record DatapathOptions(
                 masqueradeLocal,
                 rules,
                 directRouting,
-                multicastSnooping);
+                multicastSnooping,
+                role);
     }
 }

@@ -43,6 +43,11 @@ public record LaunchConfig(
         withoutEffect = List.copyOf(withoutEffect);
     }
 
+    /** Whether this is the containers' main network or an additional one. */
+    public NetworkRole role() {
+        return datapath.role();
+    }
+
     /** The same configuration with further peers to connect to. */
     public LaunchConfig withMorePeers(List<String> peers) {
         MeshOptions connected = mesh.with(mesh.targets().withMore(peers));

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.cli.launch.LaunchFlag.Kind;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -71,7 +72,8 @@ public final class FlagValues {
         if (values != null) {
             return values.get(values.size() - 1);
         }
-        return fallback.getOrDefault(flag, flag.defaultValue());
+        boolean isSecondaryRange = flag == LaunchFlag.IPALLOC_RANGE && on(LaunchFlag.SECONDARY);
+        return fallback.getOrDefault(flag, isSecondaryRange ? NetworkRole.SECONDARY_RANGE : flag.defaultValue());
     }
 
     Optional<String> nonBlank(LaunchFlag flag) {

@@ -7,6 +7,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.MeshOptions;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
@@ -59,6 +60,7 @@ public final class LaunchConfigReader {
     private LaunchConfig read(String hostName) throws FlagException {
         LaunchConfig.Log log = log();
         checkAws();
+        checkSecondary();
         return new LaunchConfig(
                 identity(hostName),
                 mesh(),
@@ -94,6 +96,37 @@ public final class LaunchConfigReader {
         }
         if (values.nonBlank(LaunchFlag.IPALLOC_RANGE).isEmpty()) {
             throw FlagException.fatal("--awsvpc mode requires IPAM enabled");
+        }
+    }
+
+    private NetworkRole role() {
+        return values.on(LaunchFlag.SECONDARY) ? NetworkRole.SECONDARY : NetworkRole.PRIMARY;
+    }
+
+    /** Refuses the features that need the host inside the network, so that no other part has to consider them. */
+    private void checkSecondary() throws FlagException {
+        if (role() != NetworkRole.SECONDARY) {
+            return;
+        }
+        refuseIf(values.on(LaunchFlag.DIRECT_ROUTING), "--direct-routing", "the host does not route its packets");
+        refuseIf(values.on(LaunchFlag.EXPECT_NPC), "--expect-npc", "network policies do not apply to it");
+        refuseIf(
+                values.on(LaunchFlag.NO_BRIDGED_FASTDP),
+                "--no-bridged-fastdp",
+                "its isolation from the host needs a Linux bridge");
+        refuseIf(
+                DockerOptionsReader.docker(values).isPresent(),
+                "--plugin, --proxy or --docker-api",
+                "Docker support needs the host as gateway and DNS server");
+        refuseIf(
+                DockerOptionsReader.names(values, "", Optional.empty()).isPresent(),
+                "the --dns flags",
+                "its containers cannot reach a DNS server on the host");
+    }
+
+    private static void refuseIf(boolean isGiven, String flags, String reason) throws FlagException {
+        if (isGiven) {
+            throw FlagException.fatal("a secondary network (--secondary) cannot use " + flags + ", because " + reason);
         }
     }
 
@@ -203,7 +236,8 @@ public final class LaunchConfigReader {
                 !values.on(LaunchFlag.NO_MASQ_LOCAL),
                 ruleTables(),
                 values.on(LaunchFlag.DIRECT_ROUTING),
-                values.on(LaunchFlag.MULTICAST_SNOOPING));
+                values.on(LaunchFlag.MULTICAST_SNOOPING),
+                role());
     }
 
     private FirewallMode ruleTables() throws FlagException {

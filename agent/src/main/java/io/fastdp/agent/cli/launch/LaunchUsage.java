@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.cli.help.CommandHelp;
 import io.fastdp.agent.cli.help.HelpFormatter;
+import io.fastdp.controller.config.NetworkRole;
 
 /** The help text of {@code fastdp launch} and its flags. A test checks that every {@link LaunchFlag} is described. */
 public final class LaunchUsage {
@@ -148,6 +149,11 @@ public final class LaunchUsage {
                         LaunchFlag.MULTICAST_SNOOPING,
                         "Send a multicast group's frames only to nodes whose containers have joined the group. Nodes"
                                 + " without this flag are sent all groups.")
+                .flag(
+                        LaunchFlag.SECONDARY,
+                        "Be an additional network beside another CNI plugin. The host has no address in this network,"
+                                + " and neither accepts nor routes its packets. The default address range becomes "
+                                + NetworkRole.SECONDARY_RANGE + ". All nodes need this flag.")
                 .flag(LaunchFlag.WEAVE_BRIDGE, "NAME", "The name of the bridge to which containers are attached.")
                 .flag(
                         LaunchFlag.DATAPATH,

@@ -19,6 +19,7 @@ public enum LaunchVariable {
     IPALLOC_RANGE6(LaunchFlag.IPALLOC_RANGE6),
     DIRECT_ROUTING(LaunchFlag.DIRECT_ROUTING),
     MULTICAST_SNOOPING(LaunchFlag.MULTICAST_SNOOPING),
+    SECONDARY_NETWORK(LaunchFlag.SECONDARY),
     DOCKER_HOST(LaunchFlag.DOCKER_API),
     IPTABLES_BACKEND(LaunchFlag.HOST_RULES);
 
@@ -55,6 +56,12 @@ public enum LaunchVariable {
         values.variablesWithoutEffect(UNUSED_DOCKER_VARIABLES.stream()
                 .filter(name -> !environment.getOrDefault(name, "").isEmpty())
                 .toList());
+    }
+
+    /** Whether this variable turns its switch on. */
+    boolean isOn(Map<String, String> environment) throws FlagException {
+        Optional<String> value = read(environment);
+        return value.isPresent() && Boolean.parseBoolean(checked(value.get()));
     }
 
     private Optional<String> read(Map<String, String> environment) {

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ public final class ManifestVariables {
      * @param name this peer's name
      * @param arguments the container's arguments
      */
-    public List<String> flags(String name, List<String> arguments) {
+    public List<String> flags(String name, List<String> arguments) throws FlagException {
         List<String> flags = new ArrayList<>(extraArguments());
         flags.addAll(List.of(
                 "--port=" + MeshConfig.DEFAULT_PORT,
@@ -43,7 +44,12 @@ public final class ManifestVariables {
         given("WEAVE_STATUS_ADDR").ifPresent(address -> flags.add("--status-addr=" + address));
         flags.addAll(List.of("--docker-api=", "--no-dns", "--cni-socket=" + CNI_SOCKET));
         flags.add("--db-prefix=" + dbPrefix());
-        flags.add("--ipalloc-range=" + text("IPALLOC_RANGE", LaunchFlag.IPALLOC_RANGE.defaultValue()));
+        String range4 = LaunchFlag.IPALLOC_RANGE.defaultValue();
+        if (role() == NetworkRole.SECONDARY) {
+            flags.add("--secondary");
+            range4 = NetworkRole.SECONDARY_RANGE;
+        }
+        flags.add("--ipalloc-range=" + text("IPALLOC_RANGE", range4));
         given("IPALLOC_RANGE6")
                 .ifPresent(range -> flags.add("--ipalloc-range6=" + (range.equals("none") ? "" : range)));
         given("IPV6_ONLY").ifPresent(any -> flags.add("--ipv6-only=" + isOn("IPV6_ONLY")));
@@ -60,6 +66,11 @@ public final class ManifestVariables {
         given("WEAVE_NO_FASTDP").ifPresent(any -> flags.add("--no-fastdp"));
         flags.addAll(arguments);
         return flags;
+    }
+
+    /** Returns the role that {@code SECONDARY_NETWORK} gives the network. */
+    public NetworkRole role() throws FlagException {
+        return LaunchVariable.SECONDARY_NETWORK.isOn(environment) ? NetworkRole.SECONDARY : NetworkRole.PRIMARY;
     }
 
     /** Returns the words of {@code EXTRA_ARGS}. */

@@ -79,6 +79,7 @@ class LaunchFlagTest {
             resolv-conf TEXT ""
             resume SWITCH "false"
             rewrite-inspect SWITCH "false"
+            secondary SWITCH "false"
             status-addr TEXT ""
             strict-policies SWITCH "false"
             tls SWITCH "false"
@@ -123,6 +124,7 @@ class LaunchFlagTest {
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",
                         "MULTICAST_SNOOPING multicast-snooping",
+                        "SECONDARY_NETWORK secondary",
                         "DOCKER_HOST docker-api",
                         "IPTABLES_BACKEND host-rules");
     }
