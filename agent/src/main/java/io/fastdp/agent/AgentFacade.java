@@ -6,6 +6,7 @@ import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
@@ -112,6 +113,12 @@ final class AgentFacade implements AgentControl {
     @Override
     public Optional<AttachmentService> attachments() {
         return agent().map(RunningAgent::attachments);
+    }
+
+    @Override
+    public List<Attachment> containers() {
+        return agent().map(running -> running.attachExecutor().attached().lastPublished())
+                .orElse(List.of());
     }
 
     @Override

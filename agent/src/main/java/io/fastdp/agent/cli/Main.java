@@ -37,6 +37,7 @@ import io.fastdp.agent.cli.node.AgentCommands;
 import io.fastdp.agent.cli.node.HandBackCommand;
 import io.fastdp.agent.cli.node.IpamRingCommands;
 import io.fastdp.agent.cli.node.KubeRemoveCommand;
+import io.fastdp.agent.cli.node.MulticastStatusCommand;
 import io.fastdp.agent.cli.node.NewPasswordCommand;
 import io.fastdp.agent.cli.node.ResetCommand;
 import io.fastdp.agent.cli.node.ServiceCommand;
@@ -158,7 +159,7 @@ public final class Main {
 
     private int dispatch(String command, List<String> arguments) throws UsageException, IOException {
         return switch (command) {
-            case "status" -> agent().status(arguments);
+            case "status" -> status(arguments);
             case "report" -> agent().report(arguments);
             case "connect" -> agent().connect(arguments);
             case "forget" -> agent().forget(arguments);
@@ -287,6 +288,12 @@ public final class Main {
     /** The CNI plugin's executable, in the installation directory that the launcher script sets. */
     private static Path plugin() {
         return Path.of(System.getProperty("fastdp.home", "."), "bin", "fastdp-cni");
+    }
+
+    private int status(List<String> arguments) throws UsageException, IOException {
+        return MulticastStatusCommand.handles(arguments)
+                ? new MulticastStatusCommand(client(), names().ofNode(), console).run(arguments)
+                : agent().status(arguments);
     }
 
     private AgentCommands agent() throws IOException {

@@ -21,7 +21,7 @@ import java.util.function.Function;
  * dumped for a report.
  */
 final class ApiRouter {
-    private static final String JSON = "application/json";
+    static final String JSON = "application/json";
 
     private final AgentControl agent;
     private final StatusText pages;
@@ -101,7 +101,7 @@ final class ApiRouter {
         };
     }
 
-    private static ApiResponse starting() {
+    static ApiResponse starting() {
         return ApiResponse.error(503, "the agent is still starting; try again");
     }
 
@@ -121,6 +121,7 @@ final class ApiRouter {
                 agent.status().ipam().isPresent()
                         ? page(request, StatusText::ipam)
                         : readOnly(request, ApiRouter::serviceDisabled);
+            case "/status/multicast" -> readOnly(request, () -> MulticastHandler.answer(agent, request));
             case "/status/dns" ->
                 readOnly(
                         request,

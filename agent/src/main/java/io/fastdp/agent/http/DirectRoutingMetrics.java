@@ -1,9 +1,10 @@
 package io.fastdp.agent.http;
 
+import static io.fastdp.agent.http.SingleMetrics.counter;
+import static io.fastdp.agent.http.SingleMetrics.gauge;
+
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.path.TunnelReason;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -75,22 +76,5 @@ final class DirectRoutingMetrics {
             }
         }
         return gauge.build();
-    }
-
-    private static MetricSnapshot gauge(String name, String help, int value) {
-        return GaugeSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(GaugeDataPointSnapshot.builder().value(value).build())
-                .build();
-    }
-
-    private static MetricSnapshot counter(String name, String help, long value) {
-        return CounterSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(
-                        CounterDataPointSnapshot.builder().value((double) value).build())
-                .build();
     }
 }

@@ -31,9 +31,13 @@ final class MetricsHistory {
             int sleeve,
             int broken,
             Optional<MetricsSample.Traffic> perSecond,
+            Optional<MulticastRates> multicast,
             double blocked,
             double lost,
             double cpuPercent) {}
+
+    /** Octets per second in the copies of multicast frames. */
+    private record MulticastRates(long sent, long suppressed) {}
 
     synchronized void add(MetricsSample now) {
         firstSeen.update(now.lines(), now.time());
@@ -58,6 +62,12 @@ final class MetricsHistory {
                                 .map(was -> new MetricsSample.Traffic(
                                         Math.round(increase(was.received(), traffic.received()) / seconds),
                                         Math.round(increase(was.sent(), traffic.sent()) / seconds)))),
+                now.multicast()
+                        .flatMap(copies -> before.multicast()
+                                .map(was -> new MulticastRates(
+                                        Math.round(increase(was.sentBytes(), copies.sentBytes()) / seconds),
+                                        Math.round(
+                                                increase(was.suppressedBytes(), copies.suppressedBytes()) / seconds)))),
                 increase(before.blocked(), now.blocked()) / seconds,
                 increase(before.lost(), now.lost()) / seconds,
                 now.processor().minus(before.processor()).toMillis() / seconds / 10);
@@ -84,8 +94,13 @@ final class MetricsHistory {
                 .with("lost", column(sample -> rounded(sample.lost())))
                 .with("processor", column(sample -> rounded(sample.cpuPercent())));
         if (samples.stream().anyMatch(sample -> sample.perSecond().isPresent())) {
-            fields.with("received", column(sample -> octets(sample, MetricsSample.Traffic::received)));
-            fields.with("sent", column(sample -> octets(sample, MetricsSample.Traffic::sent)));
+            fields.with("received", column(sample -> octets(sample.perSecond(), MetricsSample.Traffic::received)));
+            fields.with("sent", column(sample -> octets(sample.perSecond(), MetricsSample.Traffic::sent)));
+        }
+        if (samples.stream().anyMatch(sample -> sample.multicast().isPresent())) {
+            fields.with("multicastSent", column(sample -> octets(sample.multicast(), MulticastRates::sent)));
+            fields.with(
+                    "multicastSuppressed", column(sample -> octets(sample.multicast(), MulticastRates::suppressed)));
         }
         return fields;
     }
@@ -94,8 +109,8 @@ final class MetricsHistory {
         return samples.stream().map(value).toList();
     }
 
-    private static Object octets(Sample sample, Function<MetricsSample.Traffic, Long> direction) {
-        return sample.perSecond().<Object>map(direction).orElse(Json.NULL);
+    private static <T> Object octets(Optional<T> rates, Function<T, Long> which) {
+        return rates.<Object>map(which).orElse(Json.NULL);
     }
 
     private static double rounded(double value) {

@@ -4,6 +4,8 @@ import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionLine;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.multicast.MulticastStatus;
+import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import java.util.Set;
  * @param sleeve the number of peer connections that use sleeve, the slower user-space fallback
  * @param broken the number of connections that carry no traffic, plus failed connection attempts
  * @param traffic octets from and to other nodes so far, if this node counts them
+ * @param multicast the copies of multicast frames so far, if snooping is on
  * @param blocked packets that network policies have dropped so far
  * @param lost frames and packets dropped so far because a queue of the agent was full
  * @param processor CPU time that the agent has used so far
@@ -36,6 +39,7 @@ public record MetricsSample(
         int sleeve,
         int broken,
         Optional<Traffic> traffic,
+        Optional<CopyCounts> multicast,
         long blocked,
         long lost,
         Duration processor,
@@ -77,6 +81,7 @@ public record MetricsSample(
                 sleeve,
                 broken,
                 countedTraffic().map(tunnelled -> tunnelled.plus(directTraffic(status))),
+                status.multicast().map(MulticastStatus::copies),
                 status.policies()
                         .map(PolicyStatus::counts)
                         .map(counts -> sum(counts.dropped()))

@@ -87,6 +87,9 @@ final class ReportBuilder {
                 status.ipv6().former().stream().map(IpPrefix::toString).toList());
         status.directRouting()
                 .ifPresent(routing -> report.with("DirectRouting", DirectRoutingFormatter.report(routing)));
+        status.multicast()
+                .ifPresent(
+                        multicast -> report.with("Multicast", MulticastFormatter.report(multicast, status.router())));
         status.names().ifPresent(names -> report.with("DNS", DnsHandler.report(names, tables)));
         status.parts()
                 .ifPresent(parts -> report.with(

@@ -76,6 +76,7 @@ final class StatusText {
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.why() + ")"));
         status.directRouting()
                 .ifPresent(routing -> line(page, "DirectRouting", DirectRoutingFormatter.summary(routing)));
+        status.multicast().ifPresent(multicast -> line(page, "Multicast", MulticastFormatter.summary(multicast)));
         status.rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         status.ipam().ifPresent(ipam -> {
             page.append('\n');

@@ -58,6 +58,8 @@ final class WebPageData {
         status.rules().ifPresent(rules -> all.with("rules", rules.toString()));
         status.datapath().fallbackDescription().ifPresent(type -> all.with("bridgeType", type));
         status.directRouting().ifPresent(routing -> all.with("directRouting", DirectRoutingFormatter.summary(routing)));
+        status.multicast()
+                .ifPresent(multicast -> all.with("multicast", MulticastFormatter.webPage(multicast, status.router())));
         status.ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
         return all;

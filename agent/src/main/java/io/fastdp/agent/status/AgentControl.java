@@ -1,5 +1,6 @@
 package io.fastdp.agent.status;
 
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
@@ -20,6 +21,11 @@ public interface AgentControl {
 
     /** The service that attaches containers and this host; empty while the agent is starting. */
     Optional<AttachmentService> attachments();
+
+    /** The containers that are attached to the bridge, as last seen. */
+    default List<Attachment> containers() {
+        return List.of();
+    }
 
     /** Address allocation; empty if it is disabled or the agent is starting. */
     default Optional<AddressControl> addresses() {

@@ -164,11 +164,22 @@ function find() {
   if (wanted) for (const each of document.querySelectorAll('#nodes details')) each.open = true;
 }
 
+function multicastFacts({ error, groups, subscribers, sent, suppressed, flooded }) {
+  const share = suppressed ? `, ${Math.round(100 * suppressed / (sent + suppressed))}% of all copies` : '';
+  const names = ({ names, count }) => names.map(plain).join(', ') + (count > names.length ? ` and ${number(count - names.length)} more` : '');
+  return [
+    ['Snooping', error ? `The kernel does not filter: ${error}` : 'On'],
+    ['Joined here', groups ? `${count(groups, 'group')}, by ${count(subscribers, 'subscriber')}` : 'No groups'],
+    ['Sent', short(sent, 'B')],
+    ['Suppressed', short(suppressed, 'B') + share],
+    ['Get all groups', flooded.length ? flooded.map(each => make('div', {}, make('bdi', {}, names(each)), `: ${each.reason}`)) : 'No nodes']];
+}
+
 function facts() {
   const section = (title, id, rows) => make('section', { 'aria-labelledby': id }, make('h2', { id }, title),
     make('dl', {}, rows.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]).flat()));
-  const { addresses, policies, podMtu } = data;
-  const state = [addresses, policies, podMtu, data.rules, data.bridgeType, data.directRouting, data.encryption, data.name];
+  const { addresses, policies, podMtu, multicast } = data;
+  const state = [addresses, policies, podMtu, multicast, data.rules, data.bridgeType, data.directRouting, data.encryption, data.name];
   draw('facts', state, () => [
     section('This node', 'this', [
       ['Peer name', data.name],
@@ -182,6 +193,7 @@ function facts() {
       ['Range', `${addresses.range}, ${number(addresses.size)} addresses`],
       ['In use here', number(addresses.used)],
       ['Waiting', addresses.waiting ? count(addresses.waiting, 'request') : '']]) : '',
+    multicast ? section('Multicast', 'multicast', multicastFacts(multicast)) : '',
     policies ? section('Network policies', 'policies', [
       ['State', policies.summary],
       ['Policies', `${number(policies.all)}, ${number(policies.isolating)} for pods of this node`],
@@ -192,7 +204,7 @@ function facts() {
 }
 
 const short = (value, unit) => {
-  for (const [size, prefix] of [[1e9, 'G'], [1e6, 'M'], [1e3, 'k']]) if (value >= size) return `${+(value / size).toPrecision(3)} ${prefix}${unit}`;
+  for (const [size, prefix] of [[1e12, 'T'], [1e9, 'G'], [1e6, 'M'], [1e3, 'k']]) if (value >= size) return `${+(value / size).toPrecision(3)} ${prefix}${unit}`;
   return `${+value.toPrecision(3)} ${unit}`.trim();
 };
 
@@ -202,6 +214,7 @@ function measured() {
   return [
     { title: 'Connections', near: true, unit: '', series: [['in use', history.fastdp.map((n, i) => n + history.sleeve[i])], ['over fastdp', history.fastdp]] },
     { title: 'Traffic with other nodes', unit: 'bit/s', series: [['in', bits(history.received)], ['out', bits(history.sent)]] },
+    { title: 'Multicast to other nodes', unit: 'bit/s', quiet: 'None in this period', series: [['sent', bits(history.multicastSent)], ['suppressed', bits(history.multicastSuppressed)]] },
     { title: 'Dropped packets', unit: '/s', quiet: 'None in this period', series: [['by policies', history.blocked], ['agent overloaded', history.lost]] },
     { title: 'CPU usage of the agent', unit: '%', series: [['of one core', history.processor]] },
   ].filter(plot => plot.series[0][1]);

@@ -157,6 +157,7 @@ class KubeletReportCheckTest {
                 List.of(),
                 true,
                 false,
+                Optional.empty(),
                 Optional.empty());
         return new KubeletReportCheck(new PodNetworkStatus(api, "node1"), root, directories, () -> now)
                 .run(Optional.of(report)).stream().map(Finding::toString).collect(Collectors.joining("\n"));

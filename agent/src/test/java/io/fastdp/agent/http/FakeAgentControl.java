@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.diagnostics.rpc.PeerRpc;
@@ -31,6 +32,12 @@ final class FakeAgentControl implements AgentControl {
     Optional<PolicyControl> policies = Optional.empty();
 
     Optional<PeerRpc> peerRpc = Optional.empty();
+    List<Attachment> containers = List.of();
+
+    @Override
+    public List<Attachment> containers() {
+        return containers;
+    }
 
     @Override
     public Optional<PeerRpc> peerRpc() {

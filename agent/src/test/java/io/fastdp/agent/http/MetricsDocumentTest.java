@@ -63,6 +63,7 @@ class MetricsDocumentTest {
         String metrics = MetricsPage.text(
                 CapturedReport.withHeldPeer(CapturedReport.status(1))
                         .with(MetricsPageTest.policies())
+                        .with(MulticastStatuses.small().multicast().orElseThrow())
                         .with(DirectStatuses.with().directRouting().orElseThrow()),
                 MetricsPageTest.counters(),
                 MetricsPageTest.PROCESS);

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.multicast.group.CopyCounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +23,8 @@ class MetricsHistoryTest {
         assertThat(column("time")).containsExactly(1_000_010L);
         assertThat(column("blocked")).containsExactly(25.0);
         assertThat(column("received")).containsExactly(250L);
+        assertThat(column("multicastSent")).containsExactly(50L);
+        assertThat(column("multicastSuppressed")).containsExactly(150L);
         assertThat(column("processor")).containsExactly(1.0);
     }
 
@@ -65,6 +68,7 @@ class MetricsHistoryTest {
                 0,
                 0,
                 Optional.of(new MetricsSample.Traffic(counter * 10, 0)),
+                Optional.of(new CopyCounts(0, counter * 2, 0, counter * 6)),
                 counter,
                 0,
                 Duration.ofMillis(second * 10L),

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
+import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.MeshConfig;

@@ -18,6 +18,9 @@ import java.util.Map;
  */
 final class CounterReader {
     private static final Path NET = Path.of("/proc/thread-self/net");
+    /** The index of the received multicast packets among a device's counters in {@code /proc/net/dev}. */
+    private static final int MULTICAST = 7;
+
     private static final List<String> SETTINGS = List.of(
             "bridge/bridge-nf-call-iptables",
             "bridge/bridge-nf-call-ip6tables",
@@ -74,6 +77,11 @@ final class CounterReader {
             if (colon > 0) {
                 String[] numbers = line.substring(colon + 1).strip().split("\\s+", -1);
                 put("received " + line.substring(0, colon).strip(), numbers.length > 1 ? numbers[1] : "", 10, into);
+                put(
+                        "multicast " + line.substring(0, colon).strip(),
+                        numbers.length > MULTICAST ? numbers[MULTICAST] : "",
+                        10,
+                        into);
             }
         }
     }

@@ -12,9 +12,12 @@ import io.fastdp.diagnostics.doctor.NodeReadings.Filter;
 import io.fastdp.diagnostics.doctor.NodeReadings.Host;
 import io.fastdp.diagnostics.doctor.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.doctor.NodeReadings.Service;
+import io.fastdp.diagnostics.flooding.FloodSampler;
+import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
@@ -42,6 +45,7 @@ public final class Doctor {
             new KernelCheck(),
             new ConnectionCheck(),
             new DirectRoutingCheck(),
+            new SnoopingCheck(),
             new FileCheck(),
             new AddressCheck(),
             new ClusterCidrCheck(),
@@ -51,6 +55,9 @@ public final class Doctor {
             new CpuLoadCheck());
 
     private static final Duration MIN_SCAN = Duration.ofMillis(1500);
+
+    /** The multicast frames that the bridge must count during the scan for its traffic to be sampled. */
+    private static final int MIN_MULTICAST_FRAMES = 15;
 
     private final Agent agent;
     private final Environment environment;
@@ -95,7 +102,7 @@ public final class Doctor {
 
     /** Reads the node's state and runs all checks. Blocks for at most ten seconds. */
     public NodeFindings diagnose() {
-        NodeReadings readings = read(part -> {});
+        NodeReadings readings = read(part -> {}, false);
         return new NodeFindings(
                 evaluate(readings), readings.unseen(), readings.load().late(), readings.openAddresses());
     }
@@ -114,6 +121,11 @@ public final class Doctor {
      * @param progress receives the name of each part before it is read
      */
     public NodeReadings read(Consumer<String> progress) {
+        return read(progress, mayCapture);
+    }
+
+    /** @param samplesMulticast whether to measure flooded multicast, which no finding needs */
+    private NodeReadings read(Consumer<String> progress, boolean samplesMulticast) {
         DoctorScan scan = new DoctorScan(progress);
         CpuLoadReader load = CpuLoadReader.begin();
         AgentReader agentReader = new AgentReader(agent, scan, load);
@@ -165,6 +177,7 @@ public final class Doctor {
                 filter,
                 refusals,
                 directPaths,
+                samplesMulticast ? flooded(scan, end, parts.bridge(), host) : FloodedTraffic.NONE,
                 host,
                 onDisk,
                 external,
@@ -254,6 +267,26 @@ public final class Doctor {
                         "direct routing",
                         DirectPaths.NONE,
                         () -> DirectPathReader.read(report.get(), bridge, NetAdminCapability.isGiven()));
+    }
+
+    /** Samples the multicast of a node without snooping, unless there is little of it or only one other node. */
+    private static FloodedTraffic flooded(DoctorScan scan, AgentSnapshot agentState, String bridge, Host host) {
+        boolean couldSave = agentState
+                .report()
+                .filter(report -> report.multicast().isEmpty())
+                .filter(report -> report.router().nextHops().size() > 2)
+                .isPresent();
+        if (!couldSave || host.increaseOf("multicast " + bridge) < MIN_MULTICAST_FRAMES) {
+            return FloodedTraffic.NONE;
+        }
+        if (!NetAdminCapability.isGiven()) {
+            scan.markUnknown("multicast traffic", "run as root");
+            return FloodedTraffic.NONE;
+        }
+        int neighbours = (int) agentState.connections().stream()
+                .filter(connection -> connection.state() == ConnectionState.ESTABLISHED)
+                .count();
+        return scan.read("multicast traffic", FloodedTraffic.NONE, () -> FloodSampler.sample(bridge, neighbours));
     }
 
     private static HostFiles files(DoctorScan scan, DoctorFileReader files, String prefix, List<String> holders) {

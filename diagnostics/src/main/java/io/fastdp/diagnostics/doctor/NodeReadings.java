@@ -3,12 +3,14 @@ package io.fastdp.diagnostics.doctor;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.diagnostics.report.MulticastReport;
 import io.fastdp.firewall.InstalledRules;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
@@ -39,6 +41,7 @@ import java.util.stream.Collectors;
  * @param bridgeDropRules the firewall rules that drop traffic to bridges added with {@code fastdp attach-bridge}, by
  *     bridge name
  * @param directPaths what the host's routes and firewall mean for direct routing
+ * @param flooded the multicast that snooping could save; none unless the agent lacks snooping and the traffic was sampled
  * @param host the kernel's settings and counters
  * @param files the state of the agent's disk and of the CNI configuration
  * @param external the findings of the {@link ExternalCheck}s
@@ -55,6 +58,7 @@ public record NodeReadings(
         Filter filter,
         Map<String, String> bridgeDropRules,
         DirectPaths directPaths,
+        FloodedTraffic flooded,
         Host host,
         HostFiles files,
         List<Finding> external,
@@ -83,6 +87,20 @@ public record NodeReadings(
     /** The nodes to which this node could route directly if both agents had {@code --direct-routing}. */
     public List<String> directRoutingCandidates() {
         return directPaths.candidates();
+    }
+
+    /** What the agent reported about multicast snooping both at the start of the scan and at its end. */
+    public Optional<MulticastReport> lastingMulticast() {
+        return agent.earlier()
+                .flatMap(AgentReport::multicast)
+                .flatMap(before -> agent.report()
+                        .flatMap(AgentReport::multicast)
+                        .map(now -> new MulticastReport(
+                                now.error().filter(any -> before.error().isPresent()),
+                                now.flood().filter(any -> before.flood().equals(now.flood())),
+                                now.floodedPeers().stream()
+                                        .filter(Set.copyOf(before.floodedPeers())::contains)
+                                        .toList())));
     }
 
     /**
@@ -167,6 +185,17 @@ public record NodeReadings(
      * @param other the second user, as {@code by pod …} of this node or {@code at node…}
      */
     record Duplicate(String address, String user, String other) {}
+
+    /**
+     * A firewall rule on this host that drops traffic to or from another node.
+     *
+     * @param protocol {@code TCP}, {@code UDP} or {@code ESP}
+     * @param port 0 for ESP
+     * @param incoming whether it drops incoming rather than outgoing packets
+     * @param place its table and chain
+     * @param rule the rule as iptables or nft prints it
+     */
+    record BlockingRule(String protocol, int port, boolean incoming, String place, String rule) {}
 
     /**
      * The effect of the host's firewall and routes on traffic.

@@ -25,6 +25,7 @@ import java.util.Set;
  * @param hasCodes whether the report identifies problems by machine-readable codes; older agents provide only text
  * @param lacksPassword whether the report says that the mesh has no password
  * @param directRouting the state of direct routing, if it is on
+ * @param multicast the state of multicast snooping, if it is on
  */
 public record AgentReport(
         Optional<String> version,
@@ -37,7 +38,8 @@ public record AgentReport(
         List<Problem> problems,
         boolean hasCodes,
         boolean lacksPassword,
-        Optional<DirectRoutingReport> directRouting) {
+        Optional<DirectRoutingReport> directRouting,
+        Optional<MulticastReport> multicast) {
 
     /**
      * Why a node sends all frames over sleeve.
@@ -58,6 +60,7 @@ public record AgentReport(
                 found,
                 hasCodes,
                 lacksPassword,
-                directRouting);
+                directRouting,
+                multicast);
     }
 }

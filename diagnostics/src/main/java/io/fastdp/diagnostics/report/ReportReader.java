@@ -15,6 +15,7 @@ import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
+import io.fastdp.multicast.group.FloodReason;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.util.Arrays;
@@ -78,7 +79,8 @@ public final class ReportReader {
                             .get("Encryption")
                             .optional(JsonField::booleanValue)
                             .orElse(true),
-                    root.get("DirectRouting").optional(ReportReader::directRouting));
+                    root.get("DirectRouting").optional(ReportReader::directRouting),
+                    root.get("Multicast").optional(ReportReader::multicast));
         } catch (IllegalArgumentException e) {
             throw new MalformedException(e);
         }
@@ -135,6 +137,20 @@ public final class ReportReader {
                                 path.get("Direct").booleanValue(),
                                 tunnelReason(path.get("Reason")),
                                 path.get("Interface").optional(JsonField::string))));
+    }
+
+    private static MulticastReport multicast(JsonField multicast) {
+        JsonField flooded = multicast.get("Flooded");
+        return new MulticastReport(
+                multicast.get("Error").optional(JsonField::string),
+                flooded.isMissing() ? Optional.empty() : code(flooded, FloodReason.values()),
+                multicast.get("FloodedPeers").list().stream()
+                        .flatMap(peer -> code(peer.get("Reason"), FloodReason.values()).stream()
+                                .map(reason -> new MulticastReport.FloodedPeer(
+                                        peer.get("Name").string(),
+                                        peer.get("NickName").string(),
+                                        reason)))
+                        .toList());
     }
 
     private static Optional<TunnelReason> tunnelReason(JsonField field) {

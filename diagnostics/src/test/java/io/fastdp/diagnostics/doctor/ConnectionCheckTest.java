@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

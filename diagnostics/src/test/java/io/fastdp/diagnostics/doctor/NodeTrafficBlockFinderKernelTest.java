@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.base.process.HostProgram.Result;
+import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;

@@ -2,11 +2,13 @@ package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.device.BridgeFeature;
+import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
 import io.fastdp.diagnostics.doctor.NodeReadings.Filter;
 import io.fastdp.diagnostics.doctor.NodeReadings.Host;
 import io.fastdp.diagnostics.doctor.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.doctor.NodeReadings.Service;
+import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;
@@ -108,6 +110,9 @@ final class SimulatedReadings {
     Map<String, String> refusals = Map.of();
     /** The report's section on direct routing; blank for an agent without the flag. */
     String directRouting = "";
+
+    /** The report's section on multicast snooping; blank for an agent without the flag. */
+    String multicast = "";
 
     NodeReadings.DirectPaths directPaths = NodeReadings.DirectPaths.NONE;
 
@@ -212,6 +217,7 @@ final class SimulatedReadings {
                 new Filter(rules, blocks, services, cuts, false, clusterCidrs),
                 refusals,
                 directPaths,
+                FloodedTraffic.NONE,
                 new Host(settings, grown, neighbours),
                 files,
                 external,
@@ -228,7 +234,9 @@ final class SimulatedReadings {
                                 router,
                                 String.join(",", connections),
                                 allocator,
-                                codes + (directRouting.isEmpty() ? "" : ",\"DirectRouting\":" + directRouting));
+                                codes
+                                        + (directRouting.isEmpty() ? "" : ",\"DirectRouting\":" + directRouting)
+                                        + (multicast.isEmpty() ? "" : ",\"Multicast\":" + multicast));
         String status = troubles.stream().map(line -> "Problem: " + line + "\n").collect(Collectors.joining());
         try {
             return ReportReader.withProblems(ReportReader.parse(text), Map.of("/status", status, "/live", live)::get);

@@ -31,6 +31,8 @@ public final class AttachedContainers {
     /** Host ends that changed after the current scan began, for which the scan's result is stale. */
     private final Set<String> changed = new HashSet<>();
 
+    private volatile List<Attachment> published = List.of();
+
     /** Receives the list after each change, in order. */
     public interface Listener {
         void listed(List<Attachment> all) throws IOException;
@@ -52,6 +54,12 @@ public final class AttachedContainers {
      */
     public synchronized void adopt(Collection<Attachment> found) {
         found.forEach(each -> known.put(each.hostLink(), each));
+        published = List.copyOf(known.values());
+    }
+
+    /** The current list. Unlike the other methods, it never waits for a listener. */
+    public List<Attachment> lastPublished() {
+        return published;
     }
 
     /** Subscribes a listener to all further changes. */
@@ -96,6 +104,7 @@ public final class AttachedContainers {
 
     private void publish() throws IOException {
         List<Attachment> all = List.copyOf(known.values());
+        published = all;
         events.post(new AgentEvent.AttachedListed(all.stream()
                 .collect(ImmutableMap.toImmutableMap(
                         Attachment::mac, each -> ImmutableSet.copyOf(each.addresses()), (one, other) -> one))));

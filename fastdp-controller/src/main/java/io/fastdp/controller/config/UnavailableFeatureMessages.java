@@ -10,6 +10,10 @@ public final class UnavailableFeatureMessages {
             "there is no name server yet; containers reach each other by address until the agent"
                     + " runs with --plugin or --dns-listen-address, and without --no-dns";
 
+    /** For {@code fastdp status multicast} while the agent does not track multicast groups. */
+    public static final String SNOOPING = "multicast snooping is off, so this node sends all groups to all nodes; to"
+            + " track the groups' subscribers, start the agents with --multicast-snooping (MULTICAST_SNOOPING=1)";
+
     /** For the commands with which Weave Net starts containers. */
     public static final String DOCKER =
             "Docker is not asked: start the container as usual, then plug it in by 'fastdp attach';"

@@ -1,5 +1,8 @@
 package io.fastdp.tests.page;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.net.InetAddresses;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.http.MetricsSample;
 import io.fastdp.agent.status.AgentStatus;
@@ -19,6 +22,14 @@ import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.multicast.MulticastStatus;
+import io.fastdp.multicast.group.CopyCounts;
+import io.fastdp.multicast.group.FloodReason;
+import io.fastdp.multicast.group.Group;
+import io.fastdp.multicast.group.HopFilter;
+import io.fastdp.multicast.group.LocalMembers;
+import io.fastdp.multicast.group.Subscription;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.io.IOException;
@@ -46,11 +57,13 @@ public final class ClusterOnPage implements StubAgent {
     private static final Duration PERIOD = Duration.ofSeconds(15);
 
     private final List<String> nickNames;
+    private final boolean snoops;
     private final AgentStatus status;
 
-    private ClusterOnPage(List<String> nickNames) {
+    private ClusterOnPage(List<String> nickNames, boolean snoops) {
         this.nickNames = List.copyOf(nickNames);
-        this.status = make();
+        this.snoops = snoops;
+        this.status = snoops ? make().with(snooping()) : make();
     }
 
     /** With so many nodes. */
@@ -60,9 +73,16 @@ public final class ClusterOnPage implements StubAgent {
 
     /** With nodes whose first ones have these names. */
     static ClusterOnPage named(int nodes, List<String> first) {
-        return new ClusterOnPage(IntStream.rangeClosed(1, nodes)
-                .mapToObj(i -> i <= first.size() ? first.get(i - 1) : "worker-" + i)
-                .toList());
+        return new ClusterOnPage(
+                IntStream.rangeClosed(1, nodes)
+                        .mapToObj(i -> i <= first.size() ? first.get(i - 1) : "worker-" + i)
+                        .toList(),
+                false);
+    }
+
+    /** The same with multicast snooping, which the nodes 2 to 6 lack. */
+    ClusterOnPage withSnooping() {
+        return new ClusterOnPage(nickNames, true);
     }
 
     /** Its first agent's pages, with a doctor, and an hour behind them. */
@@ -227,6 +247,25 @@ public final class ClusterOnPage implements StubAgent {
                 AllocatorStatus.Problems.NONE);
     }
 
+    private MulticastStatus snooping() {
+        Group group = new Group(InetAddresses.forString("239.1.1.1"));
+        ImmutableMap.Builder<PeerName, Subscription> peers = ImmutableMap.builder();
+        for (int node = 2; node <= size(); node++) {
+            peers.put(
+                    PeerName.parse(name(node)),
+                    node <= 6
+                            ? Subscription.everything(FloodReason.NOT_ANNOUNCED)
+                            : new Subscription(ImmutableMap.of(group, 1), Optional.empty()));
+        }
+        return new MulticastStatus(
+                new LocalMembers(
+                        ImmutableSetMultimap.of(group, MacAddress.of(1), group, MacAddress.of(2)), Optional.empty()),
+                peers.buildOrThrow(),
+                HopFilter.FLOOD,
+                Optional.empty(),
+                new CopyCounts(0, 9_000_000_000L, 0, 108_000_000_000L));
+    }
+
     private static PolicyStatus enforced() {
         return new PolicyStatus(
                 PolicyStatus.IN_FORCE,
@@ -293,6 +332,7 @@ public final class ClusterOnPage implements StubAgent {
                     after ? 1 : 0,
                     after ? 2 : 0,
                     Optional.of(new MetricsSample.Traffic(received, sent)),
+                    snoops ? Optional.of(new CopyCounts(0, sent / 4, 0, sent * 3)) : Optional.empty(),
                     blocked,
                     0,
                     Duration.ofMillis(i * 60L + i * i % 37),

@@ -153,6 +153,24 @@ class WebPageTest {
     }
 
     @Test
+    void multicastSnoopingAddsAPlotAndASection() throws IOException {
+        browser.emulateScreen(1280, 1100, false);
+        try (ClusterOnPage.Served snooping = ClusterOnPage.of(20).withSnooping().serve()) {
+            browser.open(snooping.address());
+
+            assertThat(browser.evaluate("document.querySelector('#plots').innerText")
+                            .asText())
+                    .containsPattern("Multicast to other nodes\\s+[\\d.]+ Mbit/s sent\\s+[\\d.]+ Mbit/s suppressed");
+            assertThat(browser.evaluate("document.getElementById('multicast').parentElement.innerText")
+                            .asText())
+                    .contains(
+                            "1 group, by 2 subscribers",
+                            "108 GB, 92% of all copies",
+                            "worker-2, worker-3, worker-4 and 2 more: the agent runs without --multicast-snooping");
+        }
+    }
+
+    @Test
     void theKeyboardReachesAllThatCanBeOpenedInTheOrderOfThePage() {
         browser.emulateScreen(1280, 900, false);
         browser.open(cluster.address());

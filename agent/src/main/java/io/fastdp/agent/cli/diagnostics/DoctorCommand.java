@@ -28,6 +28,7 @@ import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.NodeReadings;
 import io.fastdp.diagnostics.doctor.OpenMesh;
+import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -139,7 +140,7 @@ public final class DoctorCommand {
             int nodes,
             List<OpenNode> notes,
             NodeVersions versions,
-            DirectRoutingNote directRouting) {}
+            List<DoctorNote> advice) {}
 
     /**
      * A node that listens on public addresses without a password. It is printed as a note, and is not a fault.
@@ -181,7 +182,8 @@ public final class DoctorCommand {
         List<String> unseen = new ArrayList<>();
         List<OpenNode> notes = new ArrayList<>();
         NodeVersions versions = new NodeVersions();
-        DirectRoutingNote directRouting = DirectRoutingNote.NONE;
+        List<DoctorNote> advice = new ArrayList<>();
+        FloodedTraffic flooded = FloodedTraffic.NONE;
         boolean inconclusive = node.isPresent();
         boolean hasAgent = true;
         if (node.isEmpty()) {
@@ -192,14 +194,18 @@ public final class DoctorCommand {
             if (!result.openAddresses().isEmpty()) {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
             }
-            directRouting = new DirectRoutingNote(result.directRoutingCandidates());
+            advice.addAll(DoctorNote.ofDirectRouting(result.directRoutingCandidates()));
+            result.lastingMulticast().map(DoctorNote::ofFloodedNodes).ifPresent(advice::addAll);
+            flooded = result.flooded();
             inconclusive = result.isInconclusive();
             hasAgent = result.hasAgent();
             result.agentVersion().ifPresent(versions::addOwn);
         }
         int responses = hasAgent ? addRemoteFindings(replies, findings, unseen, notes, versions) : 0;
-        return new Result(
-                findings.list(), unseen, inconclusive && responses == 0, responses, notes, versions, directRouting);
+        if (!versions.areAllOthersWeaveNet()) { // Weave Net neither filters nor announces its groups
+            advice.addAll(DoctorNote.ofFloodedTraffic(flooded));
+        }
+        return new Result(findings.list(), unseen, inconclusive && responses == 0, responses, notes, versions, advice);
     }
 
     private static Future<List<PeerRpcClient.Reply>> queryOtherNodes(PeerRpcClient others, Optional<String> node) {
@@ -288,11 +294,7 @@ public final class DoctorCommand {
         if (json) {
             console.out()
                     .println(json(
-                            result.findings(),
-                            result.unseen(),
-                            result.notes(),
-                            result.versions(),
-                            result.directRouting()));
+                            result.findings(), result.unseen(), result.notes(), result.versions(), result.advice()));
             return;
         }
         result.findings().forEach(shared -> console.out().println(text(shared, Instant.now())));
@@ -306,7 +308,7 @@ public final class DoctorCommand {
         }
         console.out().print(text(result.notes()));
         console.out().print(result.versions().text(DoctorCommand::names));
-        console.out().print(result.directRouting().text());
+        result.advice().forEach(note -> console.out().print(note.text()));
         result.unseen().forEach(line -> console.err().println("not seen: " + line));
     }
 
@@ -350,7 +352,7 @@ public final class DoctorCommand {
         return shared.others().isEmpty() ? "" : names(names) + ": ";
     }
 
-    private static String names(List<String> names) {
+    static String names(List<String> names) {
         return names.size() <= MAX_NAMES
                 ? String.join(", ", names)
                 : String.join(", ", names.subList(0, MAX_NAMES - 1)) + " and " + (names.size() - MAX_NAMES + 1)
@@ -372,7 +374,7 @@ public final class DoctorCommand {
             List<String> unseen,
             List<OpenNode> notes,
             NodeVersions versions,
-            DirectRoutingNote directRouting) {
+            List<DoctorNote> advice) {
         List<Object> all = new ArrayList<>();
         for (Shared shared : findings) {
             if (shared.here()) {
@@ -390,7 +392,7 @@ public final class DoctorCommand {
         List<Map<String, Object>> allNotes = Streams.concat(
                         notes.stream().map(OpenNode::fields),
                         versions.fields().stream(),
-                        directRouting.fields().stream())
+                        advice.stream().map(DoctorNote::fields))
                 .toList();
         if (!allNotes.isEmpty()) {
             view.put("notes", allNotes);

@@ -85,6 +85,14 @@ final class NodeVersions {
         return Optional.of(fields);
     }
 
+    /** Whether other nodes have replied, and all of them run Weave Net. */
+    boolean areAllOthersWeaveNet() {
+        return nodesByVersion.containsKey(WEAVE_NET)
+                && nodesByVersion.entrySet().stream()
+                        .allMatch(version -> version.getKey().equals(WEAVE_NET)
+                                || version.getValue().equals(List.of(THIS_NODE)));
+    }
+
     private String what() {
         return areDifferent() ? "the nodes run different versions" : "the nodes may run different versions";
     }

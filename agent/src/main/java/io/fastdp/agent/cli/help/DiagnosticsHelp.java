@@ -11,7 +11,8 @@ public final class DiagnosticsHelp {
             .text("If this node's agent is not running, the command checks only this node.")
             .text("A line that starts with `note:` is advice, and does not change the exit status. You get"
                     + " one if a node listens on a public address without a password, if the nodes run"
-                    + " different versions, or if this node could use `--direct-routing`.")
+                    + " different versions, if this node could use `--direct-routing` or `--multicast-snooping`, or if"
+                    + " nodes are sent all multicast groups despite snooping.")
             .option("--local", "Check only this node.")
             .option("--node NAME", "Check only the node with this nickname or peer name.")
             .option(

@@ -6,6 +6,7 @@ package io.fastdp.agent.cli.help;
 public final class MeshHelp {
     public static final CommandHelp STATUS = CommandHelp.of("status [TOPIC]", "show the state of the agent")
             .form("status [connections|peers|targets|ipam|dns]")
+            .form("status multicast [GROUP] [--all] [--json]")
             .text("Shows an overview of this node's agent. Problems come first, in lines that start with"
                     + " `NotReady:` or `Problem:`. A subcommand shows the details of one topic instead.")
             .subcommand(
@@ -19,10 +20,18 @@ public final class MeshHelp {
                     "Show how the address range is divided among the nodes. IPAM stands for IP address"
                             + " management.")
             .subcommand("dns", "List the DNS names of the containers on all nodes.")
+            .subcommand(
+                    "multicast [GROUP]",
+                    "List the multicast groups with their subscribers, and the nodes that are sent all groups. With a"
+                            + " group's address, list the subscribers and nodes of that group. The agent must run with"
+                            + " `--multicast-snooping`.")
+            .option("--all", "For `multicast`: print all rows, even if they do not fit on one screen.")
+            .option("--json", "For `multicast`: print all rows as JSON.")
             .exit(0, "The state was shown.")
             .exit(1, "No agent answers, the agent is not ready, or the command failed for another reason.")
             .exit(4, "The topic is `ipam`, and this agent allocates no addresses.")
             .example("fastdp status connections")
+            .example("fastdp status multicast 239.1.1.1")
             .build();
 
     public static final CommandHelp REPORT = CommandHelp.of(

@@ -11,7 +11,11 @@ import io.fastdp.diagnostics.doctor.ClusterFindings;
 import io.fastdp.diagnostics.doctor.ClusterFindings.Shared;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
+import io.fastdp.diagnostics.flooding.FloodedTraffic;
+import io.fastdp.diagnostics.report.MulticastReport;
+import io.fastdp.diagnostics.report.MulticastReport.FloodedPeer;
 import io.fastdp.diagnostics.rpc.RpcResult.Detail;
+import io.fastdp.multicast.group.FloodReason;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +45,7 @@ class DoctorCommandTest {
                         List.of("pods: run as root"),
                         List.of(),
                         new NodeVersions(),
-                        DirectRoutingNote.NONE))
+                        List.of()))
                 .isEqualTo(
                         "{\"findings\":[{\"severity\":\"error\",\"what\":\"x is wrong\",\"since\":\"2026-03-04T02:14:00Z\","
                                 + "\"toDo\":\"repair x\",\"evidence\":[\"x = 1\"],\"repair\":[\"repair\",\"x\"]}],"
@@ -58,8 +62,7 @@ class DoctorCommandTest {
         assertThat(DoctorCommand.text(findings.list().get(0), SINCE))
                 .startsWith("error: node02, node03, node04 and 4 more: x is wrong")
                 .endsWith("'fastdp doctor --fix' runs there: repair x");
-        assertThat(DoctorCommand.json(
-                        findings.list(), List.of(), List.of(), new NodeVersions(), DirectRoutingNote.NONE))
+        assertThat(DoctorCommand.json(findings.list(), List.of(), List.of(), new NodeVersions(), List.of()))
                 .startsWith("{\"findings\":[{\"node\":\"node02\",\"severity\":\"error\"");
     }
 
@@ -92,7 +95,7 @@ class DoctorCommandTest {
                         line -> assertThat(line).startsWith("note: node04: "),
                         line -> assertThat(line).contains("2 of the other nodes"),
                         line -> assertThat(line).startsWith("    fix: ").contains("fastdp new-password"));
-        assertThat(DoctorCommand.json(List.of(), List.of(), notes, new NodeVersions(), DirectRoutingNote.NONE))
+        assertThat(DoctorCommand.json(List.of(), List.of(), notes, new NodeVersions(), List.of()))
                 .startsWith("{\"findings\":[],\"notSeen\":[],\"notes\":[{\"what\":")
                 .contains("{\"node\":\"node06\",", "\"addresses\":[\"11.0.0.6\"]");
         assertThat(DoctorCommand.text(List.of())).isEmpty();
@@ -108,13 +111,59 @@ class DoctorCommandTest {
 
     @Test
     void possibleDirectRoutingIsANote() {
-        DirectRoutingNote note = new DirectRoutingNote(List.of("node02", "node03"));
+        DoctorNote note =
+                DoctorNote.ofDirectRouting(List.of("node02", "node03")).get(0);
 
         assertThat(note.text()).startsWith("note: 2 other nodes are on").contains("\n    fix: ", "--direct-routing");
-        assertThat(DoctorCommand.json(List.of(), List.of(), List.of(), new NodeVersions(), note))
+        assertThat(DoctorCommand.json(List.of(), List.of(), List.of(), new NodeVersions(), List.of(note)))
                 .startsWith("{\"findings\":[],\"notSeen\":[],\"notes\":[{\"what\":")
                 .endsWith("\"peers\":[\"node02\",\"node03\"]}]}");
-        assertThat(DirectRoutingNote.NONE.text()).isEmpty();
+        assertThat(DoctorNote.ofDirectRouting(List.of())).isEmpty();
+    }
+
+    @Test
+    void muchFloodedMulticastIsANote() {
+        assertThat(DoctorNote.ofFloodedTraffic(new FloodedTraffic(9_000_000, 0, 1_000_000)))
+                .singleElement()
+                .extracting(DoctorNote::text)
+                .asString()
+                .contains("90% of this node's traffic (9.0 Mbit/s)", "--multicast-snooping");
+        assertThat(DoctorNote.ofFloodedTraffic(FloodedTraffic.NONE)).isEmpty();
+    }
+
+    @Test
+    void nodesThatAreSentAllGroupsAreOneNoteForEachReason() {
+        List<FloodedPeer> peers = List.of(
+                new FloodedPeer("00:00:00:00:00:02", "node02", FloodReason.NOT_ANNOUNCED),
+                new FloodedPeer("00:00:00:00:00:03", "", FloodReason.QUERIER));
+
+        assertThat(DoctorNote.ofFloodedNodes(
+                        new MulticastReport(Optional.empty(), Optional.of(FloodReason.QUERIER), peers)))
+                .extracting(DoctorNote::what)
+                .satisfiesExactly(
+                        what -> assertThat(what)
+                                .startsWith("node02 is sent all multicast groups: the agent runs without"),
+                        what -> assertThat(what).startsWith("this node, 00:00:00:00:00:03 are sent all"));
+    }
+
+    @Test
+    void aSnoopingFaultOfThisNodeIsNotRepeatedAsANote() {
+        assertThat(DoctorNote.ofFloodedNodes(
+                        new MulticastReport(Optional.empty(), Optional.of(FloodReason.CANNOT_SNOOP), List.of())))
+                .isEmpty();
+    }
+
+    @Test
+    void snoopingSavesNothingIfAllOtherNodesRunWeaveNet() {
+        NodeVersions versions = new NodeVersions();
+        versions.addOwn("0.5.0");
+        assertThat(versions.areAllOthersWeaveNet()).isFalse();
+
+        versions.add(new PeerRpcClient.Reply("weave", "", Optional.of("Weave Net"), Detail.WEAVE_NET, Map.of()));
+        assertThat(versions.areAllOthersWeaveNet()).isTrue();
+
+        versions.add(reply("node03"));
+        assertThat(versions.areAllOthersWeaveNet()).isFalse();
     }
 
     private static PeerRpcClient.Reply reply(String node, String... addresses) {

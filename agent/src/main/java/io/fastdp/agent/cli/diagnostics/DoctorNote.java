@@ -1,0 +1,96 @@
+package io.fastdp.agent.cli.diagnostics;
+
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.diagnostics.flooding.FloodedTraffic;
+import io.fastdp.diagnostics.report.FloodReasonText;
+import io.fastdp.diagnostics.report.MulticastReport;
+import io.fastdp.multicast.group.FloodReason;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * A note of {@code fastdp doctor} on how this node could carry its traffic more cheaply. That is advice, and not a
+ * fault. Immutable.
+ *
+ * @param details the further fields of the note's JSON form
+ */
+record DoctorNote(String what, String toDo, Map<String, Object> details) {
+    private static final double MEGABIT = 1e6;
+
+    /** @param peers the nodes on this node's Ethernet segment to which traffic is not encrypted */
+    static List<DoctorNote> ofDirectRouting(List<String> peers) {
+        if (peers.isEmpty()) {
+            return List.of();
+        }
+        return List.of(new DoctorNote(
+                (peers.size() == 1 ? "1 other node is" : peers.size() + " other nodes are")
+                        + " on this node's Ethernet segment, where pod traffic could be routed without a tunnel, which"
+                        + " is faster",
+                "if pod addresses may appear on that segment, start the agents with --direct-routing"
+                        + " (DIRECT_ROUTING=1)",
+                Map.of("peers", peers)));
+    }
+
+    /** Suggests multicast snooping if it could save much. */
+    static List<DoctorNote> ofFloodedTraffic(FloodedTraffic traffic) {
+        if (!traffic.isLarge()) {
+            return List.of();
+        }
+        return List.of(new DoctorNote(
+                String.format(
+                        Locale.ROOT,
+                        "multicast that is flooded to all nodes is %d%% of this node's traffic (%.1f Mbit/s); %s",
+                        traffic.percent(),
+                        traffic.flooded() / MEGABIT,
+                        traffic.sent() >= traffic.unwanted()
+                                ? "each node gets a copy, whether or not it has a subscriber"
+                                : "this node receives groups that none of its containers has joined"),
+                "if all receivers join their groups, start the agents with --multicast-snooping"
+                        + " (MULTICAST_SNOOPING=1)",
+                Map.of("bitsPerSecond", traffic.flooded())));
+    }
+
+    /** One note for each reason why nodes are sent all groups. A fault of this node is a finding instead. */
+    static List<DoctorNote> ofFloodedNodes(MulticastReport report) {
+        Map<FloodReason, List<String>> byReason = new EnumMap<>(FloodReason.class);
+        report.flood()
+                .filter(reason -> !FloodReasonText.isFault(reason))
+                .ifPresent(reason -> byReason.put(reason, new ArrayList<>(List.of("this node"))));
+        report.floodedPeers()
+                .forEach(peer -> byReason.computeIfAbsent(peer.reason(), reason -> new ArrayList<>())
+                        .add(
+                                peer.nickName().isEmpty()
+                                        ? peer.name()
+                                        : LogMessageFormatter.singleLine(peer.nickName())));
+        List<DoctorNote> notes = new ArrayList<>();
+        byReason.forEach((reason, nodes) -> {
+            Map<String, Object> details = new LinkedHashMap<>();
+            details.put("reason", reason.code());
+            details.put("peers", nodes);
+            notes.add(new DoctorNote(
+                    DoctorCommand.names(nodes) + (nodes.size() == 1 ? " is" : " are") + " sent all multicast groups: "
+                            + FloodReasonText.of(reason),
+                    FloodReasonText.toDo(reason),
+                    details));
+        });
+        return notes;
+    }
+
+    /** Returns the lines of the note. */
+    String text() {
+        return "note: " + what + "\n    fix: " + toDo + "\n";
+    }
+
+    /** Returns the fields of the note's JSON form. */
+    Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("what", what);
+        fields.put("toDo", toDo);
+        fields.putAll(details);
+        return fields;
+    }
+}

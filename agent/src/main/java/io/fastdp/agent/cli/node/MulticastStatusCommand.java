@@ -1,0 +1,99 @@
+package io.fastdp.agent.cli.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.net.InetAddresses;
+import io.fastdp.agent.cli.client.AgentClient;
+import io.fastdp.agent.cli.client.AgentClient.Reply;
+import io.fastdp.agent.cli.help.MeshHelp;
+import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.agent.groups.GroupListing;
+import io.fastdp.agent.groups.GroupListing.Subscriber;
+import io.fastdp.agent.groups.GroupListingText;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonWriter;
+import io.fastdp.controller.config.UnavailableFeatureMessages;
+import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.diagnostics.lookup.LocalInterface;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * {@code fastdp status multicast}: lists the multicast groups with their subscribers. It renders the agent's list
+ * itself, because the agent does not know the names of Docker's containers. Confined to one thread.
+ */
+public final class MulticastStatusCommand {
+    private static final String TOPIC = "multicast";
+
+    private final AgentClient client;
+    private final ContainerDirectory directory;
+    private final Console console;
+
+    public MulticastStatusCommand(AgentClient client, ContainerDirectory directory, Console console) {
+        this.client = client;
+        this.directory = directory;
+        this.console = console;
+    }
+
+    /** Whether these arguments of {@code fastdp status} name this topic. */
+    public static boolean handles(List<String> arguments) {
+        return arguments.stream()
+                .filter(word -> !word.startsWith("-"))
+                .findFirst()
+                .equals(Optional.of(TOPIC));
+    }
+
+    /** Runs the command with the arguments of {@code fastdp status}. */
+    public int run(List<String> arguments) throws UsageException, IOException {
+        Arguments read = Arguments.parse(arguments, Set.of(), Set.of("--all", "--json"), MeshHelp.STATUS.usage());
+        List<String> group = read.words().subList(1, read.words().size());
+        if (group.size() > 1) {
+            throw new UsageException(MeshHelp.STATUS.usage());
+        }
+        Reply reply =
+                client.get("/status/multicast?" + AgentClient.encoded(Map.of("json", List.of("true"), "group", group)));
+        if (!reply.isSuccess()) {
+            // An earlier release answers 404 without an explanation.
+            return console.failed(
+                    reply.status() == 404
+                            ? UnavailableFeatureMessages.SNOOPING
+                            : reply.body().strip());
+        }
+        Map<String, Subscriber> named = new HashMap<>();
+        GroupListing listing =
+                parse(reply).withSubscribers(each -> named.computeIfAbsent(each.mac(), mac -> named(each)));
+        console.out()
+                .print(
+                        read.has("--json")
+                                ? JsonWriter.goIndented(listing.json()).strip() + "\n"
+                                : GroupListingText.of(listing, read.has("--all")));
+        directory.docker().failure().ifPresent(why -> console.err().println("fastdp: names may be missing: " + why));
+        return Console.OK;
+    }
+
+    private static GroupListing parse(Reply reply) throws IOException {
+        try {
+            return GroupListing.read(JsonField.parse(reply.body().getBytes(UTF_8)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the agent's list of groups cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private Subscriber named(Subscriber subscriber) {
+        if (subscriber.isPod() || subscriber.port().isEmpty()) {
+            return subscriber;
+        }
+        return subscriber.named(directory.name(new LocalInterface(
+                subscriber.identifier(),
+                Optional.empty(),
+                subscriber.port(),
+                subscriber.addresses().stream().map(InetAddresses::forString).collect(Collectors.toSet()))));
+    }
+}
