@@ -1,5 +1,6 @@
 package io.fastdp.mesh;
 
+import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.connection.MeshTransport;
 import io.fastdp.mesh.connection.Overlay;
 import io.fastdp.mesh.gossip.GossipChannel;
@@ -75,6 +76,19 @@ public final class Mesh implements AutoCloseable {
     /** Adds a gossip channel. All channels are added before {@link #start}. */
     public GossipChannel channel(String name, Gossiper gossiper) {
         return loop.channels().add(name, gossiper);
+    }
+
+    /**
+     * Adds a listener for a gossip channel that follows connections or routes; before {@link #start}. It gets each event
+     * on the mesh loop, before the listener that was given to {@link #create}.
+     */
+    public void addListener(Consumer<MeshEvent> listener) {
+        loop.addListener(listener);
+    }
+
+    /** Runs tasks and timers on the mesh loop, where a {@link Gossiper} can use its state without locking. */
+    public MeshScheduler scheduler() {
+        return transport.scheduler();
     }
 
     /**

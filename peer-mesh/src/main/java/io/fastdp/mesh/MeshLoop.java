@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,8 @@ final class MeshLoop implements MeshTransport.Acceptor {
 
     private final MeshConfig config;
     private final MeshEnvironment environment;
-    private final Consumer<MeshEvent> events;
+    private final List<Consumer<MeshEvent>> listeners = new CopyOnWriteArrayList<>();
+    private final Consumer<MeshEvent> events = this::publish;
     private final MeshScheduler scheduler;
     private final TopologyManager peers;
     private final GossipRouter channels;
@@ -58,7 +60,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
         features.putIfAbsent(MeshConfig.COMPARES_STATES, MeshLink.COMPARING);
         this.config = given.withExtraFeatures(features);
         this.environment = environment;
-        this.events = guarded(listener);
+        listeners.add(guarded(listener));
         this.scheduler = transport.scheduler();
         this.board = new MeshStatusBuilder(config, scheduler);
         this.posting = new CoalescedTask(scheduler, Duration.ZERO, this::postStatus);
@@ -141,6 +143,16 @@ final class MeshLoop implements MeshTransport.Acceptor {
                 log.error("the listener failed on {}", event, bug);
             }
         };
+    }
+
+    private void publish(MeshEvent event) {
+        listeners.forEach(listener -> listener.accept(event));
+    }
+
+    /** From any thread. */
+    void addListener(Consumer<MeshEvent> listener) {
+        // The first listener stays last, so that it finds the channels up to date with the event.
+        listeners.add(0, guarded(listener));
     }
 
     GossipRouter channels() {

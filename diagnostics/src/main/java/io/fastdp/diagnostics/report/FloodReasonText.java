@@ -23,6 +23,7 @@ public final class FloodReasonText {
             case ROUTER -> "a container is a multicast router";
             case JOINED_BRIDGE -> "another bridge or a network card is attached to the bridge";
             case TOO_MANY_GROUPS -> "the containers have joined more than " + Subscription.MAX_GROUPS + " groups";
+            case TOO_MANY_CHANGES -> "the containers join and leave groups faster than the agent may announce";
             case CANNOT_SNOOP -> "the agent cannot listen to the containers' IGMP and MLD reports";
         };
     }
@@ -44,7 +45,8 @@ public final class FloodReasonText {
             case TOO_MANY_GROUPS ->
                 "run 'ip maddr' in the containers to find the one with many groups, and spread the subscribers over"
                         + " more nodes";
-            // leaving them";
+            case TOO_MANY_CHANGES ->
+                "wait a minute; if this lasts, find the container that keeps joining new groups with 'ip maddr'";
             case CANNOT_SNOOP ->
                 "read the error in the agent's log; the agent needs a Linux bridge, CAP_NET_RAW and packet sockets";
         };

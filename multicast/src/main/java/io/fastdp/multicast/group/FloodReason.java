@@ -20,6 +20,8 @@ public enum FloodReason {
     JOINED_BRIDGE,
     /** Its containers have joined more groups than the limit. */
     TOO_MANY_GROUPS,
+    /** Its containers join and leave groups faster than it may announce. */
+    TOO_MANY_CHANGES,
     /** Its agent cannot listen to its containers' reports. */
     CANNOT_SNOOP;
 
