@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the thread that opened it.
  */
 public abstract sealed class PacketSocket implements Closeable
-        permits FrameSocket, NeighbourSocket, PacketTap, UdpSocket {
+        permits FrameSocket, MembershipSocket, NeighbourSocket, PacketTap, UdpSocket {
     /** Longest wait for room in the send buffer: a full queue of the network card slows the sender down. */
     private static final int SEND_TIMEOUT_MICROS = 20_000;
 

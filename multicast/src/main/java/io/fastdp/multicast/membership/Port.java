@@ -1,0 +1,112 @@
+package io.fastdp.multicast.membership;
+
+import io.fastdp.multicast.group.Group;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.LinkIndex;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The membership table's state of one container's bridge port, or of the host itself. Times are milliseconds. */
+final class Port {
+    /** Above this number, one general query replaces those for single groups. Linux queues only 32 MLD queries. */
+    private static final int MAX_SPECIFIC_QUERIES = 8;
+
+    private static final int MAX_ANSWERING = 64;
+
+    final LinkIndex index;
+
+    /** Until when a querier counts as present behind the port. */
+    long querierUntil;
+
+    /** The same for a multicast router. */
+    long routerUntil;
+
+    private final Set<Stack> answering = new HashSet<>();
+    private final Set<Group> askedIpv4 = new LinkedHashSet<>();
+    private final Set<Group> askedIpv6 = new LinkedHashSet<>();
+    private int generalQueriesLeft = Timers.ATTEMPTS;
+    private long nextGeneralQuery;
+    private long earliestGeneralQuery;
+    private boolean learning;
+
+    /** The IPv4 or IPv6 stack of one host. A firewall may admit the queries of only one of them. */
+    private record Stack(MacAddress mac, boolean ipv4) {}
+
+    /** A new port is asked at once, since a container may bring memberships with it. */
+    Port(LinkIndex index) {
+        this.index = index;
+    }
+
+    /** Asks for all memberships, which count as unknown until the answers are due. */
+    void learn() {
+        learning = true;
+        generalQueriesLeft = Timers.ATTEMPTS;
+        nextGeneralQuery = earliestGeneralQuery;
+    }
+
+    boolean isLearning() {
+        return learning;
+    }
+
+    /** Brings the next general query forward. */
+    void refreshBy(long time) {
+        nextGeneralQuery = Math.min(nextGeneralQuery, time);
+    }
+
+    /** Whether a host has ever answered a query of the group's IP version, so that its silence has a meaning. */
+    boolean answers(MacAddress mac, Group group) {
+        return answering.contains(new Stack(mac, group.isIpv4()));
+    }
+
+    void onAnswer(MacAddress mac, Group group) {
+        if (answering.size() < MAX_ANSWERING) {
+            answering.add(new Stack(mac, group.isIpv4()));
+        }
+    }
+
+    /** Has the next call of {@link #advance} ask for a group. */
+    void ask(Group group) {
+        Set<Group> asked = group.isIpv4() ? askedIpv4 : askedIpv6;
+        if (asked.size() <= MAX_SPECIFIC_QUERIES) {
+            asked.add(group);
+        }
+    }
+
+    /** Adds the queries that are due to a list, and returns the time of the next timer. */
+    long advance(long now, List<Query> queries) {
+        boolean general = now >= nextGeneralQuery && isGeneralQueryDue(now);
+        flush(true, askedIpv4, general, queries);
+        flush(false, askedIpv6, general, queries);
+        querierUntil = querierUntil > now ? querierUntil : 0;
+        routerUntil = routerUntil > now ? routerUntil : 0;
+        long expiry =
+                Math.min(querierUntil > 0 ? querierUntil : Timers.NEVER, routerUntil > 0 ? routerUntil : Timers.NEVER);
+        return Math.min(nextGeneralQuery, expiry);
+    }
+
+    private boolean isGeneralQueryDue(long now) {
+        if (generalQueriesLeft == 0) {
+            // The answers to a series of queries are in. The offset keeps the ports from being refreshed all at once.
+            learning = false;
+            generalQueriesLeft = 1;
+            nextGeneralQuery = now + Timers.REFRESH - Timers.POLL - Math.floorMod(index.value() * 7_919L, 30_000);
+            return false;
+        }
+        generalQueriesLeft--;
+        earliestGeneralQuery = now + Timers.ANSWER + Timers.PAUSE;
+        nextGeneralQuery = earliestGeneralQuery;
+        return true;
+    }
+
+    private void flush(boolean ipv4, Set<Group> asked, boolean general, List<Query> queries) {
+        if (general || asked.size() > MAX_SPECIFIC_QUERIES) {
+            queries.add(new Query(index, ipv4, Optional.empty()));
+        } else {
+            asked.forEach(group -> queries.add(new Query(index, ipv4, Optional.of(group))));
+        }
+        asked.clear();
+    }
+}

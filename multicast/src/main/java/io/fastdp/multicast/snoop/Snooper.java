@@ -1,0 +1,230 @@
+package io.fastdp.multicast.snoop;
+
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.multicast.group.FloodReason;
+import io.fastdp.multicast.group.LocalMembers;
+import io.fastdp.multicast.membership.MembershipTable;
+import io.fastdp.multicast.membership.Message;
+import io.fastdp.multicast.membership.MessageDecoder;
+import io.fastdp.multicast.membership.Query;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.packet.MembershipSocket;
+import io.fastdp.netlink.packet.PacketPoll;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.RouteEvents;
+import io.fastdp.netlink.route.RouteGroup;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Learns which multicast groups this node's containers and the host have joined on the bridge. A thread reads the IGMP
+ * and MLD messages that the bridge passes to the host, and feeds a {@link MembershipTable}. It sends that table's
+ * queries straight out of the containers' ports, so they never enter the bridge and never leave the node.
+ *
+ * <p>While the bridge is missing, down or not a Linux bridge, the result is {@link FloodReason#CANNOT_SNOOP}, and the
+ * thread keeps trying.
+ */
+public final class Snooper implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(Snooper.class);
+
+    private static final LocalMembers CANNOT_SNOOP =
+            new LocalMembers(ImmutableSetMultimap.of(), Optional.of(FloodReason.CANNOT_SNOOP));
+
+    /** Holds the answers of all containers to a general query, even with one report for each group. */
+    private static final int RECEIVE_BYTES = 4 << 20;
+
+    /** The longest wait for a frame, and so the time in which a change of the bridge's ports is noticed. */
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** A round of the loop that takes longer means that the process was stopped or starved. */
+    private static final Duration STALL = Duration.ofSeconds(5);
+
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    /** A socket that has not run empty after so many frames counts as overrun. */
+    private static final int MAX_FRAMES = 16_384;
+
+    /** The rest after an overrun, which keeps a flood of reports from occupying a processor. */
+    private static final Duration REST = Duration.ofMillis(500);
+
+    private final NetlinkKernel kernel;
+    private final String bridgeName;
+    private final int receiveBytes;
+    private final Consumer<LocalMembers> listener;
+    private final MembershipTable table = new MembershipTable();
+    private final long start = System.nanoTime();
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable PacketPoll waiting;
+    private LocalMembers published = LocalMembers.UNKNOWN;
+
+    /** Whether a failure has been logged, and snooping has not worked since. */
+    private boolean failing;
+
+    private Snooper(NetlinkKernel kernel, String bridgeName, int receiveBytes, Consumer<LocalMembers> listener) {
+        this.kernel = kernel;
+        this.bridgeName = bridgeName;
+        this.receiveBytes = receiveBytes;
+        this.listener = listener;
+    }
+
+    /**
+     * Starts the thread, in the caller's network namespace. The memberships are {@link LocalMembers#UNKNOWN} until the
+     * listener is first called.
+     *
+     * @param listener is called on that thread after each change, and must not block
+     */
+    public static Snooper start(NetlinkKernel kernel, String bridgeName, Consumer<LocalMembers> listener) {
+        return start(kernel, bridgeName, RECEIVE_BYTES, listener);
+    }
+
+    static Snooper start(NetlinkKernel kernel, String bridgeName, int receiveBytes, Consumer<LocalMembers> listener) {
+        Snooper snooper = new Snooper(kernel, bridgeName, receiveBytes, listener);
+        Threads.start("fastdp-snoop", snooper::run);
+        return snooper;
+    }
+
+    private void run() {
+        do {
+            try {
+                listen();
+            } catch (IOException e) {
+                onFailure(e.getMessage(), null);
+            } catch (RuntimeException e) {
+                onFailure(e.toString(), e);
+            }
+        } while (!Uninterruptibles.awaitUninterruptibly(closed, RETRY));
+    }
+
+    private void onFailure(@Nullable String reason, @Nullable RuntimeException bug) {
+        if (!isClosed() && !failing) {
+            LOG.warn("Unable to learn multicast memberships, so this node is sent all groups: {}", reason, bug);
+        }
+        failing = true;
+        publish(CANNOT_SNOOP);
+    }
+
+    /** Returns when the snooper is closed. If the bridge goes down or is removed, the socket throws. */
+    private void listen() throws IOException {
+        try (RouteEvents events = RouteEvents.open(kernel, Set.of(RouteGroup.LINK));
+                RouteNetlink route = RouteNetlink.open(kernel)) {
+            Link bridge = route.links()
+                    .get(bridgeName)
+                    .filter(link -> link.isOfKind("bridge") && link.isUp())
+                    .orElseThrow(() -> new IOException(bridgeName + " is down, or is not a Linux bridge"));
+            try (MembershipSocket socket = MembershipSocket.open(bridge.index(), bridgeName, receiveBytes);
+                    PacketPoll poll = PacketPoll.open(socket)) {
+                waiting = poll;
+                BridgeView view = new BridgeView(route, events, bridge, table);
+                view.load();
+                table.onLoss(now());
+                serve(socket, poll, view);
+            }
+        }
+    }
+
+    private void serve(MembershipSocket socket, PacketPoll poll, BridgeView view) throws IOException {
+        Duration previous = now();
+        while (!isClosed()) {
+            // The timers get a time at which all earlier frames are certain to have been read.
+            Duration now = now();
+            view.update();
+            boolean complete = receive(socket, view, now);
+            if (!complete || now.minus(previous).compareTo(STALL) > 0) {
+                LOG.debug("Multicast membership reports may have been lost; querying all containers");
+                table.onLoss(now);
+            }
+            previous = now;
+            publish(table.members());
+            query(socket, view.bridge(), now);
+            publish(table.members());
+            if (!complete && Uninterruptibles.awaitUninterruptibly(closed, REST)) {
+                return;
+            }
+            long untilTimer = table.nextTimer().minus(now()).toMillis() + 1;
+            poll.await((int) Math.max(0, Math.min(untilTimer, TICK.toMillis())));
+        }
+    }
+
+    /** Passes the frames that have arrived to the table; returns false if some were lost or are still waiting. */
+    private boolean receive(MembershipSocket socket, BridgeView view, Duration now) throws IOException {
+        for (int count = 0; count < MAX_FRAMES; count++) {
+            Optional<MembershipSocket.Frame> frame = socket.receive();
+            if (frame.isEmpty()) {
+                return count == 0 || !socket.hasOverrun();
+            }
+            byte[] octets = frame.get().octets();
+            Optional<Message> message = MessageDecoder.decode(octets);
+            if (message.isEmpty()) {
+                continue;
+            }
+            MacAddress sender = MacAddress.read(ByteBuffer.wrap(octets).position(MacAddress.BYTES));
+            Optional<LinkIndex> port = frame.get().outgoing() ? Optional.of(MembershipTable.HOST) : view.portOf(sender);
+            if (port.isPresent()) {
+                table.onLocal(port.get(), sender, message.get(), now);
+            } else {
+                table.onForeign(message.get(), now);
+            }
+        }
+        return false;
+    }
+
+    private void query(MembershipSocket socket, Link bridge, Duration now) throws IOException {
+        Set<Boolean> hostVersions = new HashSet<>();
+        List<Query> queries = table.advance(now);
+        for (Query query : queries) {
+            if (!query.port().equals(MembershipTable.HOST)) {
+                if (!socket.send(query.frame(bridge.mac()), query.port())) {
+                    table.onUnsent(query);
+                }
+            } else if (hostVersions.add(query.ipv4())) {
+                Message answer = Message.Report.ofCurrent(HostMemberships.read(bridge.index(), query.ipv4()));
+                table.onLocal(MembershipTable.HOST, bridge.mac(), answer, now);
+            }
+        }
+        if (!queries.isEmpty()) {
+            table.onSent(now());
+        }
+    }
+
+    private void publish(LocalMembers members) {
+        if (!members.equals(published) && !isClosed()) {
+            published = members;
+            failing &= members.flood().isPresent();
+            listener.accept(members);
+        }
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(System.nanoTime() - start);
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    /** Ends the thread, which closes its sockets; idempotent, does not wait. */
+    @Override
+    public void close() {
+        closed.countDown();
+        PacketPoll poll = waiting;
+        if (poll != null) {
+            poll.wake();
+        }
+    }
+}

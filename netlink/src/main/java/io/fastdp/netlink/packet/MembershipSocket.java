@@ -1,0 +1,151 @@
+package io.fastdp.netlink.packet;
+
+import io.fastdp.netlink.LibC;
+import io.fastdp.netlink.MessageVector;
+import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.LinkIndex;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * A packet socket that receives the multicast control traffic of one link, in both directions: IGMP (which includes
+ * DVMRP), MLD, multicast router advertisements, and PIM to all routers. The kernel filters out all other traffic. The
+ * socket can send frames on any link.
+ */
+public final class MembershipSocket extends PacketSocket {
+    private static final int SOL_PACKET = 263;
+    private static final int PACKET_STATISTICS = 6;
+    private static final int STATISTICS_BYTES = 8;
+    private static final int SLL_PROTOCOL = 2;
+    private static final int SLL_INDEX = 4;
+    private static final int SLL_TYPE = 10;
+    private static final int PACKET_OUTGOING = 4;
+
+    /** A report can be as long as the largest MTU allows. */
+    private static final int LARGEST_RECEIVED = 66 * 1024;
+
+    private static final int LARGEST_SENT = 256;
+
+    private static final int ETHER_TYPE = 12;
+    private static final int IPV4 = 0x0800;
+    private static final int IPV6 = 0x86dd;
+    private static final int IPV4_PROTOCOL = 9;
+    private static final int IPV4_DESTINATION = 16;
+    private static final int IPV6_NEXT_HEADER = 6;
+    private static final int IPV6_PAYLOAD = 40;
+    private static final int HOP_BY_HOP = 0;
+    private static final int IGMP = 2;
+    private static final int ICMPV6 = 58;
+    private static final int PIM = 103;
+    private static final int ALL_PIM_ROUTERS = 0xe000000d;
+
+    /** MLD's query, reports and done message, and the multicast router advertisement. */
+    private static final int[] ICMPV6_TYPES = {130, 131, 132, 143, 151};
+
+    private final MessageVector messages = new MessageVector(1, 1, SOCKADDR_LL_BYTES, 0);
+    private final NativeMemory received = NativeMemory.ofNetworkOrder(LARGEST_RECEIVED);
+    private final ByteBuffer sent = LibC.allocate(LARGEST_SENT);
+    private final ByteBuffer destination = linkAddress(0, 0);
+
+    /**
+     * A received frame.
+     *
+     * @param outgoing whether this host has sent it
+     * @param octets from the Ethernet header on, without a VLAN tag
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Nothing compares frames.
+    public record Frame(boolean outgoing, byte[] octets) {}
+
+    private MembershipSocket(String name, int fd) {
+        super(name, fd);
+        messages.vector(0, received.address(), LARGEST_RECEIVED);
+        messages.compose(0, 0, 1);
+    }
+
+    /**
+     * Opens one on a link of the calling thread's network namespace. Needs {@code CAP_NET_RAW}.
+     *
+     * @param linkName for errors
+     * @param receiveBytes how much may wait to be received
+     */
+    public static MembershipSocket open(LinkIndex link, String linkName, int receiveBytes) throws NetlinkException {
+        String name = "socket for IGMP and MLD on " + linkName;
+        MembershipSocket socket = new MembershipSocket(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW));
+        try {
+            socket.setReceiveBuffer(receiveBytes);
+            socket.filter(controlTraffic());
+            // Only a socket for all protocols sees what the host sends.
+            LibC.checked("bind " + name, LibC.bind(socket.fd(), linkAddress(ETH_P_ALL, link.value())));
+            return socket;
+        } catch (NetlinkException | RuntimeException | Error e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    private static SocketFilter controlTraffic() {
+        // The filter is written from its end to its beginning. Each alternative falls back to the one written before.
+        SocketFilter.Writer program = new SocketFilter.Writer().drop();
+        int refused = program.here();
+        int next = refused;
+        for (int type : ICMPV6_TYPES) {
+            next = program.accept().requireIpOctet(IPV6_PAYLOAD, type, next).here();
+        }
+        next = program.requireIpOctet(IPV6_NEXT_HEADER, ICMPV6, refused).here();
+        next = program.accept().requireIpOctet(IPV6_NEXT_HEADER, PIM, next).here();
+        int ipv6 = program.accept()
+                .requireIpOctet(IPV6_PAYLOAD, ICMPV6, refused)
+                .requireIpOctet(IPV6_NEXT_HEADER, HOP_BY_HOP, next)
+                .requireHalf(ETHER_TYPE, IPV6, refused)
+                .here();
+        int pim = program.accept()
+                .requireIpWord(IPV4_DESTINATION, ALL_PIM_ROUTERS, refused)
+                .requireIpOctet(IPV4_PROTOCOL, PIM, refused)
+                .here();
+        return program.accept()
+                .requireIpOctet(IPV4_PROTOCOL, IGMP, pim)
+                .requireHalf(ETHER_TYPE, IPV4, ipv6)
+                .requireBit(0, 1, refused)
+                .done();
+    }
+
+    /**
+     * Returns the next frame without waiting, or empty if none has arrived.
+     *
+     * @throws NetlinkException with {@code ENETDOWN} once after the link went down or was removed
+     */
+    public Optional<Frame> receive() throws NetlinkException {
+        if (checkReceived(receive(messages)) == 0) {
+            return Optional.empty();
+        }
+        byte[] octets = new byte[Math.min(messages.transferred(0), LARGEST_RECEIVED)];
+        received.bytes().get(0, octets);
+        boolean outgoing = messages.names().get(messages.nameOffset(0) + SLL_TYPE) == PACKET_OUTGOING;
+        return Optional.of(new Frame(outgoing, octets));
+    }
+
+    /**
+     * Sends a frame of at most 256 octets out of a link, without waiting. If the link is a port of a bridge, the frame
+     * does not pass the bridge.
+     *
+     * @return false if the kernel has refused or dropped the frame, for example because the link is gone
+     */
+    public boolean send(byte[] frame, LinkIndex out) throws NetlinkException {
+        sent.clear().put(frame).flip();
+        destination.put(SLL_PROTOCOL, frame, ETHER_TYPE, Short.BYTES).putInt(SLL_INDEX, out.value());
+        enter();
+        try {
+            return LibC.sendto(fd(), sent, LibC.MSG_DONTWAIT, destination) >= 0;
+        } finally {
+            leave();
+        }
+    }
+
+    /** Whether a frame has found the receive buffer full since the previous call. */
+    public boolean hasOverrun() throws NetlinkException {
+        // Reading resets it: struct tpacket_stats { tp_packets, tp_drops }.
+        ByteBuffer statistics = get("read statistics", SOL_PACKET, PACKET_STATISTICS, STATISTICS_BYTES);
+        return statistics.getInt(Integer.BYTES) != 0;
+    }
+}
