@@ -67,6 +67,11 @@ public interface AgentExtension {
         return "it does not run on Kubernetes, where 'fastdp kube-launch' starts it";
     }
 
+    /** Whether pods may send multicast and broadcast, {@code --allow-mcast}. */
+    default boolean allowsMulticast() {
+        return true;
+    }
+
     /** A service that all pods should reach, if there is any. */
     default Optional<InetSocketAddress> service() {
         return Optional.empty();

@@ -26,6 +26,8 @@ import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
+import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler;
+import io.fastdp.diagnostics.multicast.GroupView;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcHandler;
@@ -48,6 +50,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -60,6 +63,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -289,8 +293,15 @@ public final class AgentLifecycle {
         PeerRpc rpc = agent.rpc();
         ReportReader.Pages pages = new InProcessDoctorClient(facade)::get;
         rpc.register(DoctorRpcHandler.KIND, RpcHandler.Access.MEMBERS, findings);
+        Function<InetAddress, GroupView> groups = group ->
+                GroupView.of(group, extension.allowsMulticast(), facade.status().multicast());
         VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
-                agent.attachments(), () -> externalTargets(facade.status()), rpc::isReachable, pages));
+                agent.attachments(),
+                () -> externalTargets(facade.status()),
+                rpc::isReachable,
+                pages,
+                rpc.self(),
+                groups));
         rpc.register(VerifyRpcHandler.KIND, RpcHandler.Access.MEMBERS, tests);
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
         rpc.register(
@@ -302,6 +313,10 @@ public final class AgentLifecycle {
                 TraceRpcHandler.KIND,
                 RpcHandler.Access.MEMBERS,
                 new TraceRpcHandler(parts(config), config.mesh().port(), docker, PolicyCounters::drops, pages));
+        rpc.register(
+                GroupTraceRpcHandler.KIND,
+                RpcHandler.Access.MEMBERS,
+                new GroupTraceRpcHandler(parts(config).bridge(), docker, groups));
         rpc.register(
                 CaptureRpcHandler.KIND,
                 RpcHandler.Access.WITH_PASSWORD,

@@ -234,6 +234,11 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         }
 
         @Override
+        public boolean allowsMulticast() {
+            return enforced.map(PolicyOptions::allowMulticast).orElse(true);
+        }
+
+        @Override
         public Optional<InetSocketAddress> service() {
             return api.service();
         }

@@ -106,6 +106,11 @@ public final class PeerRpc implements AutoCloseable {
         dispatcher.add(kind, access, handler);
     }
 
+    /** The name of this peer. */
+    public PeerName self() {
+        return self;
+    }
+
     /** All peers, in ascending order of their names. */
     public List<PeerId> all() {
         return view.get().topology().peers().stream()

@@ -150,10 +150,12 @@ final class EndpointResolver {
 
     /** Returns the addresses of all interfaces in the same network namespace as this one. */
     List<InetAddress> addressesOf(ContainerDevice pod) {
-        return pods.stream()
-                .filter(each -> each.namespace().equals(pod.namespace()))
-                .flatMap(each -> each.addresses().stream())
-                .toList();
+        return interfacesOf(pod).flatMap(each -> each.addresses().stream()).toList();
+    }
+
+    /** Returns all interfaces in the same network namespace as this one. */
+    Stream<ContainerDevice> interfacesOf(ContainerDevice pod) {
+        return pods.stream().filter(each -> each.namespace().equals(pod.namespace()));
     }
 
     /** Returns the name of the address's owner, or else the address as text. */

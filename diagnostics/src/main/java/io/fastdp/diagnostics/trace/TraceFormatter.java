@@ -16,7 +16,7 @@ public final class TraceFormatter {
     /** The line width in columns. */
     private static final int WIDTH = 100;
     /** The maximum length of a device name. */
-    private static final int NAME = 15;
+    public static final int NAME = 15;
 
     private final Trace trace;
 
@@ -67,10 +67,15 @@ public final class TraceFormatter {
         };
     }
 
-    /** Formats one step. A description that does not fit beside the columns is wrapped. */
+    /** Formats one step. */
     private static String line(String name, String verdict, String there, String back, String packets, String what) {
-        String figures =
-                String.format("    %-" + NAME + "s  %-7s  %-5s  %-4s  %-9s  ", name, verdict, there, back, packets);
+        return wrap(
+                String.format("    %-" + NAME + "s  %-7s  %-5s  %-4s  %-9s  ", name, verdict, there, back, packets),
+                what);
+    }
+
+    /** Appends a description to the columns of a line, and wraps what does not fit beside them. */
+    public static String wrap(String figures, String what) {
         StringBuilder text = new StringBuilder(figures);
         int column = figures.length();
         for (String word : what.split(" ", -1)) {

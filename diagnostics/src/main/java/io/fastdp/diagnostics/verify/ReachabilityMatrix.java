@@ -99,6 +99,11 @@ public final class ReachabilityMatrix {
         return "nothing from " + from.node() + " arrives at " + to.node() + "; the reverse direction works";
     }
 
+    /** Whether probes pass between two nodes, given by their positions. */
+    public boolean reaches(int one, int other) {
+        return !isLost(one, other);
+    }
+
     /** A round trip uses both directions, so both ends measure the same, except for random loss. */
     private boolean isLost(int one, int other) {
         return path(one, other).mtu() == 0 && path(other, one).mtu() == 0;

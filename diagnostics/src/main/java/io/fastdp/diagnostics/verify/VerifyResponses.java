@@ -3,8 +3,10 @@ package io.fastdp.diagnostics.verify;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.log.LogMessageFormatter;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -21,11 +23,71 @@ public final class VerifyResponses {
      * @param ipv6 blank if it has no IPv6 address
      * @param exposed whether the node's bridge has an address
      * @param directRouting whether the node has direct routing turned on
+     * @param multicast empty if the node's release has no multicast test
      */
-    public record Endpoint(String ipv4, String ipv6, boolean exposed, boolean directRouting) {
+    public record Endpoint(
+            String ipv4, String ipv6, boolean exposed, boolean directRouting, Optional<Multicast> multicast) {
         Map<String, Object> fields() {
-            return Map.of("address", ipv4, "address6", ipv6, "exposed", exposed, "directRouting", directRouting);
+            Map<String, Object> fields = new HashMap<>(
+                    Map.of("address", ipv4, "address6", ipv6, "exposed", exposed, "directRouting", directRouting));
+            multicast.ifPresent(
+                    it -> fields.put("multicast", Map.of("allowed", it.isAllowed(), "snooping", it.isSnooping())));
+            return fields;
         }
+    }
+
+    /**
+     * How a node treats multicast.
+     *
+     * @param isAllowed false with {@code --allow-mcast=false}
+     * @param isSnooping whether it runs with {@code --multicast-snooping}
+     */
+    public record Multicast(boolean isAllowed, boolean isSnooping) {}
+
+    /**
+     * The result of the step {@code group-send}.
+     *
+     * @param error why the kernel refused a datagram; blank if it sent all
+     * @param withheld the peer names of the neighbours that the node's filter spared throughout
+     * @param kernelError why the node's kernel does not apply that filter; blank if it does
+     */
+    record Sent(String error, List<String> withheld, String kernelError) {
+        Map<String, Object> fields() {
+            return Map.of("error", error, "withheld", withheld, "kernelError", kernelError);
+        }
+    }
+
+    static Sent sent(Map<String, Object> response) {
+        JsonField root = JsonField.root(response);
+        return new Sent(
+                LogMessageFormatter.singleLine(root.get("error").string()),
+                root.get("withheld").list(JsonField::string),
+                LogMessageFormatter.singleLine(root.get("kernelError").string()));
+    }
+
+    /**
+     * The datagrams of one sender in the result of the step {@code group-count}.
+     *
+     * @param distinct how many of them have arrived
+     * @param copies the same, including duplicates
+     */
+    record Received(int distinct, int copies) {}
+
+    static Map<String, Object> ofReceived(List<Received> senders) {
+        return Map.of(
+                "received",
+                senders.stream()
+                        .map(each -> Map.of(
+                                "distinct", Json.numeral(each.distinct()), "copies", Json.numeral(each.copies())))
+                        .toList());
+    }
+
+    static List<Received> received(Map<String, Object> response) {
+        return list(
+                response,
+                "received",
+                each -> new Received(
+                        each.get("distinct").intValue(), each.get("copies").intValue()));
     }
 
     /**
@@ -58,7 +120,11 @@ public final class VerifyResponses {
                 address(root.get("address")),
                 root.get("address6").optional(VerifyResponses::address).orElse(""),
                 root.get("exposed").booleanValue(),
-                root.get("directRouting").optional(JsonField::booleanValue).orElse(false));
+                root.get("directRouting").optional(JsonField::booleanValue).orElse(false),
+                root.get("multicast")
+                        .optional(it -> new Multicast(
+                                it.get("allowed").booleanValue(),
+                                it.get("snooping").booleanValue())));
     }
 
     private static String address(JsonField field) {

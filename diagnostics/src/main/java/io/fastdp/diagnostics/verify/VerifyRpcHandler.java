@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.Json;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.diagnostics.multicast.GroupView;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.ipam.address.Cidr;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each request has the id of the run, {@code run}, and a {@code step}: {@code begin}, {@code direct} (wait for direct
  * routing), {@code tunnel} (keep all further packets in the tunnel), {@code paths} (probe other endpoints), {@code heard} (list the senders of probes), {@code load} (measure throughput), {@code outside} (connect
- * to external targets) or {@code end}.
+ * to external targets), one of the {@link MulticastSteps}, or {@code end}.
  */
 public final class VerifyRpcHandler implements RpcHandler, Closeable {
     /** The kind of RPC request. */
@@ -43,11 +45,15 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
     private static final Duration THROUGHPUT_DURATION = Duration.ofMillis(300);
     private static final int CONNECT_MILLIS = 2000;
     private static final int MAX_TARGETS = 1000;
+    /** The agent's multicast settings are the same for every group. */
+    private static final InetAddress ALL_HOSTS = InetAddresses.forString("224.0.0.1");
 
     private final AttachmentService network;
     private final Supplier<List<ExternalTarget>> externalTargets;
     private final Predicate<PeerName> isInMesh;
     private final DirectTargets direct;
+    private final PeerName self;
+    private final Function<InetAddress, GroupView> groups;
     private @Nullable Run running;
 
     /**
@@ -61,12 +67,14 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
         private final String id;
         private final PeerName requester;
         private final ProbeEndpoint endpoint;
+        private final MulticastSteps multicast;
         private volatile long lastRequestNanos = System.nanoTime();
 
-        Run(String number, PeerName asker, ProbeEndpoint endpoint) {
+        Run(String number, PeerName asker, ProbeEndpoint endpoint, MulticastSteps multicast) {
             this.id = number;
             this.requester = asker;
             this.endpoint = endpoint;
+            this.multicast = multicast;
         }
 
         long leftMillis() {
@@ -81,12 +89,18 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
      *     addresses
      * @param isInMesh whether a peer is in the mesh
      * @param agent the status pages of this node's agent
+     * @param self this node's peer name
+     * @param groups returns what the agent knows about a multicast group
      */
     public VerifyRpcHandler(
             AttachmentService network,
             Supplier<List<ExternalTarget>> externalTargets,
             Predicate<PeerName> isInMesh,
-            ReportReader.Pages agent) {
+            ReportReader.Pages agent,
+            PeerName self,
+            Function<InetAddress, GroupView> groups) {
+        this.self = self;
+        this.groups = groups;
         this.direct = new DirectTargets(agent);
         this.network = network;
         this.externalTargets = externalTargets;
@@ -106,8 +120,11 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
             end(number);
             return Map.of();
         }
-        ProbeEndpoint endpoint = find(number).endpoint;
+        Run run = find(number);
+        ProbeEndpoint endpoint = run.endpoint;
         return switch (step) {
+            case MulticastSteps.JOIN, MulticastSteps.SEND, MulticastSteps.COUNT ->
+                run.multicast.handle(step, arguments);
             case "paths" -> paths(endpoint, addresses(arguments));
             case "direct" -> direct(endpoint, addresses(arguments), Json.text(arguments, "peers"));
             case "tunnel" -> {
@@ -131,10 +148,16 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
         }
         Run current = other;
         if (current == null) {
-            current = new Run(number, asker, ProbeEndpoint.open(network, run(number)));
+            ProbeEndpoint endpoint = ProbeEndpoint.open(network, run(number));
+            current = new Run(
+                    number,
+                    asker,
+                    endpoint,
+                    new MulticastSteps(endpoint.namespace(), run(number), self.toString(), groups));
             running = current;
             watch(current);
         }
+        GroupView settings = groups.apply(ALL_HOSTS);
         return new VerifyResponses.Endpoint(
                         current.endpoint.address().address().getHostAddress(),
                         current.endpoint
@@ -142,7 +165,8 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
                                 .map(InetAddresses::toAddrString)
                                 .orElse(""),
                         current.endpoint.gateway().isPresent(),
-                        direct.isOn())
+                        direct.isOn(),
+                        Optional.of(new VerifyResponses.Multicast(settings.isAllowed(), settings.isSnooping())))
                 .fields();
     }
 
@@ -177,6 +201,7 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
         Run ended = running;
         if (ended != null && ended.id.equals(number)) {
             running = null;
+            ended.multicast.close();
             ended.endpoint.close();
         }
     }

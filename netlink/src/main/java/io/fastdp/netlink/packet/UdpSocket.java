@@ -5,6 +5,7 @@ import io.fastdp.netlink.InetAddressText;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -22,7 +23,11 @@ public final class UdpSocket extends PacketSocket {
     private static final int SOL_IP = 0;
     private static final int IP_MTU_DISCOVER = 10;
     private static final int IP_MTU = 14;
+    private static final int IP_MULTICAST_IF = 32;
+    private static final int IP_ADD_MEMBERSHIP = 35;
     private static final int SOL_IPV6 = 41;
+    private static final int IPV6_MULTICAST_IF = 17;
+    private static final int IPV6_ADD_MEMBERSHIP = 20;
     private static final int IPV6_MTU_DISCOVER = 23;
     private static final int IPV6_MTU = 24;
     private static final int IPV6_V6ONLY = 26;
@@ -31,6 +36,8 @@ public final class UdpSocket extends PacketSocket {
     private static final int SO_MEMINFO = 55;
     private static final int MEMINFO_BYTES = 9 * Integer.BYTES;
     private static final int MEMINFO_DROPS = 8 * Integer.BYTES;
+    private static final int IP_MREQN_BYTES = 12;
+    private static final int IPV6_MREQ_BYTES = 20;
     private static final int EIO = 5;
     private static final int EINVAL = 22;
     private static final int EMSGSIZE = 90;
@@ -245,6 +252,40 @@ public final class UdpSocket extends PacketSocket {
         } finally {
             leave();
         }
+    }
+
+    /** Joins a multicast group on a link, until the socket is closed. */
+    public void joinGroup(InetAddress group, LinkIndex link) throws NetlinkException {
+        String what = "add the group " + InetAddressText.format(group.getAddress()) + " to the memberships";
+        enter();
+        try {
+            if (group instanceof Inet6Address) {
+                set(what, SOL_IPV6, IPV6_ADD_MEMBERSHIP, membership(group.getAddress(), IPV6_MREQ_BYTES, link));
+            } else {
+                set(what, SOL_IP, IP_ADD_MEMBERSHIP, membership(group.getAddress(), IP_MREQN_BYTES, link));
+            }
+        } finally {
+            leave();
+        }
+    }
+
+    /** Sends multicast by this link, whatever the routing table says. */
+    public void sendMulticastBy(LinkIndex link) throws NetlinkException {
+        String what = "choose the multicast interface";
+        enter();
+        try {
+            set(what, SOL_IP, IP_MULTICAST_IF, membership(new byte[0], IP_MREQN_BYTES, link));
+            if (ipv6) {
+                set(what, SOL_IPV6, IPV6_MULTICAST_IF, link.value());
+            }
+        } finally {
+            leave();
+        }
+    }
+
+    /** A {@code struct ip_mreqn} or {@code ipv6_mreq}. Both begin with the group and end with the link's index. */
+    private static ByteBuffer membership(byte[] group, int bytes, LinkIndex link) {
+        return LibC.allocate(bytes).put(0, group).putInt(bytes - Integer.BYTES, link.value());
     }
 
     /** How many datagrams were dropped since the start, because the buffer was full or the filter refused them. */

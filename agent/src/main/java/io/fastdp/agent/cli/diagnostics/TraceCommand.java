@@ -11,18 +11,25 @@ import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.json.Json;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.NetAdminCapability;
+import io.fastdp.diagnostics.multicast.GroupProbe;
+import io.fastdp.diagnostics.multicast.GroupTrace;
+import io.fastdp.diagnostics.multicast.GroupTraceFormatter;
+import io.fastdp.diagnostics.multicast.GroupTracer;
+import io.fastdp.diagnostics.trace.LocalSource;
 import io.fastdp.diagnostics.trace.Trace;
 import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.diagnostics.trace.Tracer;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * {@code fastdp trace}: predicts the path of a packet and verifies it with a probe packet. The exit status is 0 if the
- * probe arrived and was answered, 1 if not, and 2 if the result is inconclusive. Stateless.
+ * probe arrived and was answered, or reached all subscribers of a group, 1 if not, and 2 if the result is inconclusive. Stateless.
  */
 public final class TraceCommand {
     private static final String USAGE = DiagnosticsHelp.TRACE.usage();
@@ -47,10 +54,18 @@ public final class TraceCommand {
             if (ends.names().size() != 2) {
                 throw new UsageException(USAGE);
             }
+            Optional<InetAddress> group = GroupProbe.parseGroup(ends.names().get(1));
+            if (group.isPresent() && ends.protocol() == ProbePacket.TCP) {
+                throw new UsageException(
+                        ends.names().get(1) + " is a multicast group, which TCP cannot reach: give a UDP port or none");
+            }
             if (!NetAdminCapability.isGiven()) {
                 throw new IOException("run it as root: it sends a packet from the network namespace of the source");
             }
             HostResourceNames defaults = HostOptions.parse(options);
+            if (group.isPresent()) {
+                return traceGroup(ends.names().get(0), group.get(), ends.port(), defaults, options.has("--json"));
+            }
             Tracer tracer = new Tracer(new TraceAgentClient(agent), names.ofNetwork(), defaults, new SecureRandom());
             Trace trace = tracer.trace(
                     ends.names().get(0),
@@ -69,5 +84,19 @@ public final class TraceCommand {
             console.failed(String.valueOf(e.getMessage()));
         }
         return INCONCLUSIVE;
+    }
+
+    private int traceGroup(String source, InetAddress group, int port, HostResourceNames defaults, boolean json)
+            throws IOException {
+        TraceAgentClient client = new TraceAgentClient(agent);
+        GroupTrace trace = new GroupTracer(client, client, new SecureRandom())
+                .trace(LocalSource.resolve(source, client, names.ofNetwork(), defaults), group, port);
+        GroupTraceFormatter page = new GroupTraceFormatter(trace);
+        console.out().print(json ? new String(Json.write(page.fields()), UTF_8) + "\n" : page.text());
+        return switch (trace.outcome()) {
+            case ARRIVED -> Console.OK;
+            case LOST, NO_SUBSCRIBER -> Console.FAILED;
+            case LEFT -> INCONCLUSIVE;
+        };
     }
 }

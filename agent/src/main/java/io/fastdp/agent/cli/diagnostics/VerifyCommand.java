@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.diagnostics;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.client.PeerRpcClient.Reply;
@@ -13,22 +14,29 @@ import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.diagnostics.multicast.GroupProbe;
+import io.fastdp.diagnostics.verify.MulticastCheck;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix.NodeResult;
 import io.fastdp.diagnostics.verify.VerifyResponses;
 import io.fastdp.diagnostics.verify.VerifyResponses.Endpoint;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler;
 import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -50,7 +58,7 @@ public final class VerifyCommand {
     private final Console console;
     private final boolean terminal;
     private final String run = Long.toHexString(new SecureRandom().nextLong());
-    private final List<String> untested = new ArrayList<>();
+    private final Set<String> untested = new LinkedHashSet<>();
     private final List<DirectPath> directPaths = new ArrayList<>();
     private volatile boolean hasBegun;
 
@@ -62,12 +70,14 @@ public final class VerifyCommand {
 
     public int run(List<String> arguments) {
         boolean json;
+        Optional<InetAddress> group;
         try {
-            Arguments options = Arguments.parse(arguments, Set.of(), Set.of("--json"), USAGE);
+            Arguments options = Arguments.parse(arguments, Set.of("--group"), Set.of("--json"), USAGE);
             if (!options.words().isEmpty()) {
                 throw new UsageException(USAGE);
             }
             json = options.has("--json");
+            group = group(options);
         } catch (UsageException e) {
             console.err().println(e.getMessage());
             return INCONCLUSIVE;
@@ -75,7 +85,7 @@ public final class VerifyCommand {
         Thread onSignal = new Thread(this::removeEndpoints, "fastdp-verify-end");
         Runtime.getRuntime().addShutdownHook(onSignal);
         try {
-            return test(json);
+            return test(json, group);
         } catch (IOException e) {
             console.failed(LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
             return INCONCLUSIVE;
@@ -91,6 +101,16 @@ public final class VerifyCommand {
         }
     }
 
+    private static Optional<InetAddress> group(Arguments options) throws UsageException {
+        Optional<String> text = options.option("--group");
+        Optional<InetAddress> group = text.flatMap(GroupProbe::parseGroup);
+        if (text.isPresent() && group.isEmpty()) {
+            throw new UsageException(
+                    "--group: \"" + text.get() + "\" is not a multicast address, such as 239.1.1.1\n" + USAGE);
+        }
+        return group;
+    }
+
     private static void removeHook(Thread onSignal) {
         try {
             Runtime.getRuntime().removeShutdownHook(onSignal);
@@ -100,7 +120,7 @@ public final class VerifyCommand {
         }
     }
 
-    private int test(boolean json) throws IOException {
+    private int test(boolean json, Optional<InetAddress> group) throws IOException {
         progress("creating endpoints");
         List<Reply> started = successful(request("begin", PeerRpcClient.ALL));
         hasBegun = true;
@@ -126,6 +146,10 @@ public final class VerifyCommand {
         ipv6Table.ifPresent(it -> it.faults().stream()
                 .filter(fault -> !table.faults().contains(fault))
                 .forEach(fault -> faults.add("over IPv6, " + fault)));
+        progress("testing multicast");
+        MulticastCheck multicast =
+                testMulticast(started, group, reaches(started, table), ipv6Table.map(it -> reaches(withIpv6, it)));
+        faults.addAll(multicast.faults());
         progress("measuring throughput");
         List<Throughput> throughputs = measureThroughput(started);
         progress("testing external destinations");
@@ -133,13 +157,64 @@ public final class VerifyCommand {
         if (!withDirectRouting(started).isEmpty()) {
             outside.add(0, testTunnels(started, withIpv6, faults));
         }
+        outside.addAll(0, multicast.lines());
         progress("");
         if (json) {
-            console.out().println(json(faults, table, ipv6Table, throughputs));
+            console.out().println(json(faults, table, ipv6Table, throughputs, multicast));
         } else {
             show(table, ipv6Table, faults, throughputs, outside);
         }
         return !faults.isEmpty() ? Console.FAILED : untested.isEmpty() ? Console.OK : INCONCLUSIVE;
+    }
+
+    /** Says whether unicast works between two peers. */
+    private static BiPredicate<String, String> reaches(List<Reply> tested, ReachabilityMatrix table) {
+        List<String> peers = tested.stream().map(Reply::peer).toList();
+        return (one, other) -> table.reaches(peers.indexOf(one), peers.indexOf(other));
+    }
+
+    /**
+     * Tests the named group, or else a random group of each IP family. Unless a group is named, an agent of an earlier
+     * release does not make the run inconclusive, so that the command can check each step of a rolling upgrade.
+     *
+     * @param overIpv6 empty if fewer than two endpoints have IPv6
+     */
+    private MulticastCheck testMulticast(
+            List<Reply> started,
+            Optional<InetAddress> named,
+            BiPredicate<String, String> overIpv4,
+            Optional<BiPredicate<String, String>> overIpv6)
+            throws IOException {
+        MulticastCheck check = new MulticastCheck(
+                started.stream()
+                        .map(reply -> new MulticastCheck.Node(reply.peer(), reply.node(), endpoint(reply)))
+                        .toList(),
+                this::requestMulticast);
+        SecureRandom random = new SecureRandom();
+        List<InetAddress> groups = named.map(List::of)
+                .orElseGet(() ->
+                        List.of(MulticastCheck.randomGroup(false, random), MulticastCheck.randomGroup(true, random)));
+        for (InetAddress group : groups) {
+            boolean isIpv6 = group instanceof Inet6Address;
+            if (isIpv6 && overIpv6.isEmpty()) {
+                named.ifPresent(any -> untested.add("the group: fewer than two nodes give containers IPv6 addresses"));
+            } else {
+                check.test(group, isIpv6 ? overIpv6.get() : overIpv4);
+            }
+        }
+        if (named.isPresent()) {
+            check.tooOld().forEach(node -> untested.add(node + ": its version of fastdp has no multicast test"));
+        }
+        return check;
+    }
+
+    private Map<String, Map<String, Object>> requestMulticast(
+            String step, Map<String, Object> fields, List<String> asked) throws IOException {
+        Map<String, Object> arguments = new HashMap<>(fields);
+        arguments.putAll(Map.of("run", run, "step", step));
+        return Maps.transformValues(
+                byPeer(successful(nodes.request(VerifyRpcHandler.KIND, arguments, asked, STEP_TIMEOUT))),
+                Reply::answer);
     }
 
     /** One direction between two nodes, in which the probes were routed directly. */
@@ -342,7 +417,8 @@ public final class VerifyCommand {
             List<String> faults,
             ReachabilityMatrix table,
             Optional<ReachabilityMatrix> ipv6Table,
-            List<Throughput> throughputs) {
+            List<Throughput> throughputs,
+            MulticastCheck multicast) {
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("faults", faults);
         all.put("paths", table.fields());
@@ -371,7 +447,8 @@ public final class VerifyCommand {
                                     Json.numeral(path.ipv6() ? 6 : 4)))
                             .toList());
         }
-        all.put("notTested", untested);
+        all.put("multicast", multicast.fields());
+        all.put("notTested", List.copyOf(untested));
         return new String(Json.write(all), UTF_8);
     }
 

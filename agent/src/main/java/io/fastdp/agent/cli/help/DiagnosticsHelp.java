@@ -34,16 +34,23 @@ public final class DiagnosticsHelp {
             .build();
 
     public static final CommandHelp VERIFY = CommandHelp.of("verify", "test the traffic between all nodes")
-            .form("verify [--json]")
+            .form("verify [--group GROUP] [--json]")
             .text("Tests whether containers on every pair of nodes can reach each other. The command"
                     + " creates a temporary test endpoint on each node, for which it needs no container image."
                     + " It removes the endpoints afterwards, even if you press Ctrl-C.")
             .text("It tests reachability, round-trip time and MTU for each pair, also over IPv6, and"
                     + " measures the throughput of a few pairs.")
+            .text("It also tests multicast. The endpoints join a random group, each sends a few datagrams, and each"
+                    + " must receive those of the others once. With `--multicast-snooping`, it checks that nodes"
+                    + " without a subscriber get no copy.")
             .text("Containers reach other networks through their node's own address in the container network."
                     + " Kubernetes nodes have such an address, and other hosts get one from `fastdp expose`. On"
                     + " those nodes, the test endpoint also connects to another node's address outside the"
                     + " container network. On Kubernetes, it connects to the API server's Service too.")
+            .option(
+                    "--group GROUP",
+                    "Test this IPv4 or IPv6 multicast group instead of a random one. While the test runs, every"
+                            + " node receives the group's traffic.")
             .option(SharedHelp.JSON)
             .exit(0, "All tests passed.")
             .exit(1, "At least one test failed.")
@@ -52,18 +59,26 @@ public final class DiagnosticsHelp {
 
     public static final CommandHelp TRACE = CommandHelp.of("trace SOURCE DESTINATION", "show where a packet is lost")
             .form("trace SOURCE DESTINATION [tcp|udp PORT] [--json]")
+            .form("trace SOURCE GROUP [udp PORT] [--json]")
             .text("Shows each step of a packet's path from one container to another. The command sends a"
                     + " harmless probe along that path, and reports at which steps it was seen. Run it as root"
                     + " on the node of SOURCE.")
+            .text("For a multicast group, it shows which interface the sender's routing table chooses, which"
+                    + " nodes get a copy, and which containers have joined the group and received the probe.")
             .argument("SOURCE, DESTINATION", SharedHelp.CONTAINER + " An IP address works too.")
-            .argument("tcp|udp PORT", "The protocol and destination port of the probe. Default: a ping.")
+            .argument("GROUP", "An IPv4 or IPv6 multicast address.")
+            .argument(
+                    "tcp|udp PORT",
+                    "The protocol and destination port of the probe. Default: a ping, or for a group UDP port 9"
+                            + " (discard).")
             .option(SharedHelp.JSON)
             .option(SharedHelp.STOPPED_BRIDGE)
             .option(SharedHelp.STOPPED_DATAPATH)
-            .exit(0, "The probe arrived and was answered.")
-            .exit(1, "The probe was lost, or was not answered.")
+            .exit(0, "The probe arrived and was answered, or it reached all subscribers of the group.")
+            .exit(1, "The probe was lost or was not answered, or the group has no subscriber.")
             .exit(2, "The result is inconclusive, or the command failed.")
             .example("fastdp trace web db tcp 5432")
+            .example("fastdp trace camera 239.1.1.1")
             .build();
 
     public static final CommandHelp CAPTURE = CommandHelp.of(

@@ -1,0 +1,206 @@
+package io.fastdp.diagnostics.multicast;
+
+import com.google.common.net.InetAddresses;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.diagnostics.multicast.GroupTrace.Node;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.trace.LocalSource;
+import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.packet.UdpSocket;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.random.RandomGenerator;
+
+/**
+ * Implements {@code fastdp trace} for a multicast group. It sends probes from the source's fastdp interface, whatever the
+ * source's routing table says, so that one trace shows a wrong route and the faults behind it. Meanwhile every node
+ * reports its subscribers, and whether a probe reached them. Confined to one thread.
+ */
+public final class GroupTracer {
+    /** The port of the discard service (RFC 863). The subscribers' programs do not see a probe to it. */
+    private static final int DISCARD_PORT = 9;
+
+    private static final Duration RESEND_INTERVAL = Duration.ofMillis(200);
+    /** The time that a node gets to read its containers' memberships. */
+    private static final Duration READ_TIME = Duration.ofSeconds(5);
+
+    private static final int RECEIVE_BYTES = 4096;
+
+    private final Tracer.Agent agent;
+    private final Cluster cluster;
+    private final RandomGenerator random;
+
+    /** Sends a request to all nodes, including this one. */
+    @FunctionalInterface
+    public interface Cluster {
+        /** Returns one reply for each node, or throws if the local agent does not respond. */
+        List<Reply> requestAll(String kind, Map<String, Object> arguments, Duration within) throws IOException;
+    }
+
+    /**
+     * One node's response.
+     *
+     * @param node its name, safe to print
+     */
+    public record Reply(String peer, String node, Tracer.PeerResponse response) {}
+
+    public GroupTracer(Tracer.Agent agent, Cluster cluster, RandomGenerator random) {
+        this.agent = agent;
+        this.cluster = cluster;
+        this.random = random;
+    }
+
+    /**
+     * Traces a group. Needs {@code CAP_SYS_ADMIN}.
+     *
+     * @param port the UDP port of the probe; 0 for one that disturbs no program
+     */
+    public GroupTrace trace(LocalSource source, InetAddress group, int port) throws IOException {
+        try (NetworkNamespace namespace = source.interfaces().isEmpty()
+                ? NetworkNamespace.current()
+                : NetworkNamespace.ofPath(source.interfaces().get(0).namespace())) {
+            GroupSender sender = namespace.call(() -> GroupSender.read(source, group));
+            try (UdpSocket socket = namespace.call(() -> open(sender, group))) {
+                return trace(sender, socket, new GroupProbe(group, random.nextLong()), port);
+            }
+        }
+    }
+
+    private static UdpSocket open(GroupSender sender, InetAddress group) throws IOException {
+        UdpSocket socket =
+                UdpSocket.open(InetAddress.getByAddress(new byte[group.getAddress().length]), 0, RECEIVE_BYTES);
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            if (sender.canSend()) {
+                socket.sendMulticastBy(GroupSender.link(route, sender.device()).index());
+            }
+            return socket;
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    private GroupTrace trace(GroupSender sender, UdpSocket socket, GroupProbe probe, int port) throws IOException {
+        String group = InetAddresses.toAddrString(probe.group());
+        RouterReport router;
+        GroupView view;
+        try {
+            router = ReportReader.parse(agent.get(ReportReader.PATH).body()).router();
+            view = view(router, group);
+        } catch (IOException e) {
+            return GroupTrace.withoutAgent(
+                    probe.group(), port, sender, LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
+        }
+        CompletableFuture<List<Reply>> replies = requestMembers(Map.of(
+                "step", "members", "group", group, "mark", Long.toHexString(probe.mark()), "port", Json.numeral(port)));
+        CountDownLatch done = new CountDownLatch(1);
+        var unused = replies.whenComplete((result, failure) -> done.countDown());
+        Optional<Errno> error = Optional.empty();
+        do {
+            if (sender.canSend()) {
+                error = probe.send(socket, port == 0 ? DISCARD_PORT : port, 0);
+            }
+        } while (!Uninterruptibles.awaitUninterruptibly(done, RESEND_INTERVAL));
+        try {
+            return new GroupTrace(
+                    probe.group(),
+                    port,
+                    sender,
+                    error.map(Errno::toString),
+                    Optional.empty(),
+                    view,
+                    nodes(router, replies.join()));
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof UncheckedIOException cause ? cause.getCause() : new IOException(e.getCause());
+        }
+    }
+
+    private GroupView view(RouterReport router, String group) throws IOException {
+        Tracer.PeerResponse response = agent.request(
+                router.name(), GroupTraceRpcHandler.KIND, Map.of("step", "view", "group", group), READ_TIME);
+        if (response.refusal().isPresent()) {
+            throw new IOException(response.refusal().get());
+        }
+        try {
+            return GroupView.read(response.fields());
+        } catch (JsonFieldException e) {
+            throw new IOException("its response is malformed: " + e.getMessage(), e);
+        }
+    }
+
+    private CompletableFuture<List<Reply>> requestMembers(Map<String, Object> arguments) {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                return cluster.requestAll(
+                        GroupTraceRpcHandler.KIND, arguments, GroupTraceRpcHandler.CAPTURE_TIME.plus(READ_TIME));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    /** A node's own broadcasts follow its unicast routes, because one breadth-first search yields both. */
+    static List<Node> nodes(RouterReport router, List<Reply> replies) {
+        List<Node> nodes = new ArrayList<>();
+        for (Reply reply : replies) {
+            boolean isSelf = reply.peer().equals(router.name());
+            Optional<String> via = isSelf
+                    ? Optional.empty()
+                    : Optional.ofNullable(router.nextHops().get(reply.peer()));
+            Optional<ConnectionReport> connection = via.flatMap(router::connectionTo);
+            Optional<NodeMembers> members = Optional.empty();
+            String trouble = reply.response().refusal().orElse("");
+            try {
+                if (reply.response().refusal().isEmpty()) {
+                    members = Optional.of(NodeMembers.read(reply.response().fields()));
+                }
+            } catch (JsonFieldException e) {
+                trouble =
+                        "its response is malformed: " + LogMessageFormatter.singleLine(String.valueOf(e.getMessage()));
+            }
+            nodes.add(new Node(
+                    reply.peer(),
+                    reply.node(),
+                    isSelf,
+                    via,
+                    connection
+                            .flatMap(ConnectionReport::overlay)
+                            .filter("sleeve"::equals)
+                            .isPresent(),
+                    connection.filter(ConnectionReport::encrypted).isPresent(),
+                    members,
+                    trouble));
+        }
+        router.heldPeers().keySet().stream()
+                .filter(peer -> replies.stream().noneMatch(reply -> reply.peer().equals(peer)))
+                .sorted()
+                .forEach(peer -> nodes.add(new Node(
+                        peer,
+                        peer,
+                        false,
+                        Optional.empty(),
+                        false,
+                        false,
+                        Optional.empty(),
+                        "its agent is not connected")));
+        return nodes;
+    }
+}

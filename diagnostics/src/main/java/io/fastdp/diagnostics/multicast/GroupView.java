@@ -1,0 +1,136 @@
+package io.fastdp.diagnostics.multicast;
+
+import com.google.common.base.Enums;
+import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.multicast.MulticastStatus;
+import io.fastdp.multicast.group.FloodReason;
+import io.fastdp.multicast.group.Group;
+import io.fastdp.multicast.group.Subscription;
+import io.fastdp.netlink.MacAddress;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What one agent knows about a multicast group, and to which neighbours it sends no copy of the group's frames. Nodes
+ * are identified by their peer names. Immutable.
+ *
+ * @param isAllowed false if the agent drops the multicast of its pods, {@code --allow-mcast=false}
+ * @param isSnooping whether it runs with {@code --multicast-snooping}
+ * @param kernelError why its kernel does not filter, so that VXLAN paths carry all groups
+ * @param withheld the neighbours that its filter sends no copy
+ * @param announced what the other nodes have announced; empty without snooping
+ */
+public record GroupView(
+        boolean isAllowed,
+        boolean isSnooping,
+        Optional<String> kernelError,
+        Set<String> withheld,
+        Map<String, Announcement> announced) {
+
+    /**
+     * What a node has announced about the group.
+     *
+     * @param subscribers how many of its containers have joined the group
+     * @param alias another group with the same MAC address that it has joined
+     * @param flood why it is sent all groups
+     */
+    public record Announcement(int subscribers, Optional<String> alias, Optional<FloodReason> flood) {
+        /** Whether the node is to receive the group's frames. */
+        public boolean wantsCopy() {
+            return subscribers > 0 || alias.isPresent() || flood.isPresent();
+        }
+    }
+
+    /** Extracts a group from the state of multicast snooping, which is empty if snooping is off. */
+    public static GroupView of(InetAddress group, boolean isAllowed, Optional<MulticastStatus> snooping) {
+        if (snooping.isEmpty()) {
+            return new GroupView(isAllowed, false, Optional.empty(), Set.of(), Map.of());
+        }
+        MulticastStatus status = snooping.get();
+        MacAddress mac = Group.macOf(group);
+        Map<String, Announcement> announced = new HashMap<>();
+        status.peers().forEach((peer, wanted) -> announced.put(peer.toString(), announcement(group, wanted)));
+        return new GroupView(
+                isAllowed,
+                true,
+                status.kernelError(),
+                status.filter().wanted().keySet().stream()
+                        .filter(neighbour -> !status.filter().sends(neighbour, mac))
+                        .map(PeerName::toString)
+                        .collect(Collectors.toUnmodifiableSet()),
+                announced);
+    }
+
+    private static Announcement announcement(InetAddress group, Subscription wanted) {
+        MacAddress mac = Group.macOf(group);
+        return new Announcement(
+                Group.of(group).map(wanted.groups()::get).orElse(0),
+                wanted.groups().keySet().stream()
+                        .filter(other ->
+                                other.mac().equals(mac) && !other.address().equals(group))
+                        .findFirst()
+                        .map(Group::toString),
+                wanted.flood());
+    }
+
+    /** Returns what a node has announced. A node that has announced nothing is sent all groups. */
+    public Announcement announcementOf(String peer) {
+        return announced.getOrDefault(
+                peer, new Announcement(0, Optional.empty(), Optional.of(FloodReason.NOT_ANNOUNCED)));
+    }
+
+    Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("allowed", isAllowed);
+        fields.put("snooping", isSnooping);
+        kernelError.ifPresent(error -> fields.put("kernelError", error));
+        fields.put("withheld", List.copyOf(withheld));
+        Map<String, Object> peers = new LinkedHashMap<>();
+        announced.forEach((peer, announcement) -> {
+            Map<String, Object> each = new LinkedHashMap<>();
+            each.put("subscribers", Json.numeral(announcement.subscribers()));
+            announcement.alias().ifPresent(alias -> each.put("alias", alias));
+            announcement.flood().ifPresent(reason -> each.put("flood", reason.name()));
+            peers.put(peer, each);
+        });
+        fields.put("announced", peers);
+        return fields;
+    }
+
+    /** Parses an agent's response, and throws a {@code JsonFieldException} if it is malformed. */
+    static GroupView read(Map<String, Object> response) {
+        JsonField root = JsonField.root(response);
+        Map<String, Announcement> announced = new HashMap<>();
+        for (String peer : root.get("announced").keys()) {
+            JsonField each = root.get("announced").get(peer);
+            announced.put(
+                    peer,
+                    new Announcement(
+                            each.get("subscribers").intValue(),
+                            each.get("alias").optional(GroupView::line),
+                            // A newer agent may know more reasons.
+                            each.get("flood")
+                                    .optional(reason -> Enums.getIfPresent(FloodReason.class, reason.string())
+                                            .or(FloodReason.NOT_ANNOUNCED))));
+        }
+        return new GroupView(
+                root.get("allowed").booleanValue(),
+                root.get("snooping").booleanValue(),
+                root.get("kernelError").optional(GroupView::line),
+                Set.copyOf(root.get("withheld").list(JsonField::string)),
+                announced);
+    }
+
+    private static String line(JsonField field) {
+        return LogMessageFormatter.singleLine(field.string());
+    }
+}

@@ -1,0 +1,227 @@
+package io.fastdp.diagnostics.verify;
+
+import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.Json;
+import io.fastdp.diagnostics.verify.MulticastRound.Delivery;
+import io.fastdp.diagnostics.verify.VerifyResponses.Received;
+import io.fastdp.multicast.group.Group;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+/**
+ * The command's side of the multicast test of {@code fastdp verify}. If any node snoops, a first round has a single
+ * subscriber and shows whether the other nodes are spared. In the last round all nodes are subscribers. A round with a
+ * fault is repeated once, so that a lost packet or a route that has just changed is not reported. Confined to one thread.
+ */
+public final class MulticastCheck {
+    private final List<Node> nodes;
+    private final Requests requests;
+    private final List<String> groups = new ArrayList<>();
+    private final List<String> faults = new ArrayList<>();
+    private int rounds;
+    private long toSubscribers;
+    private long toOthers;
+    private long spared;
+
+    /**
+     * A node that has a test endpoint.
+     *
+     * @param name its name, safe to print
+     */
+    public record Node(String peer, String name, VerifyResponses.Endpoint endpoint) {
+        private boolean has(InetAddress group) {
+            return endpoint.multicast().isPresent()
+                    && !(group instanceof Inet6Address && endpoint.ipv6().isEmpty());
+        }
+
+        private boolean maySend() {
+            return endpoint.multicast()
+                    .filter(VerifyResponses.Multicast::isAllowed)
+                    .isPresent();
+        }
+
+        private boolean isSnooping() {
+            return endpoint.multicast()
+                    .filter(VerifyResponses.Multicast::isSnooping)
+                    .isPresent();
+        }
+    }
+
+    /** Sends one step of the run to several nodes. */
+    @FunctionalInterface
+    public interface Requests {
+        /** Returns the responses by peer name. It omits a node that has not responded, and reports that itself. */
+        Map<String, Map<String, Object>> send(String step, Map<String, Object> arguments, List<String> peers)
+                throws IOException;
+    }
+
+    public MulticastCheck(List<Node> nodes, Requests requests) {
+        this.nodes = nodes;
+        this.requests = requests;
+    }
+
+    /**
+     * Returns a group that is unlikely to share its MAC address with a group in use. It is in the organization-local
+     * scope 239.192.0.0/14 (RFC 2365), or a transient site-local IPv6 group (RFC 3307).
+     */
+    public static InetAddress randomGroup(boolean ipv6, RandomGenerator random) {
+        byte[] octets = new byte[ipv6 ? 16 : 4];
+        int last = octets.length - 1;
+        octets[last] = (byte) random.nextInt(256);
+        octets[last - 1] = (byte) random.nextInt(256);
+        octets[last - 2] = (byte) (ipv6 ? random.nextInt(256) : 192 + random.nextInt(4));
+        // A solicited-node group, which is always flooded, has 0xff here.
+        octets[last - 3] = (byte) (ipv6 ? random.nextInt(0x80, 0xff) : 239);
+        if (ipv6) {
+            octets[0] = (byte) 0xff;
+            octets[1] = 0x15;
+        }
+        try {
+            return InetAddress.getByAddress(octets);
+        } catch (UnknownHostException e) {
+            throw new AssertionError("4 or 16 octets are an address", e);
+        }
+    }
+
+    /**
+     * Tests a group, unless fewer than two nodes can join it, or none may send.
+     *
+     * @param reaches whether unicast works between two peers; if not, that is the fault, and multicast is not judged
+     */
+    public void test(InetAddress group, BiPredicate<String, String> reaches) throws IOException {
+        List<Node> members = nodes.stream().filter(node -> node.has(group)).toList();
+        if (members.size() < 2 || members.stream().noneMatch(Node::maySend)) {
+            return;
+        }
+        List<String> found = new ArrayList<>();
+        if (Group.of(group).isPresent() && members.stream().anyMatch(Node::isSnooping)) {
+            MulticastRound round = confirmed(group, members, members.subList(0, 1), reaches);
+            found.addAll(round.faults());
+            toOthers += round.toOthers();
+            spared += round.spared();
+        }
+        MulticastRound round = confirmed(group, members, members, reaches);
+        found.addAll(round.faults());
+        toSubscribers += round.toSubscribers();
+        groups.add(InetAddresses.toAddrString(group));
+        boolean ipv6 = group instanceof Inet6Address;
+        for (String fault : found.stream().distinct().toList()) {
+            if (!ipv6 || !faults.contains(fault)) {
+                faults.add(ipv6 ? "over IPv6, " + fault : fault);
+            }
+        }
+    }
+
+    private MulticastRound confirmed(
+            InetAddress group, List<Node> members, List<Node> subscribers, BiPredicate<String, String> reaches)
+            throws IOException {
+        Map<String, Map<String, Object>> ready = request(MulticastSteps.JOIN, group, subscribers, members);
+        List<Node> joined =
+                members.stream().filter(node -> ready.containsKey(node.peer())).toList();
+        MulticastRound first = round(group, joined, subscribers, reaches);
+        return first.faults().isEmpty() ? first : round(group, joined, subscribers, reaches);
+    }
+
+    private MulticastRound round(
+            InetAddress group, List<Node> members, List<Node> subscribers, BiPredicate<String, String> reaches)
+            throws IOException {
+        rounds++;
+        List<Node> senders = members.stream().filter(Node::maySend).toList();
+        Map<String, Map<String, Object>> sent = request(MulticastSteps.SEND, group, senders, senders);
+        Map<String, Map<String, Object>> counted = request(MulticastSteps.COUNT, group, senders, members);
+        List<Optional<VerifyResponses.Sent>> results = senders.stream()
+                .map(node -> Optional.ofNullable(sent.get(node.peer())).map(VerifyResponses::sent))
+                .toList();
+        List<Delivery> deliveries = new ArrayList<>();
+        for (Node to : members) {
+            List<Received> received = VerifyResponses.received(counted.getOrDefault(to.peer(), Map.of()));
+            boolean isSubscriber = subscribers.contains(to);
+            for (int i = 0; i < Math.min(senders.size(), received.size()); i++) {
+                Node from = senders.get(i);
+                if (!from.equals(to) && results.get(i).isPresent() && reaches.test(from.peer(), to.peer())) {
+                    deliveries.add(new Delivery(from, results.get(i).get(), to, isSubscriber, received.get(i)));
+                }
+            }
+        }
+        return new MulticastRound(deliveries);
+    }
+
+    /** Sends a step to the nodes {@code asked}. {@code named} are the subscribers or the senders. */
+    private Map<String, Map<String, Object>> request(String step, InetAddress group, List<Node> named, List<Node> asked)
+            throws IOException {
+        Map<String, Object> arguments = Map.of(
+                "group", InetAddresses.toAddrString(group),
+                "round", Json.numeral(rounds),
+                "peers", named.stream().map(Node::peer).collect(Collectors.joining(" ")));
+        // An empty list would ask all other nodes.
+        return asked.isEmpty()
+                ? Map.of()
+                : requests.send(step, arguments, asked.stream().map(Node::peer).toList());
+    }
+
+    /** The faults, one line each. */
+    public List<String> faults() {
+        return List.copyOf(faults);
+    }
+
+    /** The names of the nodes whose agents are of a release without this test. */
+    public List<String> tooOld() {
+        return nodes.stream()
+                .filter(node -> node.endpoint().multicast().isEmpty())
+                .map(Node::name)
+                .toList();
+    }
+
+    private List<String> notAllowed() {
+        return nodes.stream()
+                .filter(node -> node.endpoint().multicast().isPresent() && !node.maySend())
+                .map(Node::name)
+                .toList();
+    }
+
+    /** The summary for people. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        if (!groups.isEmpty()) {
+            lines.add("Multicast to " + String.join(" and ", groups) + ": "
+                    + (!faults.isEmpty()
+                            ? "with faults"
+                            : toSubscribers == 0
+                                    ? "not tested, because no subscriber is reachable"
+                                    : "each subscriber gets each datagram once"));
+        }
+        if (toOthers > 0) {
+            lines.add("Multicast snooping: " + spared + " of " + toOthers
+                    + " paths to nodes without a subscriber carried no copy");
+        }
+        if (!notAllowed().isEmpty()) {
+            lines.add("Multicast: not sent from " + MulticastRound.names(notAllowed()) + " (--allow-mcast=false)");
+        }
+        if (!tooOld().isEmpty()) {
+            lines.add("Multicast: not tested on " + MulticastRound.names(tooOld()) + " (an earlier release of fastdp)");
+        }
+        return lines;
+    }
+
+    /** The summary for programs. */
+    public Map<String, Object> fields() {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("groups", List.copyOf(groups));
+        fields.put("pathsToSubscribers", Json.numeral(toSubscribers));
+        fields.put("pathsToOthers", Json.numeral(toOthers));
+        fields.put("pathsSpared", Json.numeral(spared));
+        fields.put("notAllowed", notAllowed());
+        fields.put("notTested", tooOld());
+        return fields;
+    }
+}
