@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>sleeve</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>base</artifactId>
     </dependency>
     <dependency>

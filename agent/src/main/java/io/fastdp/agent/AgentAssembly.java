@@ -101,6 +101,7 @@ final class AgentAssembly {
     private final Consumer<AgentLifecycle.Outcome> onEnd;
     private final NetlinkKernel kernel;
     private final IpsecSetup encryption;
+    private final MulticastAssembly multicast;
     private final PeerName self;
     private final SecureRandom random = new SecureRandom();
     private final PeerUid uid = PeerUid.of(random.nextLong(1, Long.MAX_VALUE));
@@ -119,6 +120,7 @@ final class AgentAssembly {
         this.config = config;
         this.kernel = kernel;
         this.encryption = new IpsecSetup(kernel, config.mesh());
+        this.multicast = new MulticastAssembly(config.datapath(), kernel);
         this.parts = parts;
         this.onEnd = onEnd;
         this.self = PeerName.parse(config.identity().name().orElseThrow());
@@ -196,7 +198,9 @@ final class AgentAssembly {
                 overlay,
                 sleeve,
                 ours -> gossip.announce(channel, ours),
-                moves.andThen(writer::save).andThen(new ForwardingChangeLogger()),
+                moves.andThen(writer::save)
+                        .andThen(new ForwardingChangeLogger())
+                        .andThen(state -> multicast.onRoutesChanged()),
                 queue);
         AgentLoop loop = parts.add(new AgentLoop(initial, queue, effects, clock));
         Optional<IpamIntegration> addresses = store.map(journal -> addressing(journal, mesh));
@@ -238,20 +242,7 @@ final class AgentAssembly {
                         config.ipam().ipv6()),
                 attachExecutor,
                 host.firewall(),
-                new StatusCollector(
-                        mesh,
-                        state,
-                        clock,
-                        forwarder.dataPath(),
-                        host.devices(),
-                        forwarder.sleeve().isPresent(),
-                        host.node().mtu()::current,
-                        host.gateway(),
-                        host.firewall(),
-                        allocator,
-                        config.ipam().ipv6(),
-                        problems,
-                        host.directRouting()::status),
+                status(forwarder, host),
                 counters(forwarder),
                 names(mesh, state),
                 new AgentPolicyHost(
@@ -276,6 +267,24 @@ final class AgentAssembly {
                     host.devices().stop();
                     host.addresses().ifPresentOrElse(it -> it.handOver(announceLeave), announceLeave);
                 });
+    }
+
+    private StatusCollector status(ForwardingComponents forwarder, HostComponents host) {
+        return new StatusCollector(
+                forwarder.mesh(),
+                forwarder.loop()::state,
+                clock,
+                forwarder.dataPath(),
+                host.devices(),
+                forwarder.sleeve().isPresent(),
+                host.node().mtu()::current,
+                host.gateway(),
+                host.firewall(),
+                host.addresses().map(IpamIntegration::host),
+                config.ipam().ipv6(),
+                problems,
+                host.directRouting()::status,
+                multicast::status);
     }
 
     private CounterCollector counters(ForwardingComponents forwarder) {
@@ -404,6 +413,7 @@ final class AgentAssembly {
         LOG.info("Sniffing traffic on {}", bridge.sniffing());
         parts.add(UnderlayWatch.start(
                 kernel, host.node().plan(), change -> forwarder.mesh().networkChanged()));
+        multicast.start(forwarder, uid, parts);
         forwarder.mesh().start();
         forwarder
                 .mesh()
@@ -433,6 +443,7 @@ final class AgentAssembly {
         Optional<IpamIntegration> addresses = Optional.ofNullable(addressing.get());
         if (event instanceof MeshEvent.ViewChanged changed) {
             queue.post(new AgentEvent.MeshChanged(changed.view()));
+            multicast.onRoutesChanged();
             addresses.ifPresent(each -> each.onView(changed.view()));
         } else if (event instanceof MeshEvent.TargetsChanged changed) {
             addresses.ifPresent(each -> each.onTargets(changed));

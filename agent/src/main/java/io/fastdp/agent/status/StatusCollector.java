@@ -24,6 +24,7 @@ import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshStatus;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
+import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import java.io.IOException;
@@ -53,6 +54,7 @@ import org.slf4j.LoggerFactory;
  * @param clock supplies the agent's uptime; the timestamps in the forwarding state are measured on this clock
  * @param open the problems that were logged and are not resolved yet
  * @param directRouting supplies the status of direct routing, or empty if it is turned off
+ * @param multicast supplies the status of multicast snooping, or empty if it is turned off
  */
 public record StatusCollector(
         Mesh peers,
@@ -67,7 +69,8 @@ public record StatusCollector(
         Optional<AllocatorService> addresses,
         Optional<Ipv6Range> ipv6,
         OpenProblems open,
-        Supplier<Optional<DirectRoutingStatus>> directRouting) {
+        Supplier<Optional<DirectRoutingStatus>> directRouting,
+        Supplier<Optional<MulticastStatus>> multicast) {
 
     /** Limits the nodes listed with another IPv6 prefix: during a prefix change that may be all of them. */
     private static final int MAX_LISTED = 3;
@@ -85,7 +88,8 @@ public record StatusCollector(
         AgentStatus status =
                 firewall.map(HostRulesReconciler::status).map(plain::with).orElse(plain);
         AgentStatus routed = directRouting.get().map(status::with).orElse(status);
-        return addresses.map(host -> routed.with(host.status())).orElse(routed);
+        AgentStatus snooped = multicast.get().map(routed::with).orElse(routed);
+        return addresses.map(host -> snooped.with(host.status())).orElse(snooped);
     }
 
     /** The problem that makes this node unusable, if any. */

@@ -1,0 +1,128 @@
+package io.fastdp.multicast;
+
+import com.google.common.collect.ImmutableMap;
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.mesh.Mesh;
+import io.fastdp.mesh.MeshView;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.peer.PeerUid;
+import io.fastdp.multicast.gossip.SubscriptionGossip;
+import io.fastdp.multicast.group.CopyCounts;
+import io.fastdp.multicast.group.HopFilter;
+import io.fastdp.multicast.group.LocalMembers;
+import io.fastdp.multicast.group.Subscription;
+import io.fastdp.multicast.plan.FilterPlanner;
+import io.fastdp.multicast.snoop.Snooper;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import java.io.Closeable;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs multicast snooping on one node. It announces the memberships that {@link Snooper} learns. The thread {@code
+ * fastdp-multicast} turns the peers' announcements into a {@link HopFilter}, and hands that to {@link Filters}.
+ * Thread-safe.
+ */
+public final class MulticastSnooping implements Closeable {
+    private static final Duration TICK = Duration.ofSeconds(1);
+    private static final Logger LOG = LoggerFactory.getLogger(MulticastSnooping.class);
+
+    private final NetlinkKernel kernel;
+    private final Semaphore changes = new Semaphore(0);
+    private final long origin = System.nanoTime();
+
+    private volatile LocalMembers local = LocalMembers.UNKNOWN;
+    private volatile MulticastStatus status =
+            new MulticastStatus(local, ImmutableMap.of(), HopFilter.FLOOD, Optional.empty(), CopyCounts.ZERO);
+    private volatile @Nullable Snooper snooper;
+    private volatile @Nullable Thread thread;
+    private volatile boolean closed;
+
+    /** Nothing is learnt or filtered until {@link #start}. */
+    public MulticastSnooping(NetlinkKernel kernel) {
+        this.kernel = kernel;
+    }
+
+    /**
+     * Starts the threads. Call this once, before the mesh starts.
+     *
+     * @param self the run id of this agent
+     * @param state supplies the current forwarding state, whose changes the caller reports to {@link #replan}
+     */
+    public void start(
+            String bridge, Mesh mesh, PeerUid self, Supplier<ForwardingState> state, Optional<SleeveForwarder> sleeve) {
+        SubscriptionGossip gossip = SubscriptionGossip.on(mesh, self, this::replan);
+        snooper = Snooper.start(kernel, bridge, members -> {
+            local = members;
+            gossip.announce(members.subscription());
+        });
+        thread = Threads.start("fastdp-multicast", () -> run(mesh, gossip, state, sleeve));
+    }
+
+    /** Makes the thread plan the filter again, because the mesh or the forwarding state has changed. Does not block. */
+    public void replan() {
+        if (changes.availablePermits() == 0) {
+            changes.release();
+        }
+    }
+
+    /** Returns the latest snapshot, without blocking. */
+    public MulticastStatus status() {
+        MulticastStatus last = status;
+        return new MulticastStatus(local, last.peers(), last.filter(), last.kernelError(), last.copies());
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(System.nanoTime() - origin);
+    }
+
+    private void run(
+            Mesh mesh,
+            SubscriptionGossip gossip,
+            Supplier<ForwardingState> forwarding,
+            Optional<SleeveForwarder> sleeve) {
+        FilterPlanner planner = new FilterPlanner();
+        try (Filters filters = new Filters(kernel, sleeve)) {
+            while (!closed) {
+                changes.drainPermits();
+                MeshView view = mesh.view();
+                ForwardingState state = forwarding.get();
+                ImmutableMap<PeerName, Subscription> peers = gossip.subscriptions(view);
+                HopFilter filter = planner.plan(view, state, peers, now());
+                filters.apply(filter, state, now());
+                status = new MulticastStatus(local, peers, filter, filters.kernelError(), filters.copies());
+                var unused = changes.tryAcquire(TICK.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.error("Multicast snooping has failed, so this node floods all groups until its agent restarts", e);
+            status = new MulticastStatus(
+                    local, ImmutableMap.of(), HopFilter.FLOOD, Optional.of(e.toString()), status.copies());
+        }
+    }
+
+    /** Ends the filtering, so that this node floods all groups again. */
+    @Override
+    public void close() {
+        closed = true;
+        changes.release();
+        Optional.ofNullable(snooper).ifPresent(Snooper::close);
+        Thread running = thread;
+        try {
+            if (running != null) {
+                running.join(TICK.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
