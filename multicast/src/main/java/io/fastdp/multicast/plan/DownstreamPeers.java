@@ -91,6 +91,8 @@ final class DownstreamPeers {
                 .byName()
                 .values()
                 .forEach(held -> relayedToForHeld.addAll(held.entry().broadcastTo()));
+        Set<PeerName> relayedTo = new HashSet<>(relayedToForHeld);
+        in.live.peers().values().forEach(entry -> relayedTo.addAll(entry.broadcastTo()));
         Set<Route> all = new HashSet<>(routes.keySet());
         all.addAll(current);
         Map<Route, Lease> kept = new HashMap<>();
@@ -103,7 +105,10 @@ final class DownstreamPeers {
             if (lease == null || lease.status() != status) {
                 lease = new Lease(status, now.plus(status == Status.LOST ? HOLD : REROUTE_GRACE));
             }
-            if (status == Status.LOST && !current.contains(route) && in.needsNoRelay(route.peer())) {
+            // Our own frames go straight to a held neighbour, so only relayed frames need its other routes.
+            boolean needless = in.departed.contains(route.peer())
+                    || (in.isHeldNeighbour(route.peer()) && !relayedTo.contains(route.nextHop()));
+            if (status == Status.LOST && !current.contains(route) && needless) {
                 continue;
             }
             if (inUse) {
@@ -117,7 +122,7 @@ final class DownstreamPeers {
     }
 
     private ImmutableListMultimap<PeerName, PeerName> certain(Inputs in) {
-        if (!neverReached.stream().allMatch(in::needsNoRelay)) {
+        if (!neverReached.stream().allMatch(in::isHeldNeighbour)) {
             return ImmutableListMultimap.of();
         }
         Set<PeerName> neighbours = new HashSet<>(in.view.routes().broadcast(in.view.self()));
@@ -185,11 +190,9 @@ final class DownstreamPeers {
             return held.byName().containsKey(peer);
         }
 
-        /** Whether a lost peer has left for good, or is still sent its frames on the direct path. */
-        boolean needsNoRelay(PeerName peer) {
+        boolean isHeldNeighbour(PeerName peer) {
             HeldPeer it = held.byName().get(peer);
-            return departed.contains(peer)
-                    || (it != null && it.entry().nextHop().equals(peer));
+            return it != null && it.entry().nextHop().equals(peer);
         }
     }
 }
