@@ -103,6 +103,7 @@ run_in_labs() {
     first_cpu=${cpus%%[,-]*}
     last_cpu=${cpus##*[,-]}
     case " $* " in *" DoctorHostIT "*) need hosts ;; esac
+    case " $* " in *" MulticastProgramsIT "*) need groups ;; esac
     case " $* " in *" Docker"* | *" DnsServerIT "*) need docker ;; esac
 
     qemu_classes=$(with @FullKernel "$@")
