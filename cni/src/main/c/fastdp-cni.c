@@ -409,7 +409,8 @@ static _Noreturn void delete_without_agent(const char *path, struct bytes *reque
     if (!is_ipam_only)
         delete_pod_interface();
     request->length = variables_length;
-    if (!is_ipam_only && ipam_type && length && strncmp(ipam_type, "weave-ipam\"", 11)) {
+    bool is_delegated = ipam_type && length && strncmp(ipam_type, "weave-ipam\"", 11) && strncmp(ipam_type, "none\"", 5);
+    if (!is_ipam_only && is_delegated) {
         char *type = strndup(ipam_type, (size_t)length);
         int status = type ? run_plugin(type, config.at, config.length, &result) : -1;
         if (status)

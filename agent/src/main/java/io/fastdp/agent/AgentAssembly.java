@@ -235,11 +235,7 @@ final class AgentAssembly {
         return new RunningAgent(
                 mesh,
                 parts.add(PeerRpc.on(mesh, config.mesh(), forwarder.gossip())),
-                new AttachmentService(
-                        config.datapath().bridge(),
-                        attachExecutor,
-                        allocator.map(AddressControl.class::cast),
-                        config.ipam().ipv6()),
+                new AttachmentService(config, attachExecutor, allocator.map(AddressControl.class::cast)),
                 attachExecutor,
                 host.firewall(),
                 status(forwarder, host),

@@ -192,6 +192,7 @@ final class CniPlugin {
     private void requireReady(NetworkConfig config) throws CniException {
         config.requireBridge(attachments.bridge());
         if (config.ipam().delegate().isEmpty()
+                && !config.ipam().isOff()
                 && attachments
                         .addresses()
                         .filter(allocator ->

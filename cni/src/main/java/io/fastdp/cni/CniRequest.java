@@ -150,9 +150,9 @@ record CniRequest(Map<String, String> variables, String input) {
         return variables.getOrDefault("PROGRAM", "").equals("weave-ipam");
     }
 
-    /** Returns the addresses requested by {@code IP} in {@code CNI_ARGS}. */
+    /** Returns the addresses requested by {@code IP} in {@code CNI_ARGS}. Multus separates them by commas. */
     List<String> requestedAddresses() {
-        return arguments("IP").toList();
+        return arguments("IP").flatMap(list -> Stream.of(list.split(","))).toList();
     }
 
     /** Returns the MAC address requested by {@code MAC} in {@code CNI_ARGS}. */

@@ -97,6 +97,9 @@ final class ContainerOperation {
             // fastdp-cni runs the IPAM plugin on the host, where its files are, and then repeats the request.
             return CompletableFuture.completedFuture(CniResponse.execute(delegate.get(), request.input()));
         }
+        if (command.equals("ADD") && isWithoutAddress()) {
+            return addWithoutAddress();
+        }
         if (command.equals("ADD")) {
             return delegate.isPresent() ? add(delegate.get()) : add();
         }
@@ -107,6 +110,31 @@ final class ContainerOperation {
             check();
         }
         return CompletableFuture.completedFuture(CniResponse.EMPTY);
+    }
+
+    private boolean isWithoutAddress() {
+        return managesInterface && config.ipam().isOff();
+    }
+
+    /** Whether the agent's allocator holds this interface's addresses. */
+    private boolean usesAllocator() {
+        return delegate.isEmpty() && !isWithoutAddress();
+    }
+
+    /** Adds an interface without addresses and routes, for a virtual machine or a program that configures its own. */
+    private CompletionStage<CniResponse> addWithoutAddress() throws CniException {
+        if (!requestedAddresses().isEmpty()) {
+            throw new CniException(
+                    Code.INVALID_CONFIGURATION,
+                    "cannot assign " + requestedAddresses() + ": the ipam.type of network \"" + config.name()
+                            + "\" is \"none\"; request no address, or use another network");
+        }
+        InterfaceRequest link = link(List.of(), List.of());
+        CniResult nothing = new CniResult(ImmutableList.of(), ImmutableList.of(), ImmutableList.of(), config.dns());
+        return track(attachments.attach(new AttachRequest(identifier, List.of(), false, link, false)))
+                .handle((created, failure) -> failure == null
+                        ? CniResponse.of(result(link, created, nothing))
+                        : CniResponse.failed(config.version(), CniFutures.toCniException(failure)));
     }
 
     private CompletionStage<CniResponse> add() throws CniException {
@@ -125,8 +153,10 @@ final class ContainerOperation {
                         .filter(this::hasFamily)
                         .map(route -> route.via(gateway(configured, route.isIpv6())))
                         .toList();
-        InterfaceRequest link = link(List.of(), routes);
-        return track(attachments.attach(new AttachRequest(identifier, List.of(wanted), configured.isEmpty(), link)))
+        InterfaceRequest link =
+                link(List.of(), inContainer(routes, attachments.ipv6().isPresent()));
+        boolean routed = configured.isEmpty() && !attachments.isSecondary();
+        return track(attachments.attach(new AttachRequest(identifier, List.of(wanted), routed, link)))
                 .handle((created, failure) -> failure == null
                         ? CniResponse.of(result(
                                 link,
@@ -155,7 +185,9 @@ final class ContainerOperation {
         List<RequestedAddress> addresses = ipamResult.ipv4().stream()
                 .<RequestedAddress>map(RequestedAddress.Given::new)
                 .toList();
-        InterfaceRequest link = link(ipamResult.ipv6(), routes(ipamResult));
+        InterfaceRequest link = link(
+                ipamResult.ipv6(),
+                inContainer(routes(ipamResult), !ipamResult.ipv6().isEmpty()));
         return track(attachments.attach(new AttachRequest(identifier, addresses, false, link, false)))
                 .handle((created, failure) -> failure == null
                         ? CompletableFuture.completedFuture(CniResponse.of(result(link, created, ipamResult)))
@@ -166,6 +198,24 @@ final class ContainerOperation {
                 .thenCompose(Function.identity());
     }
 
+    /** The routes to add. A secondary network leaves the default route to the primary one, and takes multicast. */
+    private List<PodRoute> inContainer(List<PodRoute> routes, boolean hasIpv6) {
+        List<PodRoute> all = new ArrayList<>(permitted(routes));
+        if (attachments.isSecondary() && config.multicastRoute()) {
+            all.add(PodRoute.MULTICAST);
+            if (hasIpv6) {
+                all.add(PodRoute.MULTICAST_IPV6);
+            }
+        }
+        return all;
+    }
+
+    private ImmutableList<PodRoute> permitted(List<PodRoute> routes) {
+        return routes.stream()
+                .filter(route -> !attachments.isSecondary() || !route.isDefault())
+                .collect(ImmutableList.toImmutableList());
+    }
+
     private InterfaceRequest link(List<IpPrefix> ipv6, List<PodRoute> routes) throws CniException {
         return new InterfaceRequest(
                 request.container(),
@@ -174,7 +224,8 @@ final class ContainerOperation {
                 request.interfaceName(),
                 Optional.of(identifier),
                 Optional.of(config.name()),
-                new InterfaceOptions(config.hairpin(), config.mtu(), ipv6, routes, true, mac()),
+                new InterfaceOptions(
+                        config.hairpin(), config.mtu(), ipv6, routes, true, mac(), attachments.isSecondary()),
                 request.pod());
     }
 
@@ -194,10 +245,13 @@ final class ContainerOperation {
         return transaction.result().orTimeout(CniFutures.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    private List<String> requestedAddresses() {
+        return config.requestedAddresses().isEmpty() ? request.requestedAddresses() : config.requestedAddresses();
+    }
+
     /** Returns the address that the runtime or the configuration requests, or else a request for any free one. */
     private RequestedAddress requestedAddress(AddressControl allocator) throws CniException {
-        List<String> requested =
-                config.requestedAddresses().isEmpty() ? request.requestedAddresses() : config.requestedAddresses();
+        List<String> requested = requestedAddresses();
         if (requested.isEmpty()) {
             return new RequestedAddress.Free(config.ipam().subnet());
         }
@@ -271,7 +325,7 @@ final class ContainerOperation {
                                         link.mac().toString(),
                                         pod.namespace().toString())),
                         ipamResult.ips(),
-                        ipamResult.routes(),
+                        permitted(ipamResult.routes()),
                         ipamResult.dns().isEmpty() ? config.dns() : ipamResult.dns())
                 .toJson(config.version());
     }
@@ -304,7 +358,7 @@ final class ContainerOperation {
         if (managesInterface) {
             detach();
         }
-        if (delegate.isEmpty()) {
+        if (usesAllocator()) {
             IpamClient addresses = IpamClient.of(attachments);
             for (String each : ipamIdentifiers(addresses)) {
                 addresses.release(each);
@@ -349,10 +403,13 @@ final class ContainerOperation {
         try {
             Optional<NamespaceRef> namespace =
                     request.namespace().filter(path -> Files.exists(Path.of(path.toString())));
-            // Without a path, the namespace may still exist because of a remaining process.
-            return namespace.isPresent()
+            CompletionStage<Boolean> byName = namespace.isPresent()
                     ? attachments.ports().removeInterface(namespace.get(), request.interfaceName(), identifier)
-                    : attachments.ports().removeInterfaces(identifier);
+                    : CompletableFuture.completedFuture(false);
+            // The interface may have been renamed, or a remaining process may hold a namespace that has no path.
+            return byName.thenCompose(removed -> removed
+                    ? CompletableFuture.completedFuture(true)
+                    : attachments.ports().removeInterfaces(identifier));
         } catch (CniException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -366,21 +423,30 @@ final class ContainerOperation {
         CniResult created = config.previous()
                 .orElseThrow(() -> new CniException(
                         Code.INVALID_CONFIGURATION, "CHECK requires the prevResult of the corresponding ADD"));
-        if (delegate.isEmpty()) {
+        if (usesAllocator()) {
             requireAllocated(Ipv6Range.assigned(Lists.transform(created.ips(), CniResult.Ip::address)));
         }
         if (managesInterface) {
             NamespaceRef namespace = request.requiredNamespace();
             String name = request.interfaceName();
-            new PodInterfaceChecker(namespace, name).check(created);
-            if (CniFutures.await(attachments.ports().find(namespace, name))
-                    .filter(this::isOurs)
-                    .isEmpty()) {
+            PodInterfaceChecker checker = new PodInterfaceChecker(namespace, name);
+            for (String bridged : checker.bridgedVeths()) {
+                // KubeVirt renames the interface, makes it a bridge's port, and gives its addresses to the guest.
+                if (find(namespace, bridged).flatMap(Attachment::identifier).equals(Optional.of(identifier))) {
+                    return;
+                }
+            }
+            checker.check(created);
+            if (find(namespace, name).filter(this::isOurs).isEmpty()) {
                 throw new CniException(
                         Code.OTHER,
                         "container " + identifier + " is not attached to bridge \"" + attachments.bridge() + "\"");
             }
         }
+    }
+
+    private Optional<Attachment> find(NamespaceRef namespace, String interfaceName) throws CniException {
+        return CniFutures.await(attachments.ports().find(namespace, interfaceName));
     }
 
     private void requireAllocated(List<Cidr> created) throws CniException {

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param mtu the MTU of pod interfaces; empty for the bridge's MTU
  * @param hairpin whether the pod's bridge port is in hairpin mode, so that the bridge may send the pod's own frames
  *     back to it
+ * @param multicastRoute whether a pod on a secondary network gets the routes for multicast groups
  * @param ipam the address allocation settings
  * @param requestedAddresses the addresses requested for the pod, as text; empty for any address
  * @param mac the requested MAC address, not validated here so that an invalid one does not fail a DEL
@@ -41,6 +42,7 @@ record NetworkConfig(
         Optional<String> bridge,
         OptionalInt mtu,
         boolean hairpin,
+        boolean multicastRoute,
         Ipam ipam,
         ImmutableList<String> requestedAddresses,
         Optional<String> mac,
@@ -50,6 +52,8 @@ record NetworkConfig(
 
     private static final String VALID_ATTACHMENTS = "cni.dev/valid-attachments";
     private static final String WEAVE_IPAM = "weave-ipam";
+    /** The {@code ipam.type} of an interface without an address. */
+    private static final String NO_IPAM = "none";
     /** Some Windows editors write this at the start of a file. */
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
@@ -61,12 +65,14 @@ record NetworkConfig(
     /**
      * The {@code ipam} section of the configuration.
      *
+     * @param isOff whether the interface gets no address
      * @param delegate the IPAM plugin that allocates the addresses; empty if the agent does
      * @param subnet the subnet to allocate from; empty for the default subnet
      * @param gateway the next hop of the routes; empty for the bridge's address
      * @param routes the pod's routes; empty for a default route
      */
     record Ipam(
+            boolean isOff,
             Optional<String> delegate,
             Optional<Cidr> subnet,
             Optional<Inet4Address> gateway,
@@ -79,7 +85,8 @@ record NetworkConfig(
             Optional.empty(),
             OptionalInt.empty(),
             true,
-            new Ipam(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
+            true,
+            new Ipam(false, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
             ImmutableList.of(),
             Optional.empty(),
             Map.of(),
@@ -107,6 +114,7 @@ record NetworkConfig(
                     text(root, "bridge"),
                     mtu(root),
                     flag(root, "hairpinMode", true),
+                    flag(root, "multicastRoute", true),
                     ipam(root.get("ipam")),
                     requestedAddresses(root),
                     mac(root),
@@ -217,7 +225,8 @@ record NetworkConfig(
         }
         JsonField routes = ipam.get("routes");
         return new Ipam(
-                type,
+                type.equals(Optional.of(NO_IPAM)),
+                type.filter(name -> !name.equals(NO_IPAM)),
                 text(ipam, "subnet").map(Cidr::parse),
                 text(ipam, "gateway").map(Cidr::parseAddress),
                 routes.isList() ? Optional.of(CniResult.routes(routes)) : Optional.empty());

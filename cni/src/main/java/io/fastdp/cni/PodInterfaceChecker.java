@@ -9,6 +9,7 @@ import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -26,13 +27,25 @@ final class PodInterfaceChecker {
     }
 
     /** An action that runs against the pod's network namespace. */
-    private interface LinkAction {
-        void run(RouteNetlink inside, Link link) throws NetlinkException, CniException;
+    private interface Action<T> {
+        T run(RouteNetlink inside) throws NetlinkException, CniException;
+    }
+
+    /** The names of the pod's veth interfaces that are up and are ports of a bridge in the pod. */
+    List<String> bridgedVeths() throws CniException {
+        return inside(kernel -> kernel.links().ofKind("veth").stream()
+                .filter(link -> link.isUp() && link.master().isPresent())
+                .map(Link::name)
+                .toList());
     }
 
     /** Fails if the interface is not in the state that an ADD creates. */
     void check(CniResult result) throws CniException {
-        inside((kernel, link) -> {
+        inside(kernel -> {
+            Link link = kernel.links()
+                    .get(name)
+                    .orElseThrow(() ->
+                            new CniException(Code.OTHER, "there is no interface \"" + name + "\" in " + namespace));
             if (!link.isUp()) {
                 throw new CniException(Code.OTHER, "interface \"" + name + "\" is down");
             }
@@ -45,17 +58,14 @@ final class PodInterfaceChecker {
                             Code.OTHER, "interface \"" + name + "\" has no address " + CniResult.Ip.text(ip.address()));
                 }
             }
+            return link;
         });
     }
 
-    private void inside(LinkAction work) throws CniException {
+    private <T> T inside(Action<T> work) throws CniException {
         try (NetworkNamespace open = namespace.open();
                 RouteNetlink kernel = RouteNetlink.open(open.kernel())) {
-            Link link = kernel.links()
-                    .get(name)
-                    .orElseThrow(() ->
-                            new CniException(Code.OTHER, "there is no interface \"" + name + "\" in " + namespace));
-            work.run(kernel, link);
+            return work.run(kernel);
         } catch (NetlinkException e) {
             if (e.is(Errno.ENOENT)) {
                 String what = "error accessing namespace \"" + namespace + "\": ";

@@ -12,6 +12,8 @@ import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.InterfaceOptions;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.PodRef;
+import io.fastdp.controller.attach.PodRoute;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
@@ -46,6 +48,8 @@ class CniPluginTest {
     private static final String CONFIG = "{'cniVersion':'1.1.0','name':'weave','type':'weave-net','ipam':{}}";
     private static final String GC = "{'cniVersion':'1.1.0','name':'weave','cni.dev/valid-attachments':["
             + "{'containerID':'here','ifname':'eth0'},{'containerID':'here','ifname':'net2'}]}";
+    private static final String WITHOUT_ADDRESS = "{'cniVersion':'1.1.0','name':'w','ipam':{'type':'none'}}";
+    private static final String NET1 = " CNI_CONTAINERID=c1 CNI_IFNAME=net1 CNI_NETNS=/run/netns/pod";
     private static final String SANDBOX = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     private static final Cidr ADDRESS = Cidr.parse("10.32.0.1/12");
     private static final int MUTATIONS = Integer.getInteger("fastdp.fuzz.iterations", 10_000);
@@ -566,6 +570,63 @@ class CniPluginTest {
         pods.allocates = true;
         answer(message("CNI_COMMAND=DEL" + pod, CONFIG));
         assertThat(waits).hasSize(2);
+    }
+
+    @Test
+    void aSecondaryInterfaceGetsTheMulticastRouteAndNoGateway() {
+        pods.role = NetworkRole.SECONDARY;
+
+        JsonNode result = ok("CNI_COMMAND=ADD" + NET1, CONFIG);
+
+        assertThat(pods.requests.get(0).options().routes()).containsExactly(PodRoute.MULTICAST);
+        assertThat(result.path("ips").toString()).isEqualTo(json("[{'interface':1,'address':'10.32.0.1/12'}]"));
+        assertThat(pods.onBridge).isEmpty();
+    }
+
+    @Test
+    void aSecondaryInterfaceTakesNoDefaultRouteFromAnotherIpamPlugin() {
+        pods.role = NetworkRole.SECONDARY;
+        String leased = json("{'ips':[{'address':'10.9.0.2/24','gateway':'10.9.0.1'},{'address':'fd00::2/64'}],"
+                + "'routes':[{'dst':'0.0.0.0/0'},{'dst':'10.8.0.0/16'}]}");
+
+        JsonNode result = ok(
+                "CNI_COMMAND=ADD IPAM_RESULT=" + leased + NET1,
+                "{'cniVersion':'1.0.0','name':'w','ipam':{'type':'host-local'}}");
+
+        assertThat(pods.requests.get(0).options().routes())
+                .extracting(PodRoute::toString)
+                .containsExactly("10.8.0.0/16 via 10.9.0.1", "224.0.0.0/4", "ff00::/9");
+        assertThat(result.path("routes").toString()).isEqualTo(json("[{'dst':'10.8.0.0/16'}]"));
+    }
+
+    @Test
+    void theMulticastRouteCanBeOmitted() {
+        pods.role = NetworkRole.SECONDARY;
+
+        ok("CNI_COMMAND=ADD" + NET1, "{'cniVersion':'1.0.0','name':'w','multicastRoute':false}");
+
+        assertThat(pods.requests.get(0).options().routes()).isEmpty();
+    }
+
+    @Test
+    void anInterfaceWithoutAnAddressNeedsNoAllocator() {
+        pods.allocates = false;
+
+        JsonNode result = ok("CNI_COMMAND=ADD" + NET1, WITHOUT_ADDRESS);
+
+        assertThat(result.path("ips")).isEmpty();
+        assertThat(pods.requests.get(0).options().routes()).isEmpty();
+        assertThat(answer(message("CNI_COMMAND=STATUS", WITHOUT_ADDRESS))).isEqualTo(CniResponse.EMPTY);
+        assertThat(answer(message("CNI_COMMAND=DEL" + NET1, WITHOUT_ADDRESS))).isEqualTo(CniResponse.EMPTY);
+        assertThat(pods.links).isEmpty();
+    }
+
+    @Test
+    void aNetworkWithoutAddressesRefusesARequestedOne() {
+        JsonNode error = failed("CNI_COMMAND=ADD CNI_ARGS=IP=10.32.0.7/12,10.32.0.8/12" + NET1, WITHOUT_ADDRESS);
+
+        assertThat(error.path("msg").asText()).startsWith("cannot assign [10.32.0.7/12, 10.32.0.8/12]: the ipam.type");
+        assertThat(pods.links).isEmpty();
     }
 
     private CniPlugin plugin() {

@@ -6,7 +6,7 @@ import java.util.List;
  * A request to allocate a container's addresses and attach it to the network. Immutable.
  *
  * @param identifier the key, such as a container id, under which the IP address allocator records the addresses
- * @param addresses the IP addresses to allocate; at least one
+ * @param addresses the IP addresses to allocate; none for an interface without an address, which is not routed
  * @param routed whether the bridge's IP address is the gateway for those routes of the container that name none; if so,
  *     and the bridge has no address, it is given one
  * @param link the interface to create, still without addresses

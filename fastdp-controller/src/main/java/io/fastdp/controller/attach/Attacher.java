@@ -197,14 +197,11 @@ public final class Attacher {
     private boolean create(String name, InterfaceRequest request, Link master, NetworkNamespace namespace)
             throws NetlinkException {
         LinkSpec inner = LinkSpec.peer(request.interfaceName())
-                .withMac(request.options()
-                        .mac()
-                        .orElseGet(() ->
-                                Attachment.macOf(request.addresses().get(0).address())))
                 .withMtu(request.options().mtu().orElse(master.mtu()))
                 .inNamespace(namespace);
-        LinkSpec outer =
-                LinkSpec.veth(name, inner).withMtu(VethPair.LARGEST_MTU).started();
+        LinkSpec outer = LinkSpec.veth(name, request.mac().map(inner::withMac).orElse(inner))
+                .withMtu(VethPair.LARGEST_MTU)
+                .started();
         try {
             route.links().create(plug.prepare(outer, master));
             return true;

@@ -2,6 +2,8 @@ package io.fastdp.controller.attach;
 
 import io.fastdp.base.concurrent.Transaction;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.ipam.AddressAssignments;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
@@ -40,6 +42,7 @@ public final class AttachmentService {
     private final Optional<AddressControl> allocator;
     private final Executor later;
     private final Optional<Ipv6Range> ipv6;
+    private final NetworkRole role;
     private volatile Admission admission = port -> CompletableFuture.completedFuture(null);
     private volatile Function<Inet4Address, CompletionStage<?>> releaseReservation = CompletableFuture::completedFuture;
 
@@ -65,24 +68,42 @@ public final class AttachmentService {
      * Creates the service for one bridge.
      *
      * @param allocator absent if no addresses are handed out
+     * @param later runs its task after the timeout for creating an interface
      */
     public AttachmentService(
-            String bridge, BridgePorts ports, Optional<AddressControl> allocator, Optional<Ipv6Range> ipv6) {
-        this(bridge, ports, allocator, ipv6, AttachExecutor.afterTimeout());
+            String bridge,
+            BridgePorts ports,
+            Optional<AddressControl> allocator,
+            Optional<Ipv6Range> ipv6,
+            Executor later,
+            NetworkRole role) {
+        this.role = role;
+        this.ipv6 = ipv6;
+        this.bridge = bridge;
+        this.ports = ports;
+        this.allocator = allocator;
+        this.later = later;
     }
 
-    /** @param later runs its task after the timeout for creating an interface */
+    /** Creates the service of an agent. */
+    public AttachmentService(LaunchConfig config, BridgePorts ports, Optional<AddressControl> allocator) {
+        this(
+                config.datapath().bridge(),
+                ports,
+                allocator,
+                config.ipam().ipv6(),
+                AttachExecutor.afterTimeout(),
+                config.role());
+    }
+
+    /** Creates the service of a primary network. */
     public AttachmentService(
             String bridge,
             BridgePorts ports,
             Optional<AddressControl> allocator,
             Optional<Ipv6Range> ipv6,
             Executor later) {
-        this.ipv6 = ipv6;
-        this.bridge = bridge;
-        this.ports = ports;
-        this.allocator = allocator;
-        this.later = later;
+        this(bridge, ports, allocator, ipv6, later, NetworkRole.PRIMARY);
     }
 
     /**
@@ -96,6 +117,11 @@ public final class AttachmentService {
     /** The name of the bridge. */
     public String bridge() {
         return bridge;
+    }
+
+    /** Whether the containers have their primary interface on another network, so that this one has no gateway. */
+    public boolean isSecondary() {
+        return role == NetworkRole.SECONDARY;
     }
 
     /** The operations on the bridge that need no address allocation. */

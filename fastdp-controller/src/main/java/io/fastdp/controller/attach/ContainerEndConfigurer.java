@@ -30,6 +30,9 @@ public final class ContainerEndConfigurer {
     private static final int WAITS = 50;
     private static final long WAIT_NANOS = 1_000_000;
 
+    /** {@code RT_TABLE_LOCAL}. */
+    private static final int LOCAL_TABLE = 255;
+
     private final RouteNetlink inside;
     private final Link link;
 
@@ -54,6 +57,10 @@ public final class ContainerEndConfigurer {
         LinkSettings.refuseRouterAdvertisements(link.name());
         LinkSettings.announceAddresses(link.name());
         LinkSettings.promoteSecondaries(link.name());
+        if (options.secondary()) {
+            LinkSettings.useOwnAddressesOnly(link.name());
+            LinkSettings.disableForwarding(link.name());
+        }
         if (options.mtu().isPresent() && options.mtu().getAsInt() != link.mtu()) {
             inside.links().setMtu(link.index(), options.mtu().getAsInt());
         }
@@ -147,11 +154,27 @@ public final class ContainerEndConfigurer {
             return inside.routes()
                     .add(wanted.gateway()
                             .map(gateway -> Route.via(destination, gateway))
-                            .orElseGet(() -> Route.onLink(destination, link.index())));
+                            .orElseGet(() -> onLink(destination)));
         } catch (NetlinkException e) {
             throw new BridgeException(
                     "failed to add route '" + wanted + " dev " + link.name() + "': " + e.getMessage(), e);
         }
+    }
+
+    /** The kernel keeps its IPv6 multicast routes in the local table, so one in the main table would never be used. */
+    private Route onLink(IpPrefix destination) {
+        Route route = Route.onLink(destination, link.index());
+        return destination.isIpv6() && destination.address().isMulticastAddress()
+                ? new Route(
+                        destination,
+                        route.link(),
+                        route.gateway(),
+                        route.preferredSource(),
+                        LOCAL_TABLE,
+                        route.protocol(),
+                        route.scope(),
+                        route.mtu())
+                : route;
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.OptionalInt;
  * @param routes the container's routes, in an order in which each can be added
  * @param ipv4 whether the interface gets its IPv4 addresses; if not, they are only reserved
  * @param mac if absent, the MAC address is derived from the first IPv4 address
+ * @param secondary whether the container's primary interface is on another network, to which this one must not lead
  */
 public record InterfaceOptions(
         boolean hairpin,
@@ -26,17 +27,14 @@ public record InterfaceOptions(
         List<IpPrefix> ipv6,
         List<PodRoute> routes,
         boolean ipv4,
-        Optional<MacAddress> mac) {
+        Optional<MacAddress> mac,
+        boolean secondary) {
     /**
-     * The multicast route. Programs that wait for their interface take it as the sign of readiness, so it is added
-     * last.
+     * The defaults, which include the multicast route. Programs that wait for their interface take that route as the
+     * sign of readiness, so it is added last.
      */
-    private static final PodRoute MULTICAST =
-            new PodRoute(Cidr.parse("224.0.0.0/4").prefix(), Optional.empty());
-
-    /** The defaults, which include the multicast route. */
     public static final InterfaceOptions DEFAULT =
-            new InterfaceOptions(true, OptionalInt.empty(), List.of(), List.of(MULTICAST));
+            new InterfaceOptions(true, OptionalInt.empty(), List.of(), List.of(PodRoute.MULTICAST));
 
     /** The defaults for a container that already has a multicast route, or wants none. */
     public static final InterfaceOptions WITHOUT_ROUTES =
@@ -44,7 +42,7 @@ public record InterfaceOptions(
 
     /** Options for an interface that gets its IPv4 addresses and a derived MAC address. */
     public InterfaceOptions(boolean hairpin, OptionalInt mtu, List<IpPrefix> ipv6, List<PodRoute> routes) {
-        this(hairpin, mtu, ipv6, routes, true, Optional.empty());
+        this(hairpin, mtu, ipv6, routes, true, Optional.empty(), false);
     }
 
     /** Copies the lists. */
@@ -61,7 +59,8 @@ public record InterfaceOptions(
                 ipv6,
                 Lists.transform(routes, route -> route.isIpv6() ? route : route.via(Optional.of(gateway))),
                 ipv4,
-                mac);
+                mac,
+                secondary);
     }
 
     /**
@@ -77,6 +76,7 @@ public record InterfaceOptions(
                         .map(route -> route.isIpv6() ? route.via(gateway.map(range::derive)) : route)
                         .toList(),
                 !range.only(),
-                mac);
+                mac,
+                secondary);
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.controller.attach;
 
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.MacAddress;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Objects;
@@ -71,6 +72,11 @@ public record InterfaceRequest(
         InterfaceOptions routed =
                 range.map(it -> ofIpv4.with(it, others, gateway)).orElse(ofIpv4);
         return new InterfaceRequest(container, namespace, others, interfaceName, identifier, network, routed, pod);
+    }
+
+    /** The MAC address of a new interface; empty if it has no IP address and none is requested, so the kernel chooses. */
+    Optional<MacAddress> mac() {
+        return options.mac().or(() -> addresses.stream().findFirst().map(first -> Attachment.macOf(first.address())));
     }
 
     /** Whether the text is a valid interface name. */

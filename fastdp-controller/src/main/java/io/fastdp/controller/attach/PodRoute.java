@@ -17,9 +17,22 @@ public record PodRoute(IpPrefix destination, Optional<InetAddress> gateway) {
     public static final PodRoute DEFAULT_IPV6 =
             new PodRoute(new IpPrefix(InetAddresses.forString("::"), 0), Optional.empty());
 
+    /** The route for all IPv4 multicast groups. */
+    public static final PodRoute MULTICAST = new PodRoute(IpPrefix.parse("224.0.0.0/4"), Optional.empty());
+
+    /**
+     * The route for all IPv6 multicast groups, whose ninth bit is reserved (RFC 4291, section 2.7). It is more specific
+     * than the route to {@code ff00::/8} that the kernel gives each interface.
+     */
+    public static final PodRoute MULTICAST_IPV6 = new PodRoute(IpPrefix.parse("ff00::/9"), Optional.empty());
+
     /** A copy with this gateway, unless the route has one. */
     public PodRoute via(Optional<? extends InetAddress> other) {
         return new PodRoute(destination, gateway.or(() -> other));
+    }
+
+    public boolean isDefault() {
+        return destination.length() == 0;
     }
 
     public boolean isIpv6() {

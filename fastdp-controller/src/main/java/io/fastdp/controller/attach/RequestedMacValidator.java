@@ -1,6 +1,7 @@
 package io.fastdp.controller.attach;
 
 import io.fastdp.controller.device.BridgeException;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.Link;
 import java.net.InetAddress;
@@ -36,8 +37,8 @@ public final class RequestedMacValidator {
     static void requireFree(MacAddress mac, InterfaceRequest request, Link bridge, List<Attachment> others)
             throws BridgeException {
         Optional<InetAddress> origin = Attachment.addressOf(mac);
-        if (origin.isPresent()
-                && !origin.get().equals(request.addresses().get(0).address())) {
+        Optional<InetAddress> own = request.addresses().stream().findFirst().map(Cidr::address);
+        if (origin.isPresent() && !origin.equals(own)) {
             throw new BridgeException("MAC address " + mac + " is reserved for the container with the address "
                     + origin.get().getHostAddress() + ": request one that does not begin with 0a:58");
         }

@@ -115,7 +115,15 @@ public final class LinkSettings {
         return Map.of("ipv4/conf/" + link + "/arp_ignore", 8, "ipv4/conf/" + link + "/rp_filter", 1);
     }
 
-    /** For one of several interfaces on the same network: ARP on it names only its own addresses. */
+    /**
+     * Keeps IPv4 packets that arrive on a link from being routed onward. A new network namespace inherits
+     * {@code ip_forward} from the host, whereas IPv6 forwarding starts off.
+     */
+    public static void disableForwarding(String link) {
+        ensure("ipv4/conf/" + link + "/forwarding", 0);
+    }
+
+    /** For one of several interfaces of a container: ARP on it names only its own addresses. */
     public static void useOwnAddressesOnly(String link) {
         ensure("ipv4/conf/" + link + "/arp_ignore", 1);
         ensure("ipv4/conf/" + link + "/arp_announce", 2);

@@ -171,6 +171,28 @@ class AttacherKernelTest {
     }
 
     @Test
+    void anInterfaceThatLeadsToAVirtualMachineKeepsItsMtu() throws IOException {
+        InterfaceRequest request = TestNode.request(container, "10.32.0.5/12");
+        attach(request);
+        int before = innerMtu();
+        try (NetworkNamespace namespace = request.namespace().open();
+                RouteNetlink inside = RouteNetlink.open(namespace.kernel())) {
+            inside.links().create(LinkSpec.bridge("k6t"));
+            inside.links()
+                    .setMaster(
+                            inside.links()
+                                    .get(request.interfaceName())
+                                    .orElseThrow()
+                                    .index(),
+                            inside.links().get("k6t").orElseThrow().index());
+        }
+
+        new DeviceMtuSetter(node.route, "weave", "datapath", new ReentrantLock()).setMtu(1350);
+
+        assertThat(innerMtu()).isEqualTo(before).isNotEqualTo(1350);
+    }
+
+    @Test
     void anInterfaceOfACallerThatLeftIsRemovedIfItIsNew() throws IOException {
         InterfaceRequest request = TestNode.request(container, "10.32.0.5/12");
         assertThatThrownBy(() -> node.namespace.call(() -> node.attacher().attach(request, () -> false)))
@@ -551,7 +573,7 @@ class AttacherKernelTest {
 
     private Attachment attachWithMac(long process, String address, String mac) throws IOException {
         InterfaceOptions options = new InterfaceOptions(
-                true, OptionalInt.empty(), List.of(), List.of(), true, Optional.of(MacAddress.parse(mac)));
+                true, OptionalInt.empty(), List.of(), List.of(), true, Optional.of(MacAddress.parse(mac)), false);
         return attach(new InterfaceRequest(
                 "c" + process,
                 new NamespaceRef.OfProcess(process),

@@ -6,6 +6,7 @@ import io.fastdp.controller.attach.BridgePorts;
 import io.fastdp.controller.attach.BridgePorts.AttachResult;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.NamespaceRef;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorStatus;
@@ -37,6 +38,7 @@ public final class FakeBridge implements BridgePorts, AddressControl {
     public final Map<String, Attachment> links = new TreeMap<>();
     public final Set<IpPrefix> onBridge = new HashSet<>();
     public boolean allocates = true;
+    public NetworkRole role = NetworkRole.PRIMARY;
 
     /** The allocator's answer to a release; blank: it succeeds. */
     public String refusal = "";
@@ -69,7 +71,7 @@ public final class FakeBridge implements BridgePorts, AddressControl {
     /** What attaches to this bridge. */
     public AttachmentService attachments() {
         AttachmentService all = new AttachmentService(
-                "weave", this, allocates ? Optional.of(this) : Optional.empty(), Optional.empty(), later::add);
+                "weave", this, allocates ? Optional.of(this) : Optional.empty(), Optional.empty(), later::add, role);
         all.admitBy(port -> policyObstacle
                 .<CompletionStage<Void>>map(why -> CompletableFuture.failedFuture(new IOException(why)))
                 .orElseGet(() -> CompletableFuture.completedFuture(null)));
