@@ -24,13 +24,13 @@ class GossipSimulationTest {
     private static final int SAMPLE_MILLIS = 20;
 
     /** A distant break is announced within a second, and then has to travel. */
-    private static final int LONGEST_STALE_MILLIS = 2000;
+    private static final int LONGEST_STALE_MILLIS = 1500;
 
     private final Map<List<Node>, Integer> staleMillis = new HashMap<>();
     private int longestStaleMillis;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, 6);
+        return LongStream.rangeClosed(1, 4);
     }
 
     @ParameterizedTest

@@ -5,10 +5,10 @@ import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.connection.MeshTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 
-/** A mesh transport that counts the bytes written. */
-record CountedTransport(MeshTransport below, IntConsumer written) implements MeshTransport {
+/** A mesh transport that reports the bytes written, one message at a time. */
+record CountedTransport(MeshTransport below, Consumer<byte[]> written) implements MeshTransport {
     @Override
     public MeshScheduler scheduler() {
         return below.scheduler();
@@ -49,7 +49,7 @@ record CountedTransport(MeshTransport below, IntConsumer written) implements Mes
         below.close();
     }
 
-    private record Counted(ByteStream below, IntConsumer written) implements ByteStream {
+    private record Counted(ByteStream below, Consumer<byte[]> written) implements ByteStream {
         @Override
         public InetSocketAddress local() {
             return below.local();
@@ -67,7 +67,7 @@ record CountedTransport(MeshTransport below, IntConsumer written) implements Mes
 
         @Override
         public void write(byte[] bytes) {
-            written.accept(bytes.length);
+            written.accept(bytes);
             below.write(bytes);
         }
 

@@ -2,6 +2,7 @@ package io.fastdp.tests.scale;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Bytes;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.ipam.Allocator;
@@ -27,8 +28,12 @@ import io.fastdp.mesh.testing.SimulatedNetwork;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.wire.EphemeralKey;
+import io.fastdp.multicast.gossip.SubscriptionGossip;
+import io.fastdp.multicast.group.FloodReason;
+import io.fastdp.multicast.group.Subscription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,18 +47,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Simulates the control planes of many agents (topology, endpoints and IPAM) on a network that counts their traffic.
+ * Simulates the control planes of many agents (topology, endpoints, IPAM and optionally multicast groups) on a network that counts their traffic.
  * Every agent has all nodes as peers, as on Kubernetes. Runs with the same seed are identical.
  */
 public final class SimulatedAgents {
     private static final Duration STEP = Duration.ofMillis(250);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final byte[] MULTICAST_CHANNEL = SubscriptionGossip.CHANNEL.getBytes(StandardCharsets.US_ASCII);
 
     private final SimulatedNetwork network;
     private final List<Member> members = new ArrayList<>();
     private final Set<Integer> withoutFeature;
 
     private int pods;
+    private boolean snooping;
 
     private SimulatedAgents(long seed, Set<Integer> withoutFeature, int size) {
         this.network = new SimulatedNetwork(seed);
@@ -67,15 +74,24 @@ public final class SimulatedAgents {
      * @param withoutFeature the numbers, from 1, of those that gossip whole states
      */
     public static SimulatedAgents withRing(long seed, int size, Set<Integer> withoutFeature) {
-        SimulatedAgents cluster = new SimulatedAgents(seed, withoutFeature, size);
-        String founders =
-                cluster.members.stream().map(member -> member.name.toString()).collect(Collectors.joining(","));
-        for (Member member : cluster.members) {
+        return new SimulatedAgents(seed, withoutFeature, size).startWithRing();
+    }
+
+    /** Like {@link #withRing}, for agents with multicast snooping. */
+    public static SimulatedAgents snooping(long seed, int size) {
+        SimulatedAgents cluster = new SimulatedAgents(seed, Set.of(), size);
+        cluster.snooping = true;
+        return cluster.startWithRing();
+    }
+
+    private SimulatedAgents startWithRing() {
+        String founders = members.stream().map(member -> member.name.toString()).collect(Collectors.joining(","));
+        for (Member member : members) {
             Allocator earlier = member.allocator(PeerUid.of(1), "seed=" + founders);
             earlier.handle(new AllocatorEvent.Start(Optional.empty(), false), Instant.EPOCH);
             member.savedAddresses = Optional.of(earlier.snapshot());
         }
-        return cluster.start();
+        return start();
     }
 
     /** Agents of a new cluster, which start at once and elect the founders of their ring. */
@@ -109,6 +125,13 @@ public final class SimulatedAgents {
         members.forEach(Member::announce);
     }
 
+    /** Replaces the multicast groups of a node. */
+    public void subscribe(int number, Subscription subscription) {
+        Member member = members.get(number - 1);
+        member.subscription = subscription;
+        member.announce();
+    }
+
     /** Ends the connection between two nodes, and lets no new one come about. */
     public void cut(int one, int other) {
         network.cut(SimulatedNetwork.address(one), SimulatedNetwork.address(other));
@@ -119,7 +142,7 @@ public final class SimulatedAgents {
         network.scheduler().advance(time);
     }
 
-    /** Lets time pass until all agents know the same mesh and all endpoints, and have an address; returns how long. */
+    /** Lets time pass until all agents know the same mesh, all endpoints and all groups, and have an address; returns how long. */
     public Duration untilAgreed() {
         Duration passed = Duration.ZERO;
         while (!members.stream().allMatch(Member::knowsAll)) {
@@ -151,6 +174,16 @@ public final class SimulatedAgents {
         return sent;
     }
 
+    /** Like {@link #takeSent}, for the messages that name the multicast channel, with their headers. */
+    public Map<Integer, Long> takeSentForMulticast() {
+        Map<Integer, Long> sent = new TreeMap<>();
+        for (Member member : members) {
+            sent.put(member.number, member.sentForMulticast);
+            member.sentForMulticast = 0;
+        }
+        return sent;
+    }
+
     private final class Member {
         private final int number;
         private final PeerName name;
@@ -164,7 +197,10 @@ public final class SimulatedAgents {
         private SimulatedAllocator addresses;
         private CompletableFuture<AllocatorReply> bridgeAddress;
         private Set<PeerName> reachable = Set.of();
+        private Optional<SubscriptionGossip> groups = Optional.empty();
+        private Subscription subscription = Subscription.everything(FloodReason.LEARNING);
         private long sent;
+        private long sentForMulticast;
 
         Member(int number) {
             this.number = number;
@@ -189,7 +225,7 @@ public final class SimulatedAgents {
                                     withoutFeature.contains(number)
                                             ? Map.of(MeshConfig.COMPARES_STATES, "0")
                                             : Map.of()),
-                    new CountedTransport(network.host(SimulatedNetwork.address(number)), octets -> sent += octets),
+                    new CountedTransport(network.host(SimulatedNetwork.address(number)), this::count),
                     new MeshEnvironment(
                             network.random(),
                             () -> EphemeralKey.of(new byte[EphemeralKey.LENGTH]),
@@ -198,6 +234,7 @@ public final class SimulatedAgents {
                     this::on);
             endpoints = new EndpointGossip(name, savedClaims, network.scheduler()::now, claims -> {});
             channel = mesh.channel(EndpointGossip.CHANNEL, endpoints);
+            groups = snooping ? Optional.of(SubscriptionGossip.on(mesh, uid, () -> {})) : Optional.empty();
             allocator = allocator(uid, "consensus=" + members.size());
             addresses = new SimulatedAllocator(allocator, mesh, network.scheduler());
             addresses.post(new AllocatorEvent.Start(savedAddresses, false));
@@ -226,6 +263,14 @@ public final class SimulatedAgents {
 
         void announce() {
             endpoints.announce(channel, LargeMesh.endpoints(number, pods + 1));
+            groups.ifPresent(gossip -> gossip.announce(subscription));
+        }
+
+        private void count(byte[] message) {
+            sent += message.length;
+            if (snooping && Bytes.indexOf(message, MULTICAST_CHANNEL) >= 0) {
+                sentForMulticast += message.length;
+            }
         }
 
         private void on(MeshEvent event) {
@@ -237,7 +282,14 @@ public final class SimulatedAgents {
         }
 
         boolean knowsAll() {
-            return bridgeAddress.isDone() && members.stream().allMatch(this::knows);
+            return bridgeAddress.isDone() && members.stream().allMatch(this::knows) && knowsAllGroups();
+        }
+
+        private boolean knowsAllGroups() {
+            return groups.map(gossip -> gossip.subscriptions(mesh.view()))
+                    .map(known -> members.stream()
+                            .allMatch(other -> other == this || other.subscription.equals(known.get(other.name))))
+                    .orElse(true);
         }
 
         private boolean knows(Member other) {

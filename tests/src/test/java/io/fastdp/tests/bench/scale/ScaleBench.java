@@ -48,6 +48,12 @@ class ScaleBench {
 
     @Test
     @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = ".+")
+    void gossipOfMulticastGroups() {
+        simulate("-XX:+UseParallelGC", "-Xmx1g", "multicast", "100");
+    }
+
+    @Test
+    @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = ".+")
     void decisionsWithTheCompilerOfAnAgent() {
         simulate("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "decisions");
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
+import io.fastdp.tests.scale.GroupGossipScenario;
 import io.fastdp.tests.scale.PlannerSimulation;
 import io.fastdp.tests.scale.SimulatedAgents;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.stream.IntStream;
 
 /**
  * Runs one measurement of {@link ScaleBench} in its own process: {@code gossip SIZE}, {@code election SIZE}, {@code
- * mixed} or {@code decisions}.
+ * mixed}, {@code multicast SIZE} or {@code decisions}.
  */
 final class ScaleFigures {
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -30,6 +31,7 @@ final class ScaleFigures {
             case "gossip" -> gossip(Integer.parseInt(arguments[1]));
             case "election" -> election(Integer.parseInt(arguments[1]));
             case "mixed" -> mixed();
+            case "multicast" -> multicast(Integer.parseInt(arguments[1]));
             default -> decisions();
         }
     }
@@ -40,10 +42,7 @@ final class ScaleFigures {
         agreed(agents + " start at once", cluster);
         sent(agents + " start at once", cluster.takeSent(), 2000);
 
-        cluster.pass(MINUTE.multipliedBy(3));
-        cluster.takeSent();
-        cluster.pass(MINUTE);
-        sent(agents + ", one idle minute", cluster.takeSent(), 10);
+        idleMinute(agents + ", one idle minute", cluster);
 
         cluster.restart(size / 2);
         change(agents + ", one restarts", cluster, size / 2);
@@ -60,6 +59,32 @@ final class ScaleFigures {
                 cluster.untilAgreed().toMillis() / 1e3,
                 "s");
         Figures.record(Subject.NODES, what + "data sent per agent, mean", mean(cluster.takeSent()) / 1e3, "kB");
+    }
+
+    private static void multicast(int size) {
+        String what = size + " simulated agents with " + GroupGossipScenario.GROUPS + " groups";
+        GroupGossipScenario scenario = new GroupGossipScenario(1, size);
+        SimulatedAgents snooping = scenario.cluster();
+        SimulatedAgents plain = SimulatedAgents.withRing(1, size, Set.of());
+        idleMinute(what + ", one idle minute", snooping);
+        idleMinute(what + ", one idle minute without snooping", plain);
+        sent(what + ", one join", scenario.join(), 1);
+
+        snooping.restart(size / 2);
+        snooping.untilAgreed();
+        snooping.pass(Duration.ofSeconds(20));
+        Figures.record(
+                Subject.NODES,
+                what + ", one restarts: data sent per agent for groups, mean",
+                mean(snooping.takeSentForMulticast()) / 1e3,
+                "kB");
+    }
+
+    private static void idleMinute(String what, SimulatedAgents cluster) {
+        cluster.pass(MINUTE.multipliedBy(3));
+        cluster.takeSent();
+        cluster.pass(MINUTE);
+        sent(what, cluster.takeSent(), 10);
     }
 
     private static void change(String what, SimulatedAgents cluster, int changed) {
