@@ -18,6 +18,7 @@ import io.fastdp.controller.bridge.DeviceReconciler;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DataPath;
@@ -43,6 +44,7 @@ import io.fastdp.controller.neighbour.LocalEndpointWatch;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.controller.overlay.OverlaySwitch;
+import io.fastdp.controller.secondary.HostIsolation;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.controller.startup.DeviceSetupContext;
 import io.fastdp.controller.state.StateFile;
@@ -115,6 +117,7 @@ final class AgentAssembly {
 
     private final ServiceRangeReconciler services = new ServiceRangeReconciler(containers.writeLock(), problems);
     private final AlignedClock clock = AlignedClock.start();
+    private Optional<HostIsolation> isolation = Optional.empty();
 
     AgentAssembly(LaunchConfig config, NetlinkKernel kernel, Closer parts, Consumer<AgentLifecycle.Outcome> onEnd) {
         this.config = config;
@@ -134,7 +137,9 @@ final class AgentAssembly {
         Optional<AllocationStore> store = fresh ? Optional.empty() : openStore();
         try {
             encryption.closePort();
-            BridgeState bridge = node.selector().select(plan);
+            BridgeState bridge = config.role() == NetworkRole.SECONDARY
+                    ? selectIsolated(node)
+                    : node.selector().select(plan);
             LOG.info("Bridge type is {}", bridge.describe());
             LOG.info(
                     config.mesh().password().isPresent()
@@ -150,6 +155,16 @@ final class AgentAssembly {
             encryption.undo(e);
             throw e;
         }
+    }
+
+    /** Sets up the devices of a secondary network. Its bridge never exists without the isolating tables. */
+    private BridgeState selectIsolated(DeviceSetupContext node) throws IOException {
+        HostIsolation installed = parts.add(
+                HostIsolation.install(kernel, node.route(), config.datapath().bridge()));
+        BridgeState bridge = node.selector().select(node.plan());
+        installed.sealBridge();
+        isolation = Optional.of(installed);
+        return bridge;
     }
 
     /** Removes everything after a failed first start. A failure to do so is added to {@code reason}. */
@@ -215,7 +230,7 @@ final class AgentAssembly {
         });
         GatewayReservationReleaser.install(running.rpc(), running.attachments());
         start(forwarder, host, adopted);
-        new MaintenanceTasks(config, kernel, parts, queue, services, clock)
+        new MaintenanceTasks(config, kernel, parts, queue, services, clock, isolation)
                 .start(forwarder, host, ports, restart(mesh));
         return running;
     }
@@ -358,7 +373,8 @@ final class AgentAssembly {
                 sleeve.map(SleeveConnections.class::cast),
                 queue,
                 random,
-                KeyLimits.of(config.mesh().rekeyAfter()));
+                KeyLimits.of(config.mesh().rekeyAfter()),
+                config.role());
     }
 
     private Mesh mesh(ShortId shortId, OverlaySwitch overlay) throws IOException {

@@ -16,6 +16,7 @@ import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.CaptureOffloads;
@@ -329,6 +330,9 @@ public final class AgentLifecycle {
 
     /** Targets outside the pod network that local pods should reach: the API server's service and another node. */
     private List<VerifyRpcHandler.ExternalTarget> externalTargets(AgentStatus status) {
+        if (config.role() == NetworkRole.SECONDARY) {
+            return List.of(); // it leads nowhere else
+        }
         List<VerifyRpcHandler.ExternalTarget> targets = new ArrayList<>();
         extension
                 .service()
@@ -380,6 +384,10 @@ public final class AgentLifecycle {
 
     /** Hands the node back to Weave Net. The stage completes when the hand-back has finished. */
     private CompletionStage<String> handBack() {
+        if (config.role() == NetworkRole.SECONDARY) {
+            return CompletableFuture.failedFuture(new IllegalStateException(
+                    "Weave Net cannot run a secondary network; to remove this one, use 'fastdp reset'"));
+        }
         if (extension != AgentExtension.NONE) {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("Kubernetes would restart this agent; to hand back, run"

@@ -7,6 +7,7 @@ import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.DeviceAddress;
 import io.fastdp.controller.device.DockerBridges;
 import io.fastdp.controller.gateway.HostGateway;
@@ -92,7 +93,8 @@ final class FirewallAssembly {
                         ? OptionalInt.of(tcp.port())
                         : OptionalInt.empty(),
                 config.mesh().port(),
-                options.dockerBridge().map(name -> new RuleOptions.DockerBridge(name, addressOf(name))));
+                options.dockerBridge().map(name -> new RuleOptions.DockerBridge(name, addressOf(name))),
+                config.role() == NetworkRole.PRIMARY);
     }
 
     private static Optional<Inet4Address> addressOf(String device) {

@@ -17,16 +17,19 @@ import io.fastdp.controller.loop.BacklogLogger;
 import io.fastdp.controller.loop.EventQueue;
 import io.fastdp.controller.neighbour.NeighbourRelay;
 import io.fastdp.controller.neighbour.PeerPorts;
+import io.fastdp.controller.secondary.HostIsolation;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Starts the work that keeps a running agent's node in order: the periodic repairs and scans on the kernel programmer's
  * thread, and the relay of gratuitous ARP.
  *
  * @param parts closes what is started here when the agent stops
+ * @param isolation present on a secondary network
  */
 record MaintenanceTasks(
         LaunchConfig config,
@@ -34,7 +37,8 @@ record MaintenanceTasks(
         Closer parts,
         EventQueue queue,
         ServiceRangeReconciler services,
-        AlignedClock clock) {
+        AlignedClock clock,
+        Optional<HostIsolation> isolation) {
     private static final Duration LIST_INTERVAL = Duration.ofSeconds(10);
     private static final Duration PRUNE_INTERVAL = Duration.ofMinutes(1);
 
@@ -50,6 +54,9 @@ record MaintenanceTasks(
                 host.devices(),
                 List.of(
                         new Repair("devices", host.devices()::check),
+                        new Repair(
+                                "the isolation from the host",
+                                () -> isolation.isPresent() && isolation.get().repair()),
                         new Repair(
                                 "the bridge's addresses", () -> host.gateway().repair(host.attacher(), addressBackoff)),
                         new Repair("the bridge's MTU", () -> {

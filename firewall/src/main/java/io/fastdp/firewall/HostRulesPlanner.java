@@ -31,6 +31,9 @@ final class HostRulesPlanner {
 
     /** Returns the IPv4 rules. */
     static HostRules ipv4(RuleOptions options, HostRulesReconciler.State facts) {
+        if (!options.routed()) {
+            return bridgedOnly(options, input(options, List.of()));
+        }
         List<ExposedNetwork> networks = facts.exposures().stream()
                 .map(each -> new ExposedNetwork(each.address().prefix(), each.masquerade()))
                 .toList();
@@ -51,6 +54,9 @@ final class HostRulesPlanner {
             RuleOptions options, HostRulesReconciler.Ipv6State facts, boolean joined, List<IpPrefix> direct) {
         List<FilterRule> input = new ArrayList<>();
         options.docker().ifPresent(docker -> blockMeshPorts(options.meshPort(), input, FilterMatch.in(docker.name())));
+        if (!options.routed()) {
+            return bridgedOnly(options, input);
+        }
         return new HostRules(
                 input,
                 options.expectPolicy()
@@ -62,6 +68,21 @@ final class HostRulesPlanner {
                 Masquerading.joinedBridgeExemption(options, joined),
                 Masquerading.ipv6Rules(options, facts),
                 Optional.empty());
+    }
+
+    /** With {@code bridge-nf-call-iptables}, bridged frames pass the FORWARD chain, whose policy may be to drop. */
+    private static HostRules bridgedOnly(RuleOptions options, List<FilterRule> input) {
+        return new HostRules(
+                input,
+                List.of(acceptBridged(options.bridge())),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Optional.empty());
+    }
+
+    private static FilterRule acceptBridged(String bridge) {
+        return FilterRule.of(Verdict.ACCEPT, FilterMatch.in(bridge), FilterMatch.out(bridge));
     }
 
     /** Returns all rules that an agent may have left in shared chains, with or without a policy controller. */
@@ -140,7 +161,7 @@ final class HostRulesPlanner {
                     Verdict.LOG, FilterMatch.out(bridge), new FilterMatch.Conntrack(ConnectionState.NEW, true)));
             rules.add(FilterRule.of(Verdict.DROP, FilterMatch.out(bridge)));
         } else {
-            rules.add(FilterRule.of(Verdict.ACCEPT, FilterMatch.in(bridge), FilterMatch.out(bridge)));
+            rules.add(acceptBridged(bridge));
             rules.add(FilterRule.of(Verdict.jump(HostRules.EXPOSE), FilterMatch.out(bridge)));
         }
         rules.add(FilterRule.of(Verdict.ACCEPT, FilterMatch.in(bridge), FilterMatch.notOut(bridge)));

@@ -15,6 +15,7 @@ import java.util.OptionalInt;
  * @param meshPort the TCP and UDP port on which the agents connect to each other; the VXLAN overlay uses the next UDP
  *     port
  * @param docker Docker's default bridge, whose containers must not reach the ports for traffic between agents
+ * @param routed whether the host routes the bridge's packets; false for a secondary network, which is only bridged
  */
 public record RuleOptions(
         String bridge,
@@ -22,7 +23,19 @@ public record RuleOptions(
         boolean masqueradeOwned,
         OptionalInt controlPort,
         int meshPort,
-        Optional<DockerBridge> docker) {
+        Optional<DockerBridge> docker,
+        boolean routed) {
+
+    /** The options of a network whose packets the host routes. */
+    public RuleOptions(
+            String bridge,
+            boolean expectPolicy,
+            boolean masqueradeOwned,
+            OptionalInt controlPort,
+            int meshPort,
+            Optional<DockerBridge> docker) {
+        this(bridge, expectPolicy, masqueradeOwned, controlPort, meshPort, docker, true);
+    }
 
     /**
      * Docker's default bridge.
@@ -34,7 +47,7 @@ public record RuleOptions(
 
     /** Returns a copy that does or does not expect a policy controller. */
     RuleOptions expecting(boolean policy) {
-        return new RuleOptions(bridge, policy, masqueradeOwned, controlPort, meshPort, docker);
+        return new RuleOptions(bridge, policy, masqueradeOwned, controlPort, meshPort, docker, routed);
     }
 
     /** Returns options for recognising existing rules. The mesh port is unset, because only Docker's rules use it. */

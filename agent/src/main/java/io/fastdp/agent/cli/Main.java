@@ -32,6 +32,7 @@ import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RangeCheck;
+import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.launch.SystemdService;
 import io.fastdp.agent.cli.node.AgentCommands;
 import io.fastdp.agent.cli.node.HandBackCommand;
@@ -48,6 +49,7 @@ import io.fastdp.agent.kubernetes.KubernetesIntegration;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
@@ -133,15 +135,22 @@ public final class Main {
     }
 
     /**
-     * Launches the agent. An overlap with the host's routes is fatal for the default range, and a warning for a chosen
-     * one.
+     * Launches the agent. An overlap with the host's routes is fatal for the default range and for a secondary network, and otherwise a warning.
      */
     private static int launch(LaunchConfig config) {
+        try {
+            RoleCheck.require(config.role(), config.identity().hostRoot());
+        } catch (IOException e) {
+            LogOutput.standardError().fatal(String.valueOf(e.getMessage()));
+            return Console.FAILED;
+        }
         Optional<Cidr> range = config.ipam().range();
         if (range.isPresent()) {
             try {
                 Optional<String> overlap = RangeCheck.overlap(config.datapath().bridge(), range.get());
-                if (overlap.isPresent() && RangeCheck.rangeIfDefault(config).isPresent()) {
+                if (overlap.isPresent()
+                        && (config.role() == NetworkRole.SECONDARY
+                                || RangeCheck.rangeIfDefault(config).isPresent())) {
                     LogOutput.standardError()
                             .fatal(overlap.get()
                                     + ": choose another range with --ipalloc-range, the same on all hosts");
@@ -185,18 +194,10 @@ public final class Main {
             case "capture" -> new CaptureCommand(client(), names(), console).run(arguments);
             case "trace" -> new TraceCommand(client(), names(), console).run(arguments);
             case "datapath" -> new DatapathCommand(NetlinkKernel.host(), console).run(arguments);
-            case "setup", "setup-cni" -> new SetupCniCommand(plugin(), environment, console).run(arguments);
+            case "setup", "setup-cni" -> setupCni(arguments);
             case "kube-init" -> kubeInit(arguments);
-            case "kube-launch" ->
-                new KubeLaunchCommand(environment, console, kubeHost(), AgentLifecycle::run).run(arguments);
-            case "kube-remove" ->
-                new KubeRemoveCommand(
-                                environment,
-                                console,
-                                KubeRemoveCommand::removeAll,
-                                Path.of(ManifestVariables.CNI_SOCKET).resolveSibling("."),
-                                () -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(500)))
-                        .run(arguments);
+            case "kube-launch" -> kubeLaunch(arguments);
+            case "kube-remove" -> kubeRemove(arguments);
             case "new-password" -> new NewPasswordCommand(console).run(arguments);
             case "help" -> help(arguments);
             case "completion" -> completion(arguments);
@@ -208,7 +209,7 @@ public final class Main {
             case "events" -> new EventsCommand(client(), console).run(arguments);
             case "hand-back" -> new HandBackCommand(client(), console).run(arguments);
             case "bootstrap" -> new BootstrapCommand(console).run(arguments);
-            case "reset" -> new ResetCommand(client(), console).run(arguments);
+            case "reset" -> reset(arguments);
             case "" -> throw new UsageException(CommandCatalog.overview().stripTrailing());
             case "bridge-type" -> new BridgeInfoCommands(console).type(arguments);
             case "docker-bridge-ip" -> new BridgeInfoCommands(console).dockerAddress(arguments, environment);
@@ -252,7 +253,46 @@ public final class Main {
         return new ServiceCommand("start", console).run(arguments);
     }
 
+    private int setupCni(List<String> arguments) throws UsageException, IOException {
+        RoleCheck.require(RoleCheck.requested(environment), environment.getOrDefault("HOST_ROOT", ""));
+        return new SetupCniCommand(plugin(), environment, console).run(arguments);
+    }
+
+    private int kubeLaunch(List<String> arguments) throws IOException {
+        RoleCheck.require(RoleCheck.requested(environment), new ManifestVariables(environment).hostRoot());
+        return new KubeLaunchCommand(environment, console, kubeHost(), AgentLifecycle::run).run(arguments);
+    }
+
+    private int kubeRemove(List<String> arguments) throws UsageException, IOException {
+        NetworkRole role = RoleCheck.requested(environment);
+        Optional<String> other = arguments.isEmpty()
+                ? RoleCheck.conflict(role, new ManifestVariables(environment).hostRoot())
+                : Optional.empty();
+        if (other.isPresent()) {
+            console.out().println("nothing to remove: " + other.get());
+            return Console.OK;
+        }
+        return new KubeRemoveCommand(
+                        environment,
+                        console,
+                        role == NetworkRole.PRIMARY ? KubeRemoveCommand::removeAll : ResetCommand::removeAll,
+                        Path.of(ManifestVariables.CNI_SOCKET).resolveSibling("."),
+                        () -> Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(500)))
+                .run(arguments);
+    }
+
+    private int reset(List<String> arguments) throws UsageException, IOException {
+        // Without the variable, the command removes the node's network in either role.
+        Optional<String> other = RoleCheck.requested(environment) == NetworkRole.SECONDARY
+                ? RoleCheck.conflict(NetworkRole.SECONDARY, "")
+                : Optional.empty();
+        return other.isPresent()
+                ? console.failed(other.get() + "; to remove that network, unset SECONDARY_NETWORK")
+                : new ResetCommand(client(), console).run(arguments);
+    }
+
     private int kubeInit(List<String> arguments) throws UsageException, IOException {
+        RoleCheck.require(RoleCheck.requested(environment), new ManifestVariables(environment).hostRoot());
         return new KubeInitCommand(
                         new HostKernelModules(),
                         Sysctl.directory(),
@@ -271,7 +311,7 @@ public final class Main {
 
             @Override
             public KubernetesClusterClient cluster() throws IOException {
-                return KubernetesIntegration.of(environment);
+                return KubernetesIntegration.of(environment, RoleCheck.requested(environment));
             }
 
             @Override

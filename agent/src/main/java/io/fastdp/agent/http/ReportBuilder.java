@@ -13,6 +13,7 @@ import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.netlink.route.IpPrefix;
 import java.math.BigInteger;
@@ -73,6 +74,9 @@ final class ReportBuilder {
                 .with("Version", status.version())
                 .with("VersionCheck", versionCheck(status.versionCheck()))
                 .with("Router", router(router, datapath, withCodes));
+        if (router.settings().role() != NetworkRole.PRIMARY) {
+            report.with("Mode", router.settings().role().text());
+        }
         status.ipam().ifPresent(ipam -> report.with("IPAM", IpamFormatter.report(ipam)));
         status.ipv6()
                 .range()

@@ -10,6 +10,7 @@ import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.agent.status.RouterSettings;
 import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
@@ -62,6 +63,9 @@ final class StatusText {
         line(page, "Service", "router");
         line(page, "Protocol", "weave " + protocol(settings));
         line(page, "Name", peer(settings.name(), settings.nickName()));
+        if (settings.role() == NetworkRole.SECONDARY) {
+            line(page, "Mode", "secondary network, isolated from the host");
+        }
         line(page, "Encryption", settings.encryption() ? "enabled" : "disabled");
         line(page, "PeerDiscovery", settings.peerDiscovery() ? "enabled" : "disabled");
         line(page, "Targets", Integer.toString(router.targets().size()));

@@ -32,6 +32,12 @@ public interface KubernetesClusterClient {
     /** The CIDRs of the cluster's ServiceCIDR objects; empty if it is too old to have such objects. */
     Optional<List<String>> serviceCidrs() throws IOException;
 
+    /** The pod CIDRs of all nodes. */
+    List<String> podCidrs() throws IOException;
+
+    /** Whether the cluster has the DaemonSet of a primary fastdp or Weave Net. */
+    boolean hasPrimaryAgents() throws IOException;
+
     /** Another running node with the same peer name, if there is one. */
     Optional<String> nodeWithSamePeerName(ListedPeer self) throws IOException;
 
@@ -56,6 +62,10 @@ public interface KubernetesClusterClient {
             Optional<List<String>> initialTargets,
             Optional<PolicyOptions> policies,
             ServiceRangeDiscovery services);
+
+    /** Creates the services that run beside the agent of a secondary network. {@link #extension} has the details. */
+    AgentExtension secondaryExtension(
+            ListedPeer self, MembershipMarker membership, Optional<List<String>> initialTargets);
 
     /** An action on the host's files. */
     interface Step {

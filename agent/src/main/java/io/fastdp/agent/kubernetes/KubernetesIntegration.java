@@ -9,6 +9,7 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.ipam.AllocatorStatus;
@@ -87,12 +88,22 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
      *
      * @throws IOException if this process does not run in a pod; the message is for the operator
      */
-    public static KubernetesIntegration of(Map<String, String> environment) throws IOException {
+    public static KubernetesIntegration of(Map<String, String> environment, NetworkRole role) throws IOException {
         return new KubernetesIntegration(
-                new ApiServerClient(ApiServerConfig.of(environment), REQUEST_TIMEOUT),
+                new ApiServerClient(access(environment, role), REQUEST_TIMEOUT),
                 KubernetesIntegration::addresses,
                 new SystemTiming(),
                 CniDirectories.of(environment));
+    }
+
+    /**
+     * Reads from the environment of a pod how the agent of a network reaches the API server.
+     *
+     * @throws IOException if this process does not run in a pod; the message is for the operator
+     */
+    public static ApiServerConfig access(Map<String, String> environment, NetworkRole role) throws IOException {
+        ApiServerConfig access = ApiServerConfig.of(environment);
+        return role == NetworkRole.SECONDARY ? access.ofSecondaryNetwork() : access;
     }
 
     private static Set<String> addresses() {
@@ -166,6 +177,18 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
     }
 
     @Override
+    public List<String> podCidrs() throws IOException {
+        return api.nodes().nodes().stream()
+                .flatMap(node -> node.podCidrs().stream())
+                .toList();
+    }
+
+    @Override
+    public boolean hasPrimaryAgents() throws IOException {
+        return !api.nextContainers().isEmpty();
+    }
+
+    @Override
     public Optional<String> nodeWithSamePeerName(ListedPeer self) throws IOException {
         Optional<String> other = api.peerList().stream()
                 .flatMap(stored -> stored.peerList().peers().stream())
@@ -195,6 +218,12 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             Optional<PolicyOptions> enforced,
             ServiceRangeDiscovery services) {
         return new Extension(self, membership, exposed, onNetwork, onRollback, targets, enforced, services);
+    }
+
+    @Override
+    public AgentExtension secondaryExtension(
+            ListedPeer self, MembershipMarker membership, Optional<List<String>> targets) {
+        return new SecondaryExtension(api, timing, ownAddresses, self, membership, targets);
     }
 
     /** The services beside the agent. {@link #extension} describes the parameters. */
@@ -326,7 +355,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         }
     }
 
-    private static List<Problem> unusableAddresses(@Nullable LocalAgentAdapter agent, AgentStatus status) {
+    static List<Problem> unusableAddresses(@Nullable LocalAgentAdapter agent, AgentStatus status) {
         return agent == null
                 ? List.of()
                 : Problem.all(

@@ -1,5 +1,6 @@
 package io.fastdp.agent.status;
 
+import io.fastdp.controller.config.NetworkRole;
 import java.util.List;
 
 /**
@@ -13,6 +14,7 @@ import java.util.List;
  * @param encryption whether a password is set
  * @param peerDiscovery whether peers learned from others are connected to
  * @param trustedSubnets networks whose links go in clear text, as {@code a.b.c.d/n}
+ * @param role whether this is the containers' main network or an additional one
  */
 public record RouterSettings(
         String name,
@@ -22,9 +24,11 @@ public record RouterSettings(
         int maxProtocolVersion,
         boolean encryption,
         boolean peerDiscovery,
-        List<String> trustedSubnets) {
+        List<String> trustedSubnets,
+        NetworkRole role) {
 
-    static final RouterSettings UNSET = new RouterSettings("00:00:00:00:00:00", "", 0, 1, 2, false, true, List.of());
+    static final RouterSettings UNSET =
+            new RouterSettings("00:00:00:00:00:00", "", 0, 1, 2, false, true, List.of(), NetworkRole.PRIMARY);
 
     /** Copies the list. */
     public RouterSettings {

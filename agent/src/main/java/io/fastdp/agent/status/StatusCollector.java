@@ -168,7 +168,8 @@ public record StatusCollector(
                         settings.maxVersion(),
                         settings.encryption(),
                         settings.discovery(),
-                        settings.trustedSubnets()),
+                        settings.trustedSubnets(),
+                        gateway.role()),
                 mesh.peers().stream().map(StatusCollector::peer).toList(),
                 mesh.unicastRoutes().stream()
                         .map(r -> new RouterStatus.UnicastRoute(

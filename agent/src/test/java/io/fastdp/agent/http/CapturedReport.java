@@ -12,6 +12,7 @@ import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.agent.status.RouterSettings;
 import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import java.io.IOException;
 import java.io.InputStream;
@@ -127,7 +128,8 @@ final class CapturedReport {
                 router.get("ProtocolMaxVersion").intValue(),
                 router.get("Encryption").booleanValue(),
                 router.get("PeerDiscovery").booleanValue(),
-                texts(router.get("TrustedSubnets")));
+                texts(router.get("TrustedSubnets")),
+                NetworkRole.PRIMARY);
         return new RouterStatus(
                 settings,
                 list(router.get("Peers"), CapturedReport::peer),

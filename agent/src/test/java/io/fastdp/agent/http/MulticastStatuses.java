@@ -11,6 +11,7 @@ import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PodRef;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
@@ -84,7 +85,8 @@ final class MulticastStatuses {
             peers.add(new PeerStatus(PeerName.of(node).toString(), "node" + node, node, node, 1, List.of()));
         }
         RouterStatus router = new RouterStatus(
-                new RouterSettings(PeerName.of(1).toString(), "node1", 6783, 1, 2, false, true, List.of()),
+                new RouterSettings(
+                        PeerName.of(1).toString(), "node1", 6783, 1, 2, false, true, List.of(), NetworkRole.PRIMARY),
                 peers,
                 List.of(),
                 List.of(),

@@ -16,6 +16,7 @@ import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
@@ -249,7 +250,7 @@ class ReportRoundTripTest {
                 Optional.of(ConnectionFailure.DIAL_REFUSED),
                 Optional.of(FailureCause.RELAYED));
         return new RouterStatus(
-                new RouterSettings("00:00:00:00:00:01", "a", 7000, 1, 2, true, true, List.of()),
+                new RouterSettings("00:00:00:00:00:01", "a", 7000, 1, 2, true, true, List.of(), NetworkRole.PRIMARY),
                 List.of(),
                 List.of(new RouterStatus.UnicastRoute(C, B)),
                 List.of(),

@@ -14,6 +14,7 @@ import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.firewall.RulesStatus;
@@ -273,7 +274,15 @@ class StatusTextTest {
     private static AgentStatus status(
             List<ConnectionLine> connections, List<PeerStatus> peers, List<HeldPeerStatus> held) {
         RouterSettings settings = new RouterSettings(
-                "00:00:00:00:00:01", "a", 6783, 2, 2, true, false, List.of("10.0.0.0/8", "172.16.0.0/12"));
+                "00:00:00:00:00:01",
+                "a",
+                6783,
+                2,
+                2,
+                true,
+                false,
+                List.of("10.0.0.0/8", "172.16.0.0/12"),
+                NetworkRole.PRIMARY);
         RouterStatus router = new RouterStatus(
                 settings,
                 peers,

@@ -9,6 +9,7 @@ import io.fastdp.agent.status.RouterSettings;
 import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
 import io.fastdp.base.json.JsonObject;
+import io.fastdp.controller.config.NetworkRole;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +43,7 @@ class WebPageNodeTableTest {
 
     private static List<JsonObject> rows(PeerStatus... peers) {
         RouterStatus router = new RouterStatus(
-                new RouterSettings("a", "a", 6783, 2, 2, false, true, List.of()),
+                new RouterSettings("a", "a", 6783, 2, 2, false, true, List.of(), NetworkRole.PRIMARY),
                 List.of(peers),
                 List.of(),
                 List.of(),

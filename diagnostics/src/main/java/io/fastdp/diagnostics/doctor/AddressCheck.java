@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.controller.addressing.RouteOverlap;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
 import io.fastdp.diagnostics.doctor.NodeReadings.Duplicate;
@@ -81,7 +82,7 @@ final class AddressCheck implements Check {
                 .filter(flag -> flag.startsWith("--ipalloc-range="))
                 .map(flag -> flag.substring(flag.indexOf('=') + 1))
                 .findFirst()
-                .orElse(DEFAULT_RANGE);
+                .orElse(readings.devices().isSecondary() ? NetworkRole.SECONDARY_RANGE : DEFAULT_RANGE);
         try {
             return Optional.of(Cidr.parse(configured));
         } catch (IllegalArgumentException e) {

@@ -15,6 +15,9 @@ import java.util.Optional;
 final class ClusterCidrCheck implements Check {
     @Override
     public List<Finding> of(NodeReadings readings) {
+        if (readings.devices().isSecondary()) {
+            return List.of(); // its pods reach Services through the primary network
+        }
         return readings.filter().clusterCidrs().stream()
                 .flatMap(cidr -> podRange(readings, cidr.isIpv6())
                         .filter(pods -> pods.length() < cidr.length() || !cidr.contains(pods.address()))

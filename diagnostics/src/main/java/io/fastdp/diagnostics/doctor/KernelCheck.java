@@ -42,7 +42,7 @@ final class KernelCheck implements Check {
         conntrack(host).ifPresent(findings::add);
         neighbours(host).ifPresent(findings::add);
         ipv6Neighbours(host).ifPresent(findings::add);
-        reversePath(host).ifPresent(findings::add);
+        reversePath(host, readings.devices()).ifPresent(findings::add);
         return findings;
     }
 
@@ -71,6 +71,7 @@ final class KernelCheck implements Check {
                 readings.host().number(setting).filter(value -> value == 0).isPresent();
         if (!(isOff || readings.host().lacks(setting))
                 || !services
+                || readings.devices().isSecondary()
                 || readings.devices().link(readings.devices().bridge()).isEmpty()) {
             return Optional.empty();
         }
@@ -165,16 +166,20 @@ final class KernelCheck implements Check {
     }
 
     /** Strict reverse path filtering is common, so it is a fault only if it drops packets. */
-    private static Optional<Finding> reversePath(Host host) {
+    private static Optional<Finding> reversePath(Host host, NodeReadings.Devices devices) {
         // It also drops the copies of packets that the agent's own devices receive, which is harmless.
+        // The bridge of a secondary network is such a device.
+        String isolated = devices.isSecondary() ? devices.bridge() : "";
         long own = host.grown().entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith("received " + DeviceNames.PREFIX))
+                .filter(entry -> entry.getKey().startsWith("received " + DeviceNames.PREFIX)
+                        || entry.getKey().equals("received " + isolated))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
         long dropped = Math.max(0, host.increaseOf("TcpExt IPReversePathFilter") - own);
         List<String> strict = host.settings().entrySet().stream()
                 .filter(entry -> entry.getKey().endsWith("/rp_filter")
                         && entry.getValue().equals("1"))
+                .filter(entry -> !entry.getKey().equals("ipv4/conf/" + isolated + "/rp_filter"))
                 .map(entry -> "net." + entry.getKey().replace('/', '.') + "=1")
                 .sorted()
                 .toList();

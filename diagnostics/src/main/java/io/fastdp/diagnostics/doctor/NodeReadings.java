@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
@@ -86,7 +87,7 @@ public record NodeReadings(
 
     /** The nodes to which this node could route directly if both agents had {@code --direct-routing}. */
     public List<String> directRoutingCandidates() {
-        return directPaths.candidates();
+        return devices.isSecondary() ? List.of() : directPaths.candidates();
     }
 
     /** What the agent reported about multicast snooping both at the start of the scan and at its end. */
@@ -171,6 +172,11 @@ public record NodeReadings(
                     .flatMap(link -> link.master().stream())
                     .collect(Collectors.toSet());
             return links.stream().filter(link -> joined.contains(link.index())).toList();
+        }
+
+        /** Whether the bridge is that of a secondary network, whose packets the host neither accepts nor routes. */
+        boolean isSecondary() {
+            return link(bridge).filter(NodeRole::isSecondary).isPresent();
         }
 
         Optional<Link> link(String name) {

@@ -17,6 +17,7 @@ import io.fastdp.controller.device.VethPair;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.kernel.SenderFilter;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
+import io.fastdp.controller.secondary.IsolationTables;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -54,7 +55,7 @@ public final class NetworkTeardown {
 
     /**
      * Removes the containers' interfaces, the bridge, the datapath and the devices between them, with all flows,
-     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies, and its filter of VXLAN senders.
+     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies, and its nftables filters.
      *
      * @return names of the removed items, for the operator
      */
@@ -73,6 +74,7 @@ public final class NetworkTeardown {
             removeEncryption(kernel, removed);
             removed.addAll(SenderFilter.remove(kernel));
             removed.addAll(HairpinBroadcastFilter.remove(kernel));
+            removed.addAll(IsolationTables.remove(kernel));
             return removed;
         } catch (IOException e) {
             throw new BridgeException("unable to remove bridge \"" + bridge + "\": " + e.getMessage(), e);

@@ -4,6 +4,7 @@ import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.HostAttachment;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.BestEffort;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.RepairBackoff;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Makes the host the containers' gateway. It adds and removes the bridge's own IP addresses (the commands {@code
  * expose} and {@code hide}), and joins other Linux bridges of the host to the network. The addresses are saved in a
  * file, so they survive restarts of the agent and of the host. The firewall derives its masquerading rules from {@link
- * #facts}. Thread-safe: changes are serialized, so that the file, the bridge and the rules agree.
+ * #facts}. A secondary network has no gateway, and refuses both. Thread-safe: changes are serialized, so that the file, the bridge and the rules agree.
  */
 public final class HostGateway implements HostAttachment {
     /** What follows the prefix in the name of the file of exposed addresses. */
@@ -42,12 +43,14 @@ public final class HostGateway implements HostAttachment {
 
     private final ExposedAddressStore exposures;
     private final String bridge;
+    private final NetworkRole role;
     private final GatewayIpv6Addresses ipv6;
     private boolean joined;
     private Supplier<CompletionStage<?>> listener = () -> CompletableFuture.completedFuture(true);
     private volatile Optional<AddressConflict> clash = Optional.empty();
 
-    private HostGateway(ExposedAddressStore exposures, String bridge, Optional<Ipv6Range> range) {
+    private HostGateway(ExposedAddressStore exposures, String bridge, Optional<Ipv6Range> range, NetworkRole role) {
+        this.role = role;
         this.ipv6 = new GatewayIpv6Addresses(range);
         this.exposures = exposures;
         this.bridge = bridge;
@@ -59,8 +62,11 @@ public final class HostGateway implements HostAttachment {
         HostGateway gateway = new HostGateway(
                 new ExposedAddressStore(file),
                 config.datapath().bridge(),
-                config.ipam().ipv6());
-        gateway.restore(attacher);
+                config.ipam().ipv6(),
+                config.role());
+        if (config.role() == NetworkRole.PRIMARY) {
+            gateway.restore(attacher);
+        }
         return gateway;
     }
 
@@ -79,6 +85,11 @@ public final class HostGateway implements HostAttachment {
      */
     public synchronized HostRulesReconciler.State facts(List<Cidr> owned, List<DnsAllowRules> dns) {
         return new HostRulesReconciler.State(exposures.all(), owned, joined, ipv6.facts(exposures.all(), owned), dns);
+    }
+
+    /** The network's role; only in a primary network is the host a gateway. */
+    public NetworkRole role() {
+        return role;
     }
 
     /** Exposes the addresses in the file, and notes those that the bridge got while no agent ran. */
@@ -148,6 +159,7 @@ public final class HostGateway implements HostAttachment {
     @Override
     public synchronized CompletionStage<Boolean> expose(Attacher attacher, Cidr address, boolean masquerade)
             throws IOException {
+        requirePrimary("the host cannot have an address in it");
         exposeIpv6(attacher, address); // first, since it is the one that a host may refuse
         boolean added = attacher.expose(address);
         return exposures.put(new ExposedAddress(address, masquerade))
@@ -206,6 +218,7 @@ public final class HostGateway implements HostAttachment {
 
     @Override
     public synchronized CompletionStage<Boolean> join(Attacher attacher, String other) throws IOException {
+        requirePrimary("it cannot be joined to another bridge of the host");
         boolean added = attacher.join(other);
         joined = true;
         return changed(added);
@@ -216,6 +229,13 @@ public final class HostGateway implements HostAttachment {
         boolean removed = attacher.part(other);
         joined = attacher.hasJoined();
         return changed(removed);
+    }
+
+    private void requirePrimary(String consequence) throws BridgeException {
+        if (role != NetworkRole.PRIMARY) {
+            throw new BridgeException("this is a secondary network, so " + consequence
+                    + ": its containers could bypass the primary network's policies");
+        }
     }
 
     private CompletionStage<Boolean> changed(boolean result) {

@@ -1,5 +1,6 @@
 package io.fastdp.controller.overlay;
 
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
@@ -60,8 +61,13 @@ public final class OverlaySwitch implements Overlay {
 
     private static final String FASTDP = NeighbourConnection.Carrier.FASTDP.text();
     private static final String SLEEVE = NeighbourConnection.Carrier.SLEEVE.text();
+
+    /** A secondary network offers its overlays under other names, so that earlier releases refuse it as well. */
+    private static final String SECONDARY_PREFIX = "secondary-";
+
     private static final Logger LOG = LoggerFactory.getLogger(OverlaySwitch.class);
 
+    private final String namePrefix;
     private final int routerPort;
     private final PeerName self;
     private final Optional<String> whyNotFastdp;
@@ -105,6 +111,7 @@ public final class OverlaySwitch implements Overlay {
      * @param sleeve the other overlay, if this node can capture frames
      * @param random unpredictable, for keys
      * @param limits how long keys are used
+     * @param role that of this node's network; peers with the other role are refused
      */
     public OverlaySwitch(
             int routerPort,
@@ -113,7 +120,9 @@ public final class OverlaySwitch implements Overlay {
             Optional<SleeveConnections> sleeve,
             EventSink events,
             RandomGenerator random,
-            KeyLimits limits) {
+            KeyLimits limits,
+            NetworkRole role) {
+        this.namePrefix = role == NetworkRole.SECONDARY ? SECONDARY_PREFIX : "";
         this.routerPort = routerPort;
         this.self = self;
         this.whyNotFastdp = whyNotFastdp;
@@ -137,7 +146,8 @@ public final class OverlaySwitch implements Overlay {
 
     @Override
     public Optional<String> feature() {
-        return Optional.of(String.join(" ", ours()));
+        return Optional.of(
+                String.join(" ", ours().stream().map(namePrefix::concat).toList()));
     }
 
     @Override
@@ -198,11 +208,20 @@ public final class OverlaySwitch implements Overlay {
 
     private Common common(Map<String, String> features) throws OverlayRefusedException {
         String offered = features.get("Overlays");
+        boolean isSecondary = offered != null && offered.startsWith(SECONDARY_PREFIX);
+        if (isSecondary == namePrefix.isEmpty()) {
+            throw new OverlayRefusedException("no overlays in common: "
+                    + (isSecondary ? "the peer" : "this node") + " belongs to a secondary network, and "
+                    + (isSecondary ? "this node" : "the peer")
+                    + " does not; --secondary must be the same on all nodes");
+        }
         if (offered == null && sleeve.isPresent()) {
             return Common.LEGACY;
         }
         List<String> theirs = offered == null ? List.of() : List.of(offered.split(" "));
-        List<String> names = ours().stream().filter(theirs::contains).toList();
+        List<String> names = ours().stream()
+                .filter(name -> theirs.contains(namePrefix + name))
+                .toList();
         if (names.isEmpty()) {
             throw new OverlayRefusedException("no overlays in common");
         }

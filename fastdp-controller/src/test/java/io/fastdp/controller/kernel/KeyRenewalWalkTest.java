@@ -3,6 +3,7 @@ package io.fastdp.controller.kernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.DatapathPorts;
@@ -236,7 +237,14 @@ class KeyRenewalWalkTest {
 
         private OverlaySwitch overlay() {
             return new OverlaySwitch(
-                    6783, name(number), Optional.empty(), Optional.empty(), events::add, random, LIMITS);
+                    6783,
+                    name(number),
+                    Optional.empty(),
+                    Optional.empty(),
+                    events::add,
+                    random,
+                    LIMITS,
+                    NetworkRole.PRIMARY);
         }
 
         long renewals() {

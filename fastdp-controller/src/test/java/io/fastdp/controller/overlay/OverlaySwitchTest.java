@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.forwarding.path.EspKey;
@@ -51,6 +52,10 @@ class OverlaySwitchTest {
     }
 
     private OverlaySwitch overlay(Optional<String> whyNotFastdp) {
+        return overlay(whyNotFastdp, NetworkRole.PRIMARY);
+    }
+
+    private OverlaySwitch overlay(Optional<String> whyNotFastdp, NetworkRole role) {
         return new OverlaySwitch(
                 6783,
                 PeerName.parse("00:00:00:00:00:01"),
@@ -58,7 +63,24 @@ class OverlaySwitchTest {
                 Optional.of(sleeve),
                 events::add,
                 new Random(1),
-                KeyLimits.of(Duration.ofHours(8)));
+                KeyLimits.of(Duration.ofHours(8)),
+                role);
+    }
+
+    @Test
+    void secondaryNetworkConnectsOnlyToItsOwnKind() throws OverlayRefusedException {
+        OverlaySwitch secondary = overlay(Optional.empty(), NetworkRole.SECONDARY);
+        Map<String, String> offer = Map.of("Overlays", "secondary-fastdp secondary-sleeve");
+
+        secondary.prepare(setup(offer));
+
+        assertThat(secondary.feature()).contains(offer.get("Overlays"));
+        assertThat(prepared().excluded()).isEmpty();
+        assertThatThrownBy(() -> overlay.prepare(setup(offer))).hasMessageContaining("the peer belongs to a secondary");
+        for (Map<String, String> primary : List.of(Map.of("Overlays", "fastdp sleeve"), Map.<String, String>of())) {
+            assertThatThrownBy(() -> secondary.prepare(setup(primary)))
+                    .hasMessageContaining("this node belongs to a secondary");
+        }
     }
 
     @Test
@@ -76,7 +98,8 @@ class OverlaySwitchTest {
                 Optional.empty(),
                 events::add,
                 new Random(1),
-                KeyLimits.of(Duration.ofHours(8)));
+                KeyLimits.of(Duration.ofHours(8)),
+                NetworkRole.PRIMARY);
 
         OverlayConnection connection = fastdp.prepare(setup(Map.of("Overlays", "fastdp sleeve")));
         connection.onControl(control(1, 1));

@@ -231,7 +231,8 @@ public final class IptablesPlan {
                 .forEach(chain -> delete(
                         table,
                         chain,
-                        rule -> rule.contains(ENCRYPTED_MARK)
+                        // Calico uses the same mark, in chains of its own.
+                        rule -> (chain.equals("OUTPUT") && rule.contains(ENCRYPTED_MARK))
                                 || rule.stream().anyMatch(word -> word.startsWith(ENCRYPTION)),
                         lines));
         drop(table, chains, lines);

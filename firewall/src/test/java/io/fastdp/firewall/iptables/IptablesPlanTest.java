@@ -178,6 +178,15 @@ class IptablesPlanTest {
     }
 
     @Test
+    void rulesOfCalicoWithWeaveNetsMarkStay() throws IOException {
+        tables.restore("*filter\n:cali-fw - [0:0]\n-A cali-fw -m mark --mark 0x20000/0x20000 -j RETURN\nCOMMIT\n");
+
+        converge(SampleRules.plain(EXPOSED));
+
+        assertThat(chain("filter", "cali-fw")).contains("0x20000/0x20000");
+    }
+
+    @Test
     void leftoversOfWeaveNetAreAdopted() throws IOException {
         tables.restore(SampleRules.leftovers());
 

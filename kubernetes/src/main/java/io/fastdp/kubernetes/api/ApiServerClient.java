@@ -28,8 +28,7 @@ public final class ApiServerClient {
     private static final String NODES = "/api/v1/nodes";
     private static final String CONFIG_MAPS = "/api/v1/namespaces/kube-system/configmaps";
     private static final String SERVICE_CIDRS = "/apis/networking.k8s.io/v1/servicecidrs";
-    private static final String NAME = "weave-net";
-    private static final String DAEMON_SET = "/apis/apps/v1/namespaces/kube-system/daemonsets/" + NAME;
+    private static final String DAEMON_SET = "/apis/apps/v1/namespaces/kube-system/daemonsets/weave-net";
     private static final String FIELD_MANAGER = "?fieldManager=kube-peers.weave.works";
     /** The page size for nodes. Node objects are large, because they list all their images. */
     private static final int PAGE = 50;
@@ -146,7 +145,7 @@ public final class ApiServerClient {
     /** The peer list; empty if it was never written. */
     public Optional<StoredPeerList> peerList() throws ApiException {
         String what = "read the peer list";
-        Optional<Map<String, Object>> map = find(what, CONFIG_MAPS + "/" + NAME, JsonFieldFilter.ALL);
+        Optional<Map<String, Object>> map = find(what, CONFIG_MAPS + "/" + config.peerList(), JsonFieldFilter.ALL);
         try {
             return map.isPresent() ? Optional.of(StoredPeerList.of(map.get())) : Optional.empty();
         } catch (IOException e) {
@@ -164,7 +163,7 @@ public final class ApiServerClient {
         Map<String, Object> empty = new LinkedHashMap<>();
         empty.put("apiVersion", "v1");
         empty.put("kind", "ConfigMap");
-        empty.put("metadata", Map.of("name", NAME, "namespace", "kube-system"));
+        empty.put("metadata", Map.of("name", config.peerList(), "namespace", "kube-system"));
         try {
             client.execute(new Request(
                     "create the peer list",
@@ -191,7 +190,7 @@ public final class ApiServerClient {
         client.execute(new Request(
                 "write the peer list",
                 "PUT",
-                CONFIG_MAPS + "/" + NAME + FIELD_MANAGER,
+                CONFIG_MAPS + "/" + config.peerList() + FIELD_MANAGER,
                 ApiHttpClient.JSON,
                 Optional.of(changed.toJson())));
     }

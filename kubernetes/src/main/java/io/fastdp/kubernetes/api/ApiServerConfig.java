@@ -24,11 +24,22 @@ import javax.net.ssl.TrustManagerFactory;
  *
  * @param server the URL, without a path
  * @param secrets the directory with the service account's token and CA certificate
+ * @param peerList the name of the ConfigMap in {@code kube-system} that holds the peer list
  */
-public record ApiServerConfig(URI server, Path secrets) {
+public record ApiServerConfig(URI server, Path secrets, String peerList) {
     private static final Path IN_CLUSTER = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
     private static final String SERVER = "FASTDP_KUBE_API";
     private static final int HTTPS = 443;
+
+    /** The access of a primary network, which shares its peer list with Weave Net. */
+    public ApiServerConfig(URI server, Path secrets) {
+        this(server, secrets, "weave-net");
+    }
+
+    /** The same access for a secondary network, whose peer list must not be mistaken for a primary's. */
+    public ApiServerConfig ofSecondaryNetwork() {
+        return new ApiServerConfig(server, secrets, "fastdp-secondary");
+    }
 
     /**
      * Takes the address from the environment of a pod.

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param ready the status of its condition Ready: {@code True}, {@code False}, {@code Unknown}, or empty
  * @param readySince when that status began; empty if it is not known
  * @param runsAgents whether fastdp's DaemonSet runs an agent on it, judged by its labels and taints
+ * @param podCidrs the ranges that Kubernetes has assigned to its pods, as written there
  */
 public record ClusterNode(
         String name,
@@ -27,12 +28,14 @@ public record ClusterNode(
         boolean hasNetwork,
         String ready,
         Optional<Instant> readySince,
-        boolean runsAgents) {
+        boolean runsAgents,
+        List<String> podCidrs) {
     /** The fields that {@link #of} reads. */
     public static final List<String> FIELDS = List.of(
             "metadata.name",
             "metadata.labels.kubernetes\\.io/os",
             "metadata.labels.type",
+            "spec.podCIDRs",
             "spec.taints.key",
             "status.addresses",
             "status.conditions.type",
@@ -53,9 +56,10 @@ public record ClusterNode(
 
     private static final Pattern HOST = Pattern.compile("(?=.*[A-Za-z])[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)*\\.?");
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public ClusterNode {
         addresses = List.copyOf(addresses);
+        podCidrs = List.copyOf(podCidrs);
     }
 
     /** Parses a Node object; missing fields are empty. */
@@ -69,7 +73,8 @@ public record ClusterNode(
                 Json.text(condition(status, NETWORK), "status").equals("False"),
                 Json.text(ready, "status"),
                 time(Json.text(ready, "lastTransitionTime")),
-                runsAgents(Json.object(metadata, "labels"), Json.objects(Json.object(node, "spec"), "taints")));
+                runsAgents(Json.object(metadata, "labels"), Json.objects(Json.object(node, "spec"), "taints")),
+                Json.texts(Json.object(node, "spec"), "podCIDRs"));
     }
 
     /** The rule of the manifest's DaemonSet. A node without labels counts: clusters have had them since 1.14 only. */

@@ -16,6 +16,7 @@ import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.NodeFindings;
 import io.fastdp.firewall.RulesStatus;
@@ -158,7 +159,7 @@ public final class ClusterOnPage implements StubAgent {
                     Map.of()));
         }
         RouterStatus router = new RouterStatus(
-                new RouterSettings(name(1), nickName(1), 6783, 1, 2, true, true, List.of()),
+                new RouterSettings(name(1), nickName(1), 6783, 1, 2, true, true, List.of(), NetworkRole.PRIMARY),
                 peers,
                 peers.stream()
                         .map(peer -> new RouterStatus.UnicastRoute(

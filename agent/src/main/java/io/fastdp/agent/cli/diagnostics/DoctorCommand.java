@@ -8,12 +8,14 @@ import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.launch.ManifestVariables;
+import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.diagnostics.ApiServerCheck;
 import io.fastdp.agent.diagnostics.DockerCheck;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
+import io.fastdp.agent.kubernetes.KubernetesIntegration;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.Json;
@@ -246,7 +248,7 @@ public final class DoctorCommand {
     private Doctor.Environment hostEnvironment(Arguments options) {
         Optional<ApiServerConfig> kubernetes;
         try {
-            kubernetes = Optional.of(ApiServerConfig.of(environment));
+            kubernetes = Optional.of(KubernetesIntegration.access(environment, RoleCheck.requested(environment)));
         } catch (IOException e) {
             kubernetes = Optional.empty(); // not running in a pod
         }

@@ -2,8 +2,10 @@ package io.fastdp.agent.cli.kubernetes;
 
 import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.launch.ManifestVariables;
+import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.host.CniDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,17 +74,13 @@ public final class KubeInitCommand {
             throw new UsageException(KubernetesHelp.KUBE_INIT.usage());
         }
         ManifestVariables variables = new ManifestVariables(environment);
-        if (!modules.mayLoad()) {
-            reportMissingModules();
-        } else if (!loadModules(variables)) {
+        prepareForwarding();
+        // Bridge netfilter affects every bridge of the node, so a secondary network leaves it to the primary one.
+        if (RoleCheck.requested(environment) == NetworkRole.PRIMARY && !prepareBridgeNetfilter(variables)) {
             return console.failed(
                     "\"" + SET_MATCH
                             + "\" does not exist: the policy controller weave-npc needs this kernel module; install it, or"
                             + " remove EXPECT_NPC from all containers to have fastdp enforce network policies, which needs none");
-        }
-        enableSysctl(settings.resolve(BRIDGED_PACKETS));
-        if (Files.exists(settings.resolve(BRIDGED_IPV6))) {
-            enableSysctl(settings.resolve(BRIDGED_IPV6));
         }
         Map<String, String> mounted = new HashMap<>(environment);
         mounted.put("HOST_ROOT", variables.hostRoot());
@@ -98,8 +96,18 @@ public final class KubeInitCommand {
         return status;
     }
 
-    /** Returns false if a module is missing that the operator has asked for. */
-    private boolean loadModules(ManifestVariables variables) {
+    /**
+     * Without the right to load modules, this and the next method test for features, because built-in modules are not
+     * always listed. The kernel itself loads {@code vport_vxlan} and {@code xt_set} on first use, but never {@code
+     * br_netfilter}.
+     */
+    private void prepareForwarding() {
+        if (!modules.mayLoad()) {
+            if (!modules.hasOpenvswitch()) {
+                reportMissing("openvswitch", "the agent will run without the openvswitch datapath");
+            }
+            return;
+        }
         for (String module : FORWARDING) {
             if (!modules.load(module)) {
                 console.err()
@@ -107,21 +115,23 @@ public final class KubeInitCommand {
                                 + ", so the agent will run without the openvswitch datapath");
             }
         }
-        load(BRIDGED);
-        return !variables.expectsPolicy() || load(SET_MATCH) || !variables.expectsPolicyExplicitly();
     }
 
-    /**
-     * Tests for features instead of modules, because built-in modules are not always listed. The kernel itself loads
-     * {@code vport_vxlan} and {@code xt_set} on first use, but never {@code br_netfilter}.
-     */
-    private void reportMissingModules() {
-        if (!modules.hasOpenvswitch()) {
-            reportMissing("openvswitch", "the agent will run without the openvswitch datapath");
-        }
-        if (!Files.exists(settings.resolve(BRIDGED_PACKETS))) {
+    /** Returns false if a module is missing that the operator has asked for. */
+    private boolean prepareBridgeNetfilter(ManifestVariables variables) {
+        if (modules.mayLoad()) {
+            load(BRIDGED);
+            if (variables.expectsPolicy() && !load(SET_MATCH) && variables.expectsPolicyExplicitly()) {
+                return false;
+            }
+        } else if (!Files.exists(settings.resolve(BRIDGED_PACKETS))) {
             reportMissing(BRIDGED, "network policies and Services will not work between the pods of this node");
         }
+        enableSysctl(settings.resolve(BRIDGED_PACKETS));
+        if (Files.exists(settings.resolve(BRIDGED_IPV6))) {
+            enableSysctl(settings.resolve(BRIDGED_IPV6));
+        }
+        return true;
     }
 
     private void reportMissing(String module, String consequence) {

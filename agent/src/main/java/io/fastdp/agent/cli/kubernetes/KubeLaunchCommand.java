@@ -17,6 +17,7 @@ import io.fastdp.agent.kubernetes.MembershipMarker;
 import io.fastdp.agent.kubernetes.PeerNameOverride;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.journal.AllocationStore;
@@ -134,9 +135,7 @@ public final class KubeLaunchCommand {
         Consumer<String> log = line -> console.err().println("fastdp: " + line);
         KubeadmNetwork kubeadm = KubeadmNetwork.read(
                 cluster::kubeadmConfiguration, config.identity().dbPrefix(), log);
-        flags.addAll(0, kubeadm.flags(values, log));
         boolean isApiServerDown = others.isEmpty() && variables.peers().isEmpty();
-        ServiceRangeDiscovery services = services(flags, cluster, kubeadm, isApiServerDown);
         if (others.isPresent()
                 && config.ipam().range().isPresent()
                 && config.ipam().init().isEmpty()) {
@@ -147,6 +146,12 @@ public final class KubeLaunchCommand {
         flags.addAll(peers.orElse(List.of("--resume")));
         ListedPeer self = new ListedPeer(name, variables.nodeName());
         Optional<List<String>> initialTargets = variables.peers().isPresent() ? Optional.of(List.of()) : peers;
+        if (config.role() == NetworkRole.SECONDARY) {
+            checkCluster(config, cluster, kubeadm, isApiServerDown);
+            return new Start(flags, cluster.secondaryExtension(self, membership, initialTargets), false);
+        }
+        flags.addAll(0, kubeadm.flags(values, log));
+        ServiceRangeDiscovery services = services(flags, cluster, kubeadm, isApiServerDown);
         // With --expect-npc the operator has a controller beside the agent.
         boolean enforces = variables.expectsPolicy() && config.datapath().hooks() != ExternalPolicyMode.ON;
         Path configurations = Path.of(variables.hostRoot() + SetupCniCommand.CONFIG_DIRECTORY);
@@ -162,6 +167,21 @@ public final class KubeLaunchCommand {
                         enforces ? Optional.of(policies(values)) : Optional.empty(),
                         services),
                 enforces);
+    }
+
+    private void checkCluster(
+            LaunchConfig config, KubernetesClusterClient cluster, KubeadmNetwork kubeadm, boolean isApiServerDown)
+            throws FlagException, IOException {
+        SecondaryClusterCheck check =
+                new SecondaryClusterCheck(config.ipam(), line -> console.err().println("fastdp: " + line));
+        check.checkKnown(
+                kubeadm,
+                variables.serviceRanges().orElse(List.of()),
+                environment.getOrDefault("KUBERNETES_SERVICE_HOST", ""));
+        // Otherwise the agent has saved state, so an earlier start has made this check.
+        if (!isApiServerDown) {
+            check.check(cluster);
+        }
     }
 
     private ServiceRangeDiscovery services(
@@ -216,11 +236,20 @@ public final class KubeLaunchCommand {
     }
 
     private void check(LaunchConfig config) throws FlagException, IOException {
+        if (config.role() != variables.role()) {
+            throw FlagException.fatal(
+                    "in a pod, use SECONDARY_NETWORK instead of --secondary, and set it in the init container too");
+        }
+        boolean isSecondary = config.role() == NetworkRole.SECONDARY;
+        if (isSecondary && !variables.exposed().isEmpty()) {
+            throw FlagException.fatal(
+                    "a secondary network cannot use WEAVE_EXPOSE_IP, because the host has no address in it");
+        }
         Optional<Cidr> range = config.ipam().range();
         if (range.isPresent()) {
             Optional<String> overlap = host.overlap(config.datapath().bridge(), range.get());
             if (overlap.isPresent()) {
-                throw FlagException.fatal(overlap.get());
+                throw FlagException.fatal(overlap.get() + (isSecondary ? ": choose another with IPALLOC_RANGE" : ""));
             }
         }
     }

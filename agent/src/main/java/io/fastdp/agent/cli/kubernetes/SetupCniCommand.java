@@ -1,9 +1,11 @@
 package io.fastdp.agent.cli.kubernetes;
 
 import io.fastdp.agent.cli.help.KubernetesHelp;
+import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +17,7 @@ import java.util.Set;
 
 /**
  * {@code fastdp setup-cni}: installs the CNI plugin, and its configuration if there is none. In the container image, it
- * also installs the standard plugins that the host lacks. Used once.
+ * also installs the standard plugins that the host lacks. For a secondary network it installs only the plugin. Used once.
  */
 public final class SetupCniCommand {
     private static final String PLUGIN_DIRECTORY = "/opt/cni/bin";
@@ -72,7 +74,13 @@ public final class SetupCniCommand {
             return console.failed("there is no CNI plugin at " + program + ": build it with scripts/build");
         }
         String root = read.option("--host-root").or(() -> variable("HOST_ROOT")).orElse("");
+        NetworkRole role = RoleCheck.requested(environment);
         Path plugins = installPlugin(read.option("--plugin-dir"), root);
+        if (role == NetworkRole.SECONDARY) {
+            // Runtimes and Multus would take a configuration for that of the primary network.
+            installation.done().forEach(console.out()::println);
+            return Console.OK;
+        }
         StandardPlugins standard = new StandardPlugins(plugins);
         installation.standardPlugins(bundled, standard);
         Path configurations = Path.of(root + read.option("--conf-dir").orElse(CONFIG_DIRECTORY));

@@ -5,8 +5,10 @@ import io.fastdp.agent.cli.kubernetes.CniInstaller;
 import io.fastdp.agent.cli.kubernetes.SetupCniCommand;
 import io.fastdp.agent.cli.kubernetes.StandardPlugins;
 import io.fastdp.agent.cli.launch.ManifestVariables;
+import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.firewall.WeaveNpcLeftovers;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.netlink.NetlinkKernel;
@@ -25,6 +27,7 @@ import java.util.Map;
 public final class KubeRemoveCommand {
     private static final List<String> PLUGINS = List.of("/opt/cni/bin", "/home/kubernetes/bin");
 
+    private final Map<String, String> environment;
     private final ManifestVariables variables;
     private final Console console;
     private final ResetCommand.Devices devices;
@@ -43,6 +46,7 @@ public final class KubeRemoveCommand {
             ResetCommand.Devices devices,
             Path sockets,
             Runnable pause) {
+        this.environment = environment;
         this.variables = new ManifestVariables(environment);
         this.console = console;
         this.devices = devices;
@@ -64,16 +68,21 @@ public final class KubeRemoveCommand {
         if (!arguments.isEmpty()) {
             throw new UsageException(KubernetesHelp.KUBE_REMOVE.usage());
         }
-        awaitAgentExit();
+        boolean isPrimary = RoleCheck.requested(environment) == NetworkRole.PRIMARY;
+        awaitAgentExit(isPrimary ? "weave-net" : "fastdp-secondary");
         List<String> removed = new ArrayList<>();
         // This comes first, so that no new pod is attached during the removal.
         Path configurations = Path.of(variables.hostRoot() + SetupCniCommand.CONFIG_DIRECTORY);
-        CniInstaller.remove(configurations, removed);
+        if (isPrimary) {
+            CniInstaller.remove(configurations, removed);
+        }
         removed.addAll(devices.remove("weave", "datapath"));
         for (String plugins : PLUGINS) {
             Path directory = Path.of(variables.hostRoot() + plugins);
             CniInstaller.remove(directory, removed);
-            for (StandardPlugins.Kept kept : new StandardPlugins(directory).remove(configurations, removed)) {
+            List<StandardPlugins.Kept> inUse =
+                    isPrimary ? new StandardPlugins(directory).remove(configurations, removed) : List.of();
+            for (StandardPlugins.Kept kept : inUse) {
                 console.out().println("kept " + kept.plugin() + " for the network of " + kept.configuration());
             }
         }
@@ -86,9 +95,9 @@ public final class KubeRemoveCommand {
     }
 
     /** {@code kubectl delete} returns before the agent has exited, and a running agent would recreate its devices. */
-    private void awaitAgentExit() {
+    private void awaitAgentExit(String daemonSet) {
         if (AllocationStore.isInUse(variables.dbPrefix())) {
-            console.out().println("waiting until the agent of this node has exited: delete its DaemonSet weave-net");
+            console.out().println("waiting until the agent of this node has exited: delete its DaemonSet " + daemonSet);
         }
         while (AllocationStore.isInUse(variables.dbPrefix())) {
             pause.run();

@@ -43,7 +43,8 @@ public final class ResetCommand {
         this(agent, new KernelDevices(), console, LEAVE_TIMEOUT);
     }
 
-    static List<String> removeAll(String bridge, String datapath) throws IOException {
+    /** Removes the agent's devices and rules from this host; returns what was removed, for the operator. */
+    public static List<String> removeAll(String bridge, String datapath) throws IOException {
         NetlinkKernel kernel = NetlinkKernel.host();
         List<String> removed = new ArrayList<>(NetworkTeardown.removeAll(kernel, bridge, datapath));
         DirectRouting.remove(kernel);

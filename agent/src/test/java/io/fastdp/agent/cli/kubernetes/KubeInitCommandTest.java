@@ -47,6 +47,18 @@ class KubeInitCommandTest {
     }
 
     @Test
+    void secondaryNetworkInstallsOnlyThePlugin() throws UsageException, IOException {
+        environment.put("SECONDARY_NETWORK", "1");
+
+        assertThat(run()).isZero();
+
+        assertThat(asked).containsExactly("openvswitch", "vport_vxlan");
+        assertThat(setting()).hasContent("0");
+        assertThat(root.resolve("opt/cni/bin/weave-net")).exists();
+        assertThat(root.resolve("etc/cni")).doesNotExist();
+    }
+
+    @Test
     void expectNpcZeroNeedsNoSets() throws UsageException, IOException {
         environment.put("EXPECT_NPC", "0");
         missing = "xt_set";

@@ -9,6 +9,7 @@ import io.fastdp.agent.kubernetes.MembershipMarker;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
 import io.fastdp.ipam.AddressAssignments;
@@ -63,6 +64,8 @@ class KubeLaunchCommandTest {
     private Optional<String> kubeadm = Optional.empty();
     private Nodes nodes = () -> List.of("192.0.2.31");
     private List<String> serviceCidrs = List.of("10.96.0.0/12");
+    private List<String> podCidrs = List.of();
+    private boolean hasPrimaryAgents;
     private List<IpPrefix> services = List.of();
     private int count = 1;
 
@@ -498,6 +501,64 @@ class KubeLaunchCommandTest {
         assertThat(errors()).contains("flag provided but not defined: --no-such-flag");
     }
 
+    @Test
+    void secondaryNetworkTakesNothingFromThePrimary() throws IOException {
+        environment.put("SECONDARY_NETWORK", "1");
+        kubeadm = Optional.of("podSubnet: 10.244.0.0/16,fd00:10:244::/56");
+        podCidrs = List.of("10.244.1.0/24", "fd00:10:244:1::/64");
+
+        LaunchConfig config = launch();
+
+        assertThat(config.role()).isEqualTo(NetworkRole.SECONDARY);
+        assertThat(config.ipam().range()).map(Cidr::toString).contains("198.18.0.0/16");
+        assertThat(config.ipam().ipv6()).isEmpty();
+        assertThat(config.datapath().hooks()).isEqualTo(ExternalPolicyMode.OFF);
+        assertThat(companions).containsExactly("secondary 4a:0f:f6:ec:1c:93");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "IPALLOC_RANGE, 10.100.0.0/16, overlaps the Service range 10.96.0.0/12: choose another with IPALLOC_RANGE",
+        "IPALLOC_RANGE, 10.0.0.0/8, overlaps kubeadm's podSubnet 10.244.0.0/16",
+        "IPALLOC_RANGE, 192.168.0.0/16, overlaps a node's pod CIDR 192.168.1.0/24",
+        "IPALLOC_RANGE6, fd00:1::/56, overlaps a node's pod CIDR fd00:1::/64: choose another with IPALLOC_RANGE6",
+        "SERVICE_CIDRS, 198.18.0.0/15, overlaps the Service range 198.18.0.0/15",
+        "KUBERNETES_SERVICE_HOST, 198.18.0.1, overlaps the API server's address",
+        "WEAVE_EXPOSE_IP, 198.18.0.1/16, cannot use WEAVE_EXPOSE_IP",
+        "EXTRA_ARGS, --direct-routing, cannot use --direct-routing",
+        "EXTRA_ARGS, --expect-npc, cannot use --expect-npc",
+        "EXTRA_ARGS, --no-bridged-fastdp, cannot use --no-bridged-fastdp"
+    })
+    void secondaryNetworkRefusesWhatConflictsWithThePrimary(String variable, String value, String reason)
+            throws IOException {
+        environment.put("SECONDARY_NETWORK", "1");
+        environment.put(variable, value);
+        kubeadm = Optional.of("podSubnet: 10.244.0.0/16");
+        podCidrs = List.of("192.168.1.0/24", "fd00:1::/64");
+
+        assertThat(command().run(List.of(NAME))).isOne();
+
+        assertThat(errors()).contains(reason);
+        assertThat(launched).isEmpty();
+    }
+
+    @Test
+    void secondaryNetworkRefusesAClusterWhosePrimaryIsFastdp() throws IOException {
+        environment.put("SECONDARY_NETWORK", "1");
+        hasPrimaryAgents = true;
+
+        assertThat(command().run(List.of())).isOne();
+
+        assertThat(errors()).contains("is the primary network of this cluster");
+    }
+
+    @Test
+    void secondaryFlagWithoutItsVariableIsRefused() throws IOException {
+        assertThat(command().run(List.of("--secondary"))).isOne();
+
+        assertThat(errors()).contains("use SECONDARY_NETWORK instead");
+    }
+
     private LaunchConfig launch(String... arguments) throws IOException {
         assertThat(command().run(List.of(arguments))).as(errors()).isZero();
         assertThat(launched).hasSize(1);
@@ -556,6 +617,23 @@ class KubeLaunchCommandTest {
         @Override
         public Optional<List<String>> serviceCidrs() {
             return Optional.of(serviceCidrs);
+        }
+
+        @Override
+        public List<String> podCidrs() {
+            return podCidrs;
+        }
+
+        @Override
+        public boolean hasPrimaryAgents() {
+            return hasPrimaryAgents;
+        }
+
+        @Override
+        public AgentExtension secondaryExtension(
+                ListedPeer self, MembershipMarker membership, Optional<List<String>> dialled) {
+            companions.add("secondary " + self.peerName());
+            return AgentExtension.NONE;
         }
 
         @Override
