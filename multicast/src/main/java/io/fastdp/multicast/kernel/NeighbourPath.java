@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param address the outer destination, before any NAT of this host
  * @param shortId the destination in the tunnel id
  */
-public record NeighbourPath(InetAddress address, int udpPort, ShortId shortId) {
+record NeighbourPath(InetAddress address, int udpPort, ShortId shortId) {
     /** Returns empty if the neighbour has no VXLAN path or no short id. */
     static Optional<NeighbourPath> to(PeerName neighbour, ActionBuilder forwarding) {
         return forwarding

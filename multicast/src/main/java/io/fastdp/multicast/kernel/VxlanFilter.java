@@ -2,10 +2,8 @@ package io.fastdp.multicast.kernel;
 
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.multicast.group.CopyCounts;
-import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.HopFilter;
 import io.fastdp.netlink.Errno;
-import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
@@ -162,7 +160,8 @@ public final class VxlanFilter implements Closeable {
     }
 
     private static IOException explain(NetlinkException error) {
-        return NftErrors.isAbsent(error)
+        boolean ofContent = error instanceof RefusedChangeException refusal && refusal.index() > 0;
+        return NftErrors.isAbsent(error) && !ofContent
                 ? new IOException(
                         "the kernel lacks nftables for the family inet (CONFIG_NF_TABLES_INET): " + error.getMessage(),
                         error)
@@ -210,27 +209,6 @@ public final class VxlanFilter implements Closeable {
             LOG.debug("Cannot read the counters of the multicast filter: {}", e.getMessage());
         }
         return earlierTables.plus(thisTable);
-    }
-
-    /**
-     * Asks the kernel whether it now drops the untagged IP frames of a group on their way to a neighbour. Any thread may
-     * call this. It is false if there is no table.
-     */
-    public static boolean drops(NetlinkKernel kernel, NeighbourPath neighbour, MacAddress destination)
-            throws NetlinkException {
-        try (NftNetlink nft = NftNetlink.open(kernel)) {
-            return Group.isFilterable(destination)
-                    && nft.contains(FilterTable.NAME, FilterTable.LEASE, FilterTable.LEASE_KEY)
-                    && nft.contains(FilterTable.NAME, FilterTable.paths(neighbour), FilterTable.key(neighbour))
-                    && nft.contains(FilterTable.NAME, FilterTable.FILTERED, FilterTable.key(neighbour.shortId()))
-                    && !nft.contains(
-                            FilterTable.NAME, FilterTable.WANTED, FilterTable.key(neighbour.shortId(), destination));
-        } catch (NetlinkException e) {
-            if (NftErrors.isUnsupported(e)) {
-                return false;
-            }
-            throw e;
-        }
     }
 
     /**

@@ -56,9 +56,9 @@ class VxlanFilterKernelTest {
         inside((kernel, filter) -> {
             filter.apply(filter(List.of(A), List.of(B)), STATE);
 
-            assertThat(sent(kernel, FIRST)).containsExactly(A);
-            assertThat(sent(kernel, SECOND)).containsExactly(B);
-            assertThat(sent(kernel, THIRD)).containsExactly(A, B);
+            assertThat(sent(FIRST)).containsExactly(A);
+            assertThat(sent(SECOND)).containsExactly(B);
+            assertThat(sent(THIRD)).containsExactly(A, B);
             assertThat(filter.copies()).isEqualTo(new CopyCounts(4, 4 * FRAME_SIZE, 2, 2 * FRAME_SIZE));
         });
     }
@@ -100,9 +100,9 @@ class VxlanFilterKernelTest {
         inside((kernel, filter) -> {
             filter.apply(NOTHING, STATE);
 
-            assertThat(sent(kernel, Neighbours.path("127.0.0.3", 6784, 0x123))).hasSize(2);
-            assertThat(sent(kernel, Neighbours.path("127.0.0.2", 6790, 0x123))).hasSize(2);
-            assertThat(sent(kernel, Neighbours.path("127.0.0.2", 6784, 0x124))).hasSize(2);
+            assertThat(sent(Neighbours.path("127.0.0.3", 6784, 0x123))).hasSize(2);
+            assertThat(sent(Neighbours.path("127.0.0.2", 6790, 0x123))).hasSize(2);
+            assertThat(sent(Neighbours.path("127.0.0.2", 6784, 0x124))).hasSize(2);
         });
     }
 
@@ -113,16 +113,16 @@ class VxlanFilterKernelTest {
             filter.apply(filter(List.of(A), List.of(B)), STATE);
 
             filter.apply(filter(List.of(B), List.of(A, B)), STATE);
-            assertThat(sent(kernel, FIRST)).containsExactly(B);
-            assertThat(sent(kernel, SECOND)).containsExactly(A, B);
+            assertThat(sent(FIRST)).containsExactly(B);
+            assertThat(sent(SECOND)).containsExactly(A, B);
 
             filter.apply(filter(List.of(B), List.of()), Neighbours.state(moved, SECOND));
-            assertThat(sent(kernel, moved)).containsExactly(B);
-            assertThat(sent(kernel, FIRST)).containsExactly(A, B);
-            assertThat(sent(kernel, SECOND)).isEmpty();
+            assertThat(sent(moved)).containsExactly(B);
+            assertThat(sent(FIRST)).containsExactly(A, B);
+            assertThat(sent(SECOND)).isEmpty();
 
             filter.apply(HopFilter.FLOOD, STATE);
-            assertThat(sent(kernel, SECOND)).containsExactly(A, B);
+            assertThat(sent(SECOND)).containsExactly(A, B);
         });
     }
 
@@ -132,8 +132,8 @@ class VxlanFilterKernelTest {
         inside((kernel, filter) -> {
             filter.apply(filter(List.of(A), List.of(B)), Neighbours.state(FIRST, colliding));
 
-            assertThat(sent(kernel, FIRST)).containsExactly(A, B);
-            assertThat(sent(kernel, colliding)).containsExactly(A, B);
+            assertThat(sent(FIRST)).containsExactly(A, B);
+            assertThat(sent(colliding)).containsExactly(A, B);
         });
     }
 
@@ -141,12 +141,12 @@ class VxlanFilterKernelTest {
     void beyondTheLimitTheNeighbourWithTheMostGroupsIsFlooded() throws IOException {
         inside((kernel, filter) -> {
             filter.apply(filter(groups(FilterSets.MAX_PAIRS - 1), List.of(B)), STATE);
-            assertThat(sent(kernel, FIRST)).isEmpty();
+            assertThat(sent(FIRST)).isEmpty();
 
             filter.apply(filter(groups(FilterSets.MAX_PAIRS), List.of(B)), STATE);
 
-            assertThat(sent(kernel, FIRST)).containsExactly(A, B);
-            assertThat(sent(kernel, SECOND)).containsExactly(B);
+            assertThat(sent(FIRST)).containsExactly(A, B);
+            assertThat(sent(SECOND)).containsExactly(B);
         });
     }
 
@@ -177,7 +177,7 @@ class VxlanFilterKernelTest {
                 LockSupport.parkNanos(20_000_000);
             }
 
-            assertThat(sent(kernel, FIRST)).isEmpty();
+            assertThat(sent(FIRST)).isEmpty();
         });
     }
 
@@ -193,7 +193,7 @@ class VxlanFilterKernelTest {
             CopyCounts before = filter.copies();
 
             assertThat(filter.renew()).isFalse();
-            assertThat(sent(kernel, FIRST)).containsExactly(A, B);
+            assertThat(sent(FIRST)).containsExactly(A, B);
 
             filter.apply(NOTHING, STATE);
             assertThat(passes(FIRST, A, IPV4)).isFalse();
@@ -209,7 +209,7 @@ class VxlanFilterKernelTest {
             assertThatThrownBy(() -> commit(kernel, FilterTable.CHANGES.flushSet(FilterTable.WANTED.name())))
                     .hasMessageContaining("not permitted");
             assertThat(VxlanFilter.remove(kernel)).isEmpty();
-            assertThat(sent(kernel, FIRST)).isEmpty();
+            assertThat(sent(FIRST)).isEmpty();
         });
     }
 
@@ -224,14 +224,14 @@ class VxlanFilterKernelTest {
 
                 assertThat(filter.renew()).isFalse();
                 filter.apply(onlyA, STATE);
-                assertThat(sent(kernel, FIRST)).containsExactly(A);
+                assertThat(sent(FIRST)).containsExactly(A);
                 assertThat(filter.copies().sentPackets()).isPositive();
             }
 
             commit(kernel, FilterTable.CHANGES.deleteTable());
             filter.apply(filter(List.of(B), List.of()), STATE);
 
-            assertThat(sent(kernel, FIRST)).containsExactly(B);
+            assertThat(sent(FIRST)).containsExactly(B);
             assertThat(filter.copies()).isEqualTo(new CopyCounts(3, 3 * FRAME_SIZE, 3, 3 * FRAME_SIZE));
         });
     }
@@ -243,15 +243,15 @@ class VxlanFilterKernelTest {
             assertThat(VxlanFilter.remove(kernel)).containsExactly("table inet fastdp-multicast");
             assertThat(killed.renew()).isFalse();
             killed.apply(NOTHING, STATE);
-            assertThat(sent(kernel, FIRST)).isEmpty();
+            assertThat(sent(FIRST)).isEmpty();
 
             try (VxlanFilter next = VxlanFilter.open(kernel, LONG_LEASE, true)) {
                 next.apply(filter(List.of(A), List.of()), STATE);
 
                 assertThat(next.copies()).isEqualTo(CopyCounts.ZERO);
-                assertThat(sent(kernel, FIRST)).containsExactly(A);
+                assertThat(sent(FIRST)).containsExactly(A);
             }
-            assertThat(sent(kernel, FIRST)).containsExactly(A, B);
+            assertThat(sent(FIRST)).containsExactly(A, B);
         });
     }
 
@@ -292,13 +292,11 @@ class VxlanFilterKernelTest {
                 .toList();
     }
 
-    /** Those of the two groups whose packets leave. It also checks that {@link VxlanFilter#drops} agrees. */
-    private static List<MacAddress> sent(NetlinkKernel kernel, NeighbourPath to) throws IOException {
+    /** Those of the two groups whose packets leave. */
+    private static List<MacAddress> sent(NeighbourPath to) throws IOException {
         List<MacAddress> sent = new ArrayList<>();
         for (MacAddress group : List.of(A, B)) {
-            boolean passes = passes(to, group, IPV4);
-            assertThat(VxlanFilter.drops(kernel, to, group)).isEqualTo(!passes);
-            if (passes) {
+            if (passes(to, group, IPV4)) {
                 sent.add(group);
             }
         }
