@@ -59,12 +59,19 @@ public final class Cluster implements AutoCloseable {
 
     /** Nodes 1, 2 and 3, where 1 and 3 reach only 2. */
     public static Cluster startLine(String... flags) {
-        return start(new Cluster(Lab.open(), 3, flags), cluster -> {
-            cluster.lab.cut(cluster.node(1), cluster.node(3));
+        return startStar(3, "fastdp", flags);
+    }
+
+    /** Nodes 1 to {@code size}, where all others reach only 2. */
+    public static Cluster startStar(int size, String overlay, String... flags) {
+        return start(new Cluster(Lab.open(), size, flags), cluster -> {
+            for (int number = 3; number <= size; number++) {
+                cluster.lab.cut(cluster.node(1), cluster.node(number));
+            }
             cluster.launchAll();
-            cluster.agent(1).awaitEstablished("fastdp", 1);
-            cluster.agent(2).awaitEstablished("fastdp", 2);
-            cluster.agent(3).awaitEstablished("fastdp", 1);
+            for (int number = 1; number <= size; number++) {
+                cluster.agent(number).awaitEstablished(overlay, number == 2 ? size - 1 : 1);
+            }
         });
     }
 
