@@ -147,7 +147,7 @@ public final class Doctor {
                 scan.read("packet filter", Map.of(), () -> AttachedBridgeCheck.dropRules(devices.joined()));
         DirectPaths directPaths = directPaths(scan, agentReader.firstReport(), parts.bridge());
         HostFiles onDisk = files(scan, files, parts.dbPrefix(), holders);
-        List<Finding> external = external(scan, agentReader.firstReport());
+        List<Finding> external = external(scan, devices, agentReader.firstReport());
         List<InetAddress> openAddresses = openAddresses(scan, agentReader.firstReport());
         scan.extendTo(MIN_SCAN);
         // The interface of a pod that is being attached is incomplete for a moment, and for longer on a busy host, so
@@ -246,8 +246,8 @@ public final class Doctor {
                 () -> FirewallReader.read(parts, meshPort, agentReader.connections(), ipv6Only, environment.root()));
     }
 
-    private List<Finding> external(DoctorScan scan, Optional<AgentReport> report) {
-        List<Finding> found = new ArrayList<>();
+    private List<Finding> external(DoctorScan scan, Devices devices, Optional<AgentReport> report) {
+        List<Finding> found = new ArrayList<>(HostRulesCheck.isolation(scan, devices));
         for (ExternalCheck check : environment.external()) {
             found.addAll(scan.read(check.subject(), List.of(), () -> check.run(report)));
         }

@@ -1,8 +1,12 @@
 package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.device.NetAdminCapability;
+import io.fastdp.controller.secondary.IsolationTables;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
+import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
 import io.fastdp.firewall.InstalledRules;
+import io.fastdp.netlink.NetlinkKernel;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +45,26 @@ final class HostRulesCheck implements Check {
                                 + readings.devices().bridge()
                                 + (agentIsDown ? ", or start the agent, which chooses where its rules belong" : ""),
                         "fastdp's rules are in " + String.join(", ", rules.get().backends())));
+    }
+
+    /**
+     * Checks the tables that isolate a secondary network from its host. Without root, the scan already reports the
+     * packet filter as unknown.
+     */
+    static List<Finding> isolation(DoctorScan scan, Devices devices) {
+        if (!devices.isSecondary() || !NetAdminCapability.isGiven()) {
+            return List.of();
+        }
+        return scan.read(
+                "packet filter",
+                List.of(),
+                () -> IsolationTables.missing(NetlinkKernel.host(), devices.bridge()).stream()
+                        .map(table -> Finding.of(
+                                Severity.CRITICAL,
+                                "the nftables table " + table + " is missing or incomplete, so pods of the secondary"
+                                        + " network may reach this host",
+                                "start the agent, which restores it; if it runs, its log says why it cannot"))
+                        .toList());
     }
 
     private static Finding flushed(String flaw) {

@@ -118,8 +118,9 @@ public final class IsolationTables implements Closeable {
         if (!isIntact) {
             installed = List.of();
             write();
+            // Another program may remove rules between the write and the read.
             List<Content> found = read();
-            installed = isComplete(found) ? found : List.of();
+            installed = incomplete(found).isEmpty() ? found : List.of();
         }
         generation = now;
         return !isIntact;
@@ -158,14 +159,24 @@ public final class IsolationTables implements Closeable {
         return found;
     }
 
-    /** Another program may have removed rules between the write and the read. */
-    private boolean isComplete(List<Content> found) {
+    /** The tables in which a chain has another number of rules than it should. */
+    private List<TableName> incomplete(List<Content> found) {
         return wanted.stream()
-                .allMatch(chain -> chain.rules().size()
-                        == found.get(TABLES.indexOf(chain.table()))
+                .filter(chain -> chain.rules().size()
+                        != found.get(TABLES.indexOf(chain.table()))
                                 .rules()
                                 .getOrDefault(chain.definition().name(), List.of())
-                                .size());
+                                .size())
+                .map(Chain::table)
+                .distinct()
+                .toList();
+    }
+
+    /** The tables that this host lacks, or from which rules were removed. */
+    public static List<TableName> missing(NetlinkKernel kernel, String bridge) throws NetlinkException {
+        try (IsolationTables tables = new IsolationTables(NftNetlink.open(kernel), bridge)) {
+            return tables.incomplete(tables.read());
+        }
     }
 
     /** Whether this host has one of the tables. */

@@ -43,6 +43,7 @@ public final class KubernetesHelp {
                     "Where the host's root directory is mounted, if the command runs in a container. The"
                             + " paths of `--plugin-dir` and `--conf-dir` are then relative to this directory.")
             .variable("HOST_ROOT", "The default of `--host-root`.")
+            .variable("SECONDARY_NETWORK", "With `1`, the command installs only the plugin, and no configuration.")
             .variable(
                     "WEAVE_CNI_PLUGIN_DIR",
                     "Where to install the plugin if `--plugin-dir` is not given. The value of"
@@ -68,6 +69,7 @@ public final class KubernetesHelp {
                     "EXPECT_NPC",
                     "Set it to `0` to skip the kernel module that only Weave Net's policy controller,"
                             + " `weave-npc`, needs.")
+            .variable("SECONDARY_NETWORK", "With `1`, the command only loads openvswitch and installs fastdp's plugin.")
             .build();
 
     public static final CommandHelp KUBE_LAUNCH = CommandHelp.of(
@@ -89,6 +91,10 @@ public final class KubernetesHelp {
                     + " DaemonSet in `deploy/remove.yaml` runs this command on every node.")
             .text(
                     "It also removes the standard CNI plugins that fastdp installed, unless another network's configuration needs them.")
+            .variable(
+                    "SECONDARY_NETWORK",
+                    "With `1`, the command removes a secondary network, and leaves the CNI configuration and the"
+                            + " standard plugins alone. It never removes a network of the other kind.")
             .option(
                     "--stay",
                     "Only sleep until the process is terminated. In `deploy/remove.yaml`, an init container does the"

@@ -69,6 +69,25 @@ class KubeRemoveCommandTest {
                         "db/other", "fastdp-cni", "host/etc/cni/net.d/20-other.conflist", "host/opt/cni/bin/portmap");
     }
 
+    @Test
+    void secondaryNetworkLeavesTheFilesOfThePrimary() throws Exception {
+        PrintStream printed = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
+        Console console = new Console(printed, printed);
+        Map<String, String> environment = Map.of(
+                "SECONDARY_NETWORK", "1",
+                "HOST_ROOT", folder.resolve("host").toString(),
+                "DB_PREFIX", folder.resolve("db/weave-net").toString());
+        Path program = Files.writeString(folder.resolve("fastdp-cni"), "program");
+        new SetupCniCommand(program, environment, console).run(List.of());
+        Path configurations = Files.createDirectories(folder.resolve("host/etc/cni/net.d"));
+        Files.writeString(configurations.resolve("10-weave.conflist.saved"), "");
+
+        new KubeRemoveCommand(environment, console, (bridge, datapath) -> List.of(), folder.resolve("run"), () -> {})
+                .run(List.of());
+
+        assertThat(files()).containsExactly("fastdp-cni", "host/etc/cni/net.d/10-weave.conflist.saved");
+    }
+
     private List<String> files() {
         try (Stream<Path> all = Files.walk(folder)) {
             return all.filter(Files::isRegularFile)

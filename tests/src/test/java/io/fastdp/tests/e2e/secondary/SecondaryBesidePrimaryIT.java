@@ -58,7 +58,7 @@ class SecondaryBesidePrimaryIT {
         one.run("sh", "-ec", PRIMARY.formatted(two.address(), 1, setting)).orFail();
         two.run("sh", "-ec", PRIMARY.formatted(one.address(), 2, setting)).orFail();
         String before = primaryState(one);
-        String[] flags = {"--secondary", "--ipalloc-range=198.18.0.0/16", "--host-rules=auto"};
+        String[] flags = {"--secondary", "--ipalloc-range=198.18.0.0/16", "--host-rules=auto", "--multicast-snooping"};
         Agent agent = one.launch(List.of(two), flags);
         two.launch(List.of(one), flags);
         agent.awaitEstablished("fastdp", 1);
@@ -66,6 +66,14 @@ class SecondaryBesidePrimaryIT {
         TestPod there = two.pod("there", "198.18.0.3/16");
 
         here.awaitPing(there, agent::log);
+        // The join is seen only by a packet socket on the isolated bridge.
+        there.run("ip", "address", "add", "239.1.2.3/32", "dev", there.device(), "autojoin")
+                .orFail();
+        Await.until(
+                "the subscription",
+                Lab.COMMAND_LIMIT,
+                agent::log,
+                () -> one.fastdp("status", "multicast").output().contains("239.1.2.3"));
         try (PacketCapture received = PacketCapture.in(there)) {
             UdpFrame multicast = new UdpFrame(here.mac(), "01:00:5e:01:02:03", here.address(), "239.1.2.3", 0);
             multicast.send(lab, here.toString(), here.device());

@@ -61,6 +61,8 @@ class SecondaryIsolationIT {
         bypasses.shell(DELETE_TABLES);
 
         assertThat(bypasses.open()).containsExactly(Way.BROADCAST_WITHOUT_SOURCE, Way.RESERVED_MAC);
+        assertThat(node.fastdp("doctor", "--host-root=" + lab.directory("host")).output())
+                .contains("table inet fastdp-secondary is missing", "table bridge fastdp-secondary is missing");
     }
 
     @Test

@@ -26,8 +26,8 @@ class SecondaryKubeLaunchIT {
             there.launch(VARIABLES).awaitReady();
             agent.awaitReady();
 
-            TestPod pod = here.node().pod("one");
-            pod.awaitPing(there.node().pod("other"), agent::log);
+            TestPod pod = here.attach("one");
+            pod.awaitPing(there.attach("other"), agent::log);
 
             assertThat(pod.address()).startsWith("198.18.");
             assertThat(here.node()
