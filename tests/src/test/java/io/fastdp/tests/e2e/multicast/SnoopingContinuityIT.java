@@ -141,6 +141,7 @@ class SnoopingContinuityIT {
         }
     }
 
+    /** The peers of a hung agent flood to its node only when its connections time out. */
     @Test
     void containerJoinsWhileAnAgentHangs() {
         for (int number = 1; number <= 2; number++) {

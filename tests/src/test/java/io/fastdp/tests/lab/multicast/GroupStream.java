@@ -2,12 +2,14 @@ package io.fastdp.tests.lab.multicast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -65,26 +67,30 @@ public final class GroupStream implements AutoCloseable {
                 () -> member.received(sender).size() >= wanted);
     }
 
-    /** Ends the stream, and checks that each datagram arrived once if both control datagrams around it arrived. */
+    /**
+     * Ends the stream, and checks that each datagram arrived as often as the control datagrams around it. While routes
+     * change, flooding itself can lose or duplicate frames.
+     */
     public void endWithoutLossBySnooping(Supplier<String> describe) {
         stopped = true;
         int sent = sending.join();
         member.awaitDatagram(sender, describe);
         controlMember.awaitDatagram(controlSender, describe);
-        Set<Integer> control = Set.copyOf(controlMember.received(controlSender));
-        List<Integer> received = member.received(sender);
-        List<Integer> expected = control.stream()
-                .filter(number -> number % 2 == 0 && control.contains(number + 1))
-                .map(number -> first + number / 2)
-                .filter(number -> number < first + sent)
-                .toList();
-        Set<Integer> arrived = Set.copyOf(received);
+        Multiset<Integer> control = HashMultiset.create(controlMember.received(controlSender));
+        Multiset<Integer> received = HashMultiset.create(member.received(sender));
+        List<String> differences = new ArrayList<>();
+        for (int round = 0; round < sent; round++) {
+            int before = control.count(2 * round);
+            int after = control.count(2 * round + 1);
+            int copies = received.count(first + round);
+            if (copies < Math.min(before, after) || copies > Math.max(1, Math.max(before, after))) {
+                differences.add("datagram %d arrived %d times, its controls %d and %d times"
+                        .formatted(round, copies, before, after));
+            }
+        }
 
-        assertThat(expected).isNotEmpty();
-        assertThat(expected.stream().filter(number -> !arrived.contains(number)).sorted())
-                .as(() -> "datagrams that only flooding delivered\n" + describe.get())
-                .isEmpty();
-        assertThat(received).as(describe).doesNotHaveDuplicates();
+        assertThat(control.size()).as("control datagrams").isGreaterThan(sent);
+        assertThat(differences).as(describe).isEmpty();
     }
 
     @Override
