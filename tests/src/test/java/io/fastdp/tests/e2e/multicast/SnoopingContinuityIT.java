@@ -141,18 +141,27 @@ class SnoopingContinuityIT {
         }
     }
 
-    /** The peers of a hung agent flood to its node only when its connections time out. */
     @Test
-    void containerJoinsWhileAnAgentHangs() {
-        for (int number = 1; number <= 2; number++) {
-            String pid = String.valueOf(cluster.agent(number).pid());
-            cluster.node(number).run("kill", "-STOP", pid).orFail();
+    void containerJoinsWhileTheSendersAgentHangs() {
+        suspendAgent(1);
 
-            assertThatAJoinTakesEffect();
+        assertThatAJoinTakesEffect();
+    }
 
-            cluster.node(number).run("kill", "-CONT", pid).orFail();
-            awaitFiltering();
-        }
+    @Test
+    void containerJoinsAfterItsHungAgentHasTimedOut() {
+        suspendAgent(2);
+        Await.until(
+                "the timeout of the connection to node 2",
+                Lab.COMMAND_LIMIT.multipliedBy(2),
+                cluster::logs,
+                () -> cluster.agent(1).connections().lines().filter(line -> line.contains("established")).count() == 1);
+
+        assertThatAJoinTakesEffect();
+    }
+
+    private void suspendAgent(int number) {
+        cluster.node(number).run("kill", "-STOP", String.valueOf(cluster.agent(number).pid())).orFail();
     }
 
     @Test
