@@ -155,13 +155,20 @@ class SnoopingContinuityIT {
                 "the timeout of the connection to node 2",
                 Lab.COMMAND_LIMIT.multipliedBy(2),
                 cluster::logs,
-                () -> cluster.agent(1).connections().lines().filter(line -> line.contains("established")).count() == 1);
+                () -> cluster.agent(1)
+                                .connections()
+                                .lines()
+                                .filter(line -> line.contains("established"))
+                                .count()
+                        == 1);
 
         assertThatAJoinTakesEffect();
     }
 
     private void suspendAgent(int number) {
-        cluster.node(number).run("kill", "-STOP", String.valueOf(cluster.agent(number).pid())).orFail();
+        cluster.node(number)
+                .run("kill", "-STOP", String.valueOf(cluster.agent(number).pid()))
+                .orFail();
     }
 
     @Test
