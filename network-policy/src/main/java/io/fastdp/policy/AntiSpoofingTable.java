@@ -31,6 +31,7 @@ final class AntiSpoofingTable {
     private static final int FILTER = -200;
 
     private static final int ARP = 0x0806;
+    private static final int IGMP = 2;
     /** The multicast bit of a MAC address, which broadcast has too. */
     private static final int GROUP = 1;
 
@@ -101,15 +102,23 @@ final class AntiSpoofingTable {
                                         Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)),
                                 Rule.of(NftVerdict.goTo(FROM_POD), Match.in(PODS, Field.INCOMING_LINK)))),
                 Chain.of(FROM_POD, fromPod()),
-                Chain.at(
-                        NftHook.FORWARD,
-                        FILTER,
-                        "unrouted",
-                        List.of(
-                                Rule.of(NftVerdict.goTo(BETWEEN), Match.in(UNROUTED, Field.IPV6_SOURCE)),
-                                Rule.of(NftVerdict.goTo(BETWEEN), Match.in(UNROUTED, Field.IPV6_DESTINATION)))),
+                Chain.at(NftHook.FORWARD, FILTER, "unrouted", forwarded()),
                 Chain.of(BETWEEN, betweenPods()),
                 filter.refusing(REFUSE, "source", List.of()));
+    }
+
+    private List<Rule> forwarded() {
+        List<Rule> rules = new ArrayList<>(List.of(
+                Rule.of(NftVerdict.goTo(BETWEEN), Match.in(UNROUTED, Field.IPV6_SOURCE)),
+                Rule.of(NftVerdict.goTo(BETWEEN), Match.in(UNROUTED, Field.IPV6_DESTINATION))));
+        if (!settings.allowMulticast()) {
+            rules.add(Rule.of(
+                    NftVerdict.DROP,
+                    new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, true),
+                    Match.is(Field.PROTOCOL, IGMP),
+                    Match.in(PODS, Field.INCOMING_LINK)));
+        }
+        return rules;
     }
 
     private List<Rule> fromPod() {
@@ -120,6 +129,11 @@ final class AntiSpoofingTable {
                 Rule.of(NftVerdict.ACCEPT, arp, new Match.Bits(Field.ARP_SENDER, -1, false))));
         if (!settings.allowMulticast()) {
             rules.addAll(FilterChains.neighbourDiscovery(NftVerdict.ACCEPT));
+            // Pods may still receive multicast, so snooping must hear their reports. They reach only the host.
+            rules.add(Rule.of(
+                    NftVerdict.ACCEPT,
+                    Match.is(Field.PROTOCOL, IGMP),
+                    Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)));
             rules.add(Rule.of(NftVerdict.DROP, new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, true)));
         }
         for (IpFamily family : IpFamily.values()) {

@@ -150,6 +150,18 @@ class AntiSpoofingTableTest {
     }
 
     @Test
+    void igmpOfPodsThatMayNotSendMulticastReachesOnlyTheHost() {
+        Packet report = frame(6, "10.1.0.6", "224.0.0.22").with(Field.PROTOCOL, 2);
+        Packet spoofed = frame(6, "10.1.0.5", "224.0.0.22").with(Field.PROTOCOL, 2);
+
+        assertThat(passes(false, NftHook.PREROUTING, report)).isTrue();
+        assertThat(passes(false, NftHook.PREROUTING, spoofed)).isFalse();
+        assertThat(passes(false, NftHook.FORWARD, report.with(Field.OUTGOING_LINK, 5)))
+                .isFalse();
+        assertThat(passes(true, NftHook.FORWARD, report)).isTrue();
+    }
+
+    @Test
     void guardCanBeSwitchedOff() {
         PolicyState state = new PolicyState(new CompilerSettings("here", 86, true, false, false));
 
