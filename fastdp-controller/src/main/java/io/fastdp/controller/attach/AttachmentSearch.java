@@ -45,7 +45,7 @@ public final class AttachmentSearch {
     }
 
     /** Work in a namespace that contains the other ends of these ports. */
-    interface NamespaceVisitor {
+    public interface NamespaceVisitor {
         void visit(NetworkNamespace namespace, List<Link> ports) throws IOException;
     }
 
@@ -114,7 +114,7 @@ public final class AttachmentSearch {
     }
 
     /** The same, grouped by namespace. */
-    Collection<List<Link>> visitNamespaces(List<Link> ports, NamespaceVisitor visitor) throws IOException {
+    public Collection<List<Link>> visitNamespaces(List<Link> ports, NamespaceVisitor visitor) throws IOException {
         Map<Integer, List<Link>> wanted = ports.stream()
                 .collect(Collectors.groupingBy(
                         port -> port.details().peerNamespaceId().orElse(-1)));

@@ -12,6 +12,7 @@ import io.fastdp.multicast.membership.Message.State;
 import io.fastdp.multicast.membership.Message.Version;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,6 +44,7 @@ public final class MembershipTable {
     /** The timers run at most this often, in milliseconds, since each run visits the whole table. */
     private static final long RESOLUTION = 20;
 
+    private final Port host = new Port(HOST);
     private final Map<LinkIndex, Port> ports = new LinkedHashMap<>();
     private final Map<Group, GroupState> groups = new HashMap<>();
     private int joinedGroups;
@@ -52,6 +54,7 @@ public final class MembershipTable {
     /** Whether a port's general queries are still looking for memberships that the table may have missed. */
     private boolean learning;
 
+    private boolean listed;
     private boolean unknownGroup;
 
     /** When to ask again for the memberships that did not fit; {@link Timers#NEVER} if all did. */
@@ -67,7 +70,7 @@ public final class MembershipTable {
 
     /** Creates a table that knows only the host, and has yet to ask it. */
     public MembershipTable() {
-        ports.put(HOST, new Port(HOST));
+        ports.put(HOST, host);
         learn();
     }
 
@@ -104,6 +107,7 @@ public final class MembershipTable {
 
     private void learn() {
         learning = true;
+        listed = false;
         ports.values().forEach(Port::learn);
         runSoon();
     }
@@ -128,6 +132,31 @@ public final class MembershipTable {
         }
     }
 
+    /**
+     * Whether the caller should now pass to {@link #onListed} what it can find out without queries. This is true once
+     * in each period of learning, shortly before its end.
+     */
+    public boolean takeListingRequest() {
+        boolean due = !listed && host.isFinishingLearning();
+        listed |= due;
+        return due;
+    }
+
+    /** A container is known to have joined these addresses, whether or not it answers queries. */
+    public void onListed(LinkIndex from, MacAddress member, List<InetAddress> addresses, Duration now) {
+        Port port = ports.get(from);
+        if (port == null) {
+            return;
+        }
+        Report all = Report.ofCurrent(addresses);
+        List<GroupRecord> unknown = all.records().stream()
+                .map(GroupRecord::group)
+                .filter(group -> !isMember(group, port, member))
+                .map(group -> new GroupRecord(group, State.JOINED))
+                .toList();
+        onLocal(from, member, new Report(all.version(), unknown, all.fromRouter()), now);
+    }
+
     private void onRecord(Port port, MacAddress sender, Version version, GroupRecord record, long now) {
         GroupState group = groups.get(record.group());
         if (record.state() == State.LEFT || record.state() == State.BLOCKED) {
@@ -137,7 +166,7 @@ public final class MembershipTable {
             onRoomPossible();
             return;
         }
-        if (group == null || !group.has(port, sender)) {
+        if (!isMember(record.group(), port, sender)) {
             boolean first = group == null || group.size() == 0;
             if (memberships >= MAX_MEMBERSHIPS || (first && joinedGroups >= Subscription.MAX_GROUPS)) {
                 recountAt = Math.min(recountAt, now + Timers.REFRESH);
@@ -148,6 +177,11 @@ public final class MembershipTable {
             membersChanged = true;
         }
         groups.computeIfAbsent(record.group(), GroupState::new).onJoined(port, sender, version, record.state(), now);
+    }
+
+    private boolean isMember(Group group, Port port, MacAddress mac) {
+        GroupState state = groups.get(group);
+        return state != null && state.has(port, mac);
     }
 
     private void onRoomPossible() {

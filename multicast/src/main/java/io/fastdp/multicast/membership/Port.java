@@ -51,6 +51,11 @@ final class Port {
         return learning;
     }
 
+    /** Whether the last general query of the learning has been sent, and its answers are not due yet. */
+    boolean isFinishingLearning() {
+        return learning && generalQueriesLeft == 0;
+    }
+
     /** Brings the next general query forward. */
     void refreshBy(long time) {
         nextGeneralQuery = Math.min(nextGeneralQuery, time);

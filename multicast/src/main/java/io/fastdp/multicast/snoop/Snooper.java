@@ -133,12 +133,13 @@ public final class Snooper implements Closeable {
                 BridgeView view = new BridgeView(route, events, bridge, table);
                 view.load();
                 table.onLoss(now());
-                serve(socket, poll, view);
+                serve(socket, poll, view, route);
             }
         }
     }
 
-    private void serve(MembershipSocket socket, PacketPoll poll, BridgeView view) throws IOException {
+    private void serve(MembershipSocket socket, PacketPoll poll, BridgeView view, RouteNetlink route)
+            throws IOException {
         Duration previous = now();
         while (!isClosed()) {
             // The timers get a time at which all earlier frames are certain to have been read.
@@ -152,6 +153,10 @@ public final class Snooper implements Closeable {
             previous = now;
             publish(table.members());
             query(socket, view.bridge(), now);
+            if (table.takeListingRequest()) {
+                listContainers(route, view.bridge());
+                previous = now();
+            }
             publish(table.members());
             if (!complete && Uninterruptibles.awaitUninterruptibly(closed, REST)) {
                 return;
@@ -193,12 +198,20 @@ public final class Snooper implements Closeable {
                     table.onUnsent(query);
                 }
             } else if (hostVersions.add(query.ipv4())) {
-                Message answer = Message.Report.ofCurrent(HostMemberships.read(bridge.index(), query.ipv4()));
+                Message answer = Message.Report.ofCurrent(KernelMemberships.read(bridge.index(), query.ipv4()));
                 table.onLocal(MembershipTable.HOST, bridge.mac(), answer, now);
             }
         }
         if (!queries.isEmpty()) {
             table.onSent(now());
+        }
+    }
+
+    private void listContainers(RouteNetlink route, Link bridge) {
+        try {
+            KernelMemberships.listContainers(route, bridge, table, now());
+        } catch (IOException e) {
+            LOG.warn("Unable to read the containers' multicast groups, so only queries find them: {}", e.getMessage());
         }
     }
 

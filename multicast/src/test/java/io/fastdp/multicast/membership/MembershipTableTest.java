@@ -150,6 +150,23 @@ class MembershipTableTest {
     }
 
     @Test
+    void aListingShortlyBeforeTheEndOfLearningAddsHostsThatDropQueries() {
+        Container container = bridge.container(IGMP_V3_MLD_V2);
+        container.firewall = true;
+        List<Optional<FloodReason>> requests = new ArrayList<>();
+        bridge.invariant = () -> {
+            if (bridge.table.takeListingRequest()) {
+                requests.add(bridge.table.members().flood());
+                bridge.table.onListed(
+                        container.port, container.mac, List.of(GROUP.address()), Duration.ofMillis(bridge.now));
+            }
+        };
+
+        assertThat(bridge.run(20_000).members().get(GROUP)).containsExactly(container.mac);
+        assertThat(requests).containsExactly(Optional.of(FloodReason.LEARNING));
+    }
+
+    @Test
     void anIgmpV1HostGetsItsTenSecondsToAnswer() {
         Container container = bridge.container(IGMP_V1).join(GROUP);
         bridge.run(100);

@@ -28,8 +28,11 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The snooper with the IGMP and MLD of real kernels. Most tests wait for its timers, and so cover several cases. */
+@Execution(ExecutionMode.CONCURRENT)
 class SnooperKernelTest {
     private static final String ETHERNET_IPV4 = "01005e000001" + "020000000001" + "0800";
     private static final String ETHERNET_IPV6 = "333300000001" + "020000000001" + "86dd";

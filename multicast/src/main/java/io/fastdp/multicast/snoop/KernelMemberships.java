@@ -2,7 +2,11 @@ package io.fastdp.multicast.snoop;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import io.fastdp.controller.attach.AttachmentSearch;
+import io.fastdp.multicast.membership.MembershipTable;
+import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -11,22 +15,53 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * Reads the groups that the host's own programs have joined on a link, in the calling thread's network namespace. This
- * replaces queries to the host: a query on the bridge would reach all nodes, and the host's firewall might drop it.
+ * Reads from the kernel's tables which groups are joined on a link. For the host, this replaces queries: one on the
+ * bridge would reach all nodes, and the host's firewall might drop it. For containers, it finds what queries miss.
  */
-final class HostMemberships {
+final class KernelMemberships {
     private static final Path IGMP = Path.of("/proc/thread-self/net/igmp");
     private static final Path MLD = Path.of("/proc/thread-self/net/igmp6");
     private static final Splitter FIELDS =
             Splitter.on(CharMatcher.anyOf(" \t")).omitEmptyStrings().limit(4);
 
-    private HostMemberships() {}
+    private KernelMemberships() {}
 
+    /**
+     * Tells the table the groups of all containers whose network namespaces can be found. A container whose firewall
+     * drops queries never repeats its reports, and an IGMPv1 host answers only after the learning has ended.
+     */
+    static void listContainers(RouteNetlink route, Link bridge, MembershipTable table, Duration now)
+            throws IOException {
+        AttachmentSearch search = new AttachmentSearch(route);
+        search.visitNamespaces(search.ports(bridge), (namespace, ports) -> {
+            try (RouteNetlink inside = RouteNetlink.open(namespace.kernel())) {
+                for (Link port : ports) {
+                    Optional<LinkIndex> peer = port.details().peer();
+                    Optional<Link> inner = peer.isPresent() ? inside.links().get(peer.get()) : Optional.empty();
+                    if (inner.isPresent()) {
+                        List<InetAddress> groups =
+                                namespace.call(() -> read(inner.get().index()));
+                        table.onListed(port.index(), inner.get().mac(), groups, now);
+                    }
+                }
+            }
+        });
+    }
+
+    private static List<InetAddress> read(LinkIndex link) throws IOException {
+        List<InetAddress> groups = new ArrayList<>(read(link, true));
+        groups.addAll(read(link, false));
+        return groups;
+    }
+
+    /** The groups of one IP version on a link of the calling thread's network namespace. */
     static List<InetAddress> read(LinkIndex link, boolean ipv4) throws IOException {
         String index = Integer.toString(link.value());
         return ipv4 ? ipv4(index) : ipv6(index);
