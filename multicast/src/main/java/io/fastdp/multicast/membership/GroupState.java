@@ -158,6 +158,14 @@ final class GroupState {
         }
     }
 
+    /** A listing of a host's groups lacks this one. That is trusted only where queries and reports cannot tell. */
+    void onUnlisted(Port port, MacAddress mac) {
+        Member member = members.get(new Key(port, mac));
+        if (member != null && member.deaf && member.version.suppressesReports()) {
+            onLeaving(port, mac, true);
+        }
+    }
+
     /** A host that is not a local subscriber has sent a report that suppresses others. */
     void onForeignReport(boolean learning) {
         contested = true;
@@ -260,6 +268,8 @@ final class GroupState {
             member.asked = false;
             if (member.isGone() && !member.left && !member.port.answers(member.mac, group)) {
                 member.deaf = true;
+                // It may instead have left without a message, after other hosts had suppressed all of its answers.
+                member.port.wantsListing |= member.version.suppressesReports();
                 searchesDone = 0;
                 member.trust(now);
             }

@@ -16,12 +16,14 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Tracks which hosts on this node's bridge have joined which groups, and decides which queries to send. A membership
@@ -44,7 +46,6 @@ public final class MembershipTable {
     /** The timers run at most this often, in milliseconds, since each run visits the whole table. */
     private static final long RESOLUTION = 20;
 
-    private final Port host = new Port(HOST);
     private final Map<LinkIndex, Port> ports = new LinkedHashMap<>();
     private final Map<Group, GroupState> groups = new HashMap<>();
     private int joinedGroups;
@@ -54,7 +55,6 @@ public final class MembershipTable {
     /** Whether a port's general queries are still looking for memberships that the table may have missed. */
     private boolean learning;
 
-    private boolean listed;
     private boolean unknownGroup;
 
     /** When to ask again for the memberships that did not fit; {@link Timers#NEVER} if all did. */
@@ -63,6 +63,7 @@ public final class MembershipTable {
     private long earliestRecount;
     private boolean recounting;
 
+    private long earliestListing;
     private long earliestRun;
     private long nextRun;
     private boolean membersChanged;
@@ -70,7 +71,7 @@ public final class MembershipTable {
 
     /** Creates a table that knows only the host, and has yet to ask it. */
     public MembershipTable() {
-        ports.put(HOST, host);
+        ports.put(HOST, new Port(HOST));
         learn();
     }
 
@@ -107,7 +108,6 @@ public final class MembershipTable {
 
     private void learn() {
         learning = true;
-        listed = false;
         ports.values().forEach(Port::learn);
         runSoon();
     }
@@ -133,28 +133,41 @@ public final class MembershipTable {
     }
 
     /**
-     * Whether the caller should now pass to {@link #onListed} what it can find out without queries. This is true once
-     * in each period of learning, shortly before its end.
+     * The containers whose groups the caller should now read without queries and pass to {@link #onListed}, if it can.
+     * The table asks for that shortly before the learning ends, and when a silence has more than one explanation.
      */
-    public boolean takeListingRequest() {
-        boolean due = !listed && host.isFinishingLearning();
-        listed |= due;
-        return due;
+    public Set<LinkIndex> takeListingRequests(Duration now) {
+        Set<LinkIndex> requests = new HashSet<>();
+        for (Port port : ports.values()) {
+            if (port.wantsListing && (port.isLearning() || now.toMillis() >= earliestListing)) {
+                port.wantsListing = false;
+                requests.add(port.index);
+            }
+        }
+        requests.remove(HOST);
+        earliestListing = requests.isEmpty() ? earliestListing : now.toMillis() + Timers.LISTING;
+        return requests;
     }
 
-    /** A container is known to have joined these addresses, whether or not it answers queries. */
+    /** These are all the addresses that a container's interface has joined, whether or not it answers queries. */
     public void onListed(LinkIndex from, MacAddress member, List<InetAddress> addresses, Duration now) {
         Port port = ports.get(from);
         if (port == null) {
             return;
         }
         Report all = Report.ofCurrent(addresses);
-        List<GroupRecord> unknown = all.records().stream()
-                .map(GroupRecord::group)
+        Set<Group> joined = all.records().stream().map(GroupRecord::group).collect(Collectors.toSet());
+        groups.forEach((group, state) -> {
+            if (!joined.contains(group)) {
+                state.onUnlisted(port, member);
+            }
+        });
+        List<GroupRecord> unknown = joined.stream()
                 .filter(group -> !isMember(group, port, member))
                 .map(group -> new GroupRecord(group, State.JOINED))
                 .toList();
-        onLocal(from, member, new Report(all.version(), unknown, all.fromRouter()), now);
+        // The container's version is unknown, so the table does not count on a leave.
+        onLocal(from, member, new Report(Version.IGMP_V2_MLD_V1, unknown, all.fromRouter()), now);
     }
 
     private void onRecord(Port port, MacAddress sender, Version version, GroupRecord record, long now) {

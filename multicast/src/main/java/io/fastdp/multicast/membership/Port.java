@@ -24,6 +24,9 @@ final class Port {
     /** The same for a multicast router. */
     long routerUntil;
 
+    /** Whether the container's groups should be read from its kernel. */
+    boolean wantsListing;
+
     private final Set<Stack> answering = new HashSet<>();
     private final Set<Group> askedIpv4 = new LinkedHashSet<>();
     private final Set<Group> askedIpv6 = new LinkedHashSet<>();
@@ -49,11 +52,6 @@ final class Port {
 
     boolean isLearning() {
         return learning;
-    }
-
-    /** Whether the last general query of the learning has been sent, and its answers are not due yet. */
-    boolean isFinishingLearning() {
-        return learning && generalQueriesLeft == 0;
     }
 
     /** Brings the next general query forward. */
@@ -101,6 +99,8 @@ final class Port {
             return false;
         }
         generalQueriesLeft--;
+        // Late in the learning, so that continual losses do not cause continual listings.
+        wantsListing |= learning && generalQueriesLeft == 0;
         earliestGeneralQuery = now + Timers.ANSWER + Timers.PAUSE;
         nextGeneralQuery = earliestGeneralQuery;
         return true;

@@ -40,5 +40,8 @@ final class Timers {
     /** The least time between two attempts to fit all groups into the table. */
     static final long RECOUNT = 5_000;
 
+    /** The least time between two listings of containers' groups, outside the learning. */
+    static final long LISTING = 2_000;
+
     private Timers() {}
 }

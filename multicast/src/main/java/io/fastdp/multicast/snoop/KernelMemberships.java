@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Reads from the kernel's tables which groups are joined on a link. For the host, this replaces queries: one on the
@@ -34,13 +35,17 @@ final class KernelMemberships {
     private KernelMemberships() {}
 
     /**
-     * Tells the table the groups of all containers whose network namespaces can be found. A container whose firewall
+     * Tells the table the groups of the containers on some ports, if their network namespaces can be found. A container whose firewall
      * drops queries never repeats its reports, and an IGMPv1 host answers only after the learning has ended.
      */
-    static void listContainers(RouteNetlink route, Link bridge, MembershipTable table, Duration now)
+    static void listContainers(
+            RouteNetlink route, Link bridge, Set<LinkIndex> wanted, MembershipTable table, Duration now)
             throws IOException {
         AttachmentSearch search = new AttachmentSearch(route);
-        search.visitNamespaces(search.ports(bridge), (namespace, ports) -> {
+        List<Link> hostEnds = search.ports(bridge).stream()
+                .filter(port -> wanted.contains(port.index()))
+                .toList();
+        search.visitNamespaces(hostEnds, (namespace, ports) -> {
             try (RouteNetlink inside = RouteNetlink.open(namespace.kernel())) {
                 for (Link port : ports) {
                     Optional<LinkIndex> peer = port.details().peer();

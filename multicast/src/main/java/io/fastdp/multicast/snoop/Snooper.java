@@ -153,8 +153,9 @@ public final class Snooper implements Closeable {
             previous = now;
             publish(table.members());
             query(socket, view.bridge(), now);
-            if (table.takeListingRequest()) {
-                listContainers(route, view.bridge());
+            Set<LinkIndex> toList = table.takeListingRequests(now);
+            if (!toList.isEmpty()) {
+                listContainers(route, view.bridge(), toList);
                 previous = now();
             }
             publish(table.members());
@@ -207,9 +208,9 @@ public final class Snooper implements Closeable {
         }
     }
 
-    private void listContainers(RouteNetlink route, Link bridge) {
+    private void listContainers(RouteNetlink route, Link bridge, Set<LinkIndex> ports) {
         try {
-            KernelMemberships.listContainers(route, bridge, table, now());
+            KernelMemberships.listContainers(route, bridge, ports, table, now());
         } catch (IOException e) {
             LOG.warn("Unable to read the containers' multicast groups, so only queries find them: {}", e.getMessage());
         }

@@ -150,20 +150,31 @@ class MembershipTableTest {
     }
 
     @Test
-    void aListingShortlyBeforeTheEndOfLearningAddsHostsThatDropQueries() {
+    void aListingAddsHostsThatDropQueriesBeforeTheLearningEnds() {
         Container container = bridge.container(IGMP_V3_MLD_V2);
         container.firewall = true;
-        List<Optional<FloodReason>> requests = new ArrayList<>();
-        bridge.invariant = () -> {
-            if (bridge.table.takeListingRequest()) {
-                requests.add(bridge.table.members().flood());
-                bridge.table.onListed(
-                        container.port, container.mac, List.of(GROUP.address()), Duration.ofMillis(bridge.now));
-            }
-        };
+        container.joined.add(GROUP);
+        bridge.lists = true;
+        bridge.start();
+        bridge.invariant = () -> assertThat(isWanted(bridge, GROUP)).isTrue();
 
         assertThat(bridge.run(20_000).members().get(GROUP)).containsExactly(container.mac);
-        assertThat(requests).containsExactly(Optional.of(FloodReason.LEARNING));
+    }
+
+    @Test
+    void aListingRemovesAHostThatLeftWithoutAMessageBeforeItCouldAnswerAQuery() {
+        Container container = bridge.container(IGMP_V2_MLD_V1);
+        bridge.lists = true;
+        bridge.run(LEARNING);
+        container.join(GROUP);
+        bridge.run(20);
+        bridge.invariant = () -> bridge.remoteReport(GROUP);
+        assertThat(bridge.run(5_000).members().keySet()).containsExactly(GROUP);
+        bridge.invariant = () -> {};
+
+        container.leave(GROUP);
+
+        assertThat(bridge.run(5_000).members().isEmpty()).isTrue();
     }
 
     @Test

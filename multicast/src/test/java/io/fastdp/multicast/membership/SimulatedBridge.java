@@ -8,6 +8,7 @@ import io.fastdp.multicast.membership.Message.State;
 import io.fastdp.multicast.membership.Message.Version;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,6 +28,8 @@ final class SimulatedBridge {
     long now;
     /** Whether the table misses all messages. */
     boolean losing;
+    /** Whether the containers' namespaces can be found. */
+    boolean lists;
     /** Runs after each step. */
     Runnable invariant = () -> {};
 
@@ -64,6 +67,12 @@ final class SimulatedBridge {
                 if (containers.containsKey(query.port())) {
                     containers.get(query.port()).onQuery(query);
                 }
+            }
+            for (LinkIndex port : lists ? table.takeListingRequests(Duration.ofMillis(now)) : Set.<LinkIndex>of()) {
+                Container container = containers.get(port);
+                List<InetAddress> joined =
+                        container.joined.stream().map(Group::address).toList();
+                table.onListed(port, container.mac, joined, Duration.ofMillis(now));
             }
             invariant.run();
         }
