@@ -108,7 +108,11 @@ public final class GroupTraceFormatter {
                     case LOST ->
                         firstFault()
                                 .map(step -> "is lost: " + step.name() + " " + step.what())
-                                .orElse("misses " + trace.missed().size() + " of " + count(subscribers, "subscriber"));
+                                .orElse(
+                                        subscribers == 1
+                                                ? "misses its subscriber"
+                                                : "misses " + trace.missed().size() + " of " + subscribers
+                                                        + " subscribers");
                     case LEFT ->
                         trace.agentError.isPresent()
                                 ? "leaves the sender; its arrival cannot be observed from here"

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.trace;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.packetpath.HostFault;
 import io.fastdp.diagnostics.packetpath.HostRoutes;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
@@ -239,6 +240,11 @@ final class HostReader implements Closeable {
 
     private static String identity(Flow flow) {
         return flow.ufid().map(Object::toString).orElseGet(() -> flow.match().toString());
+    }
+
+    /** Whether this node's fastdp network is a secondary network, beside the cluster's primary one. */
+    boolean isSecondary() throws IOException {
+        return route.links().get(parts.bridge()).filter(NodeRole::isSecondary).isPresent();
     }
 
     /** Name of the containers' bridge. */

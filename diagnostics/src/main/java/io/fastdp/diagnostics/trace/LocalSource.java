@@ -24,7 +24,7 @@ public record LocalSource(String name, List<ContainerDevice> interfaces, String 
             String text, Tracer.Agent agent, ContainerDirectory directory, HostResourceNames defaults)
             throws IOException {
         try (TraceContextReader reader = new TraceContextReader(agent, directory, defaults)) {
-            EndpointResolver.Endpoint source = reader.ends().source(text, "");
+            EndpointResolver.Endpoint source = reader.source(text, "");
             List<ContainerDevice> interfaces = new ArrayList<>();
             source.pod().ifPresent(pod -> {
                 interfaces.add(pod);

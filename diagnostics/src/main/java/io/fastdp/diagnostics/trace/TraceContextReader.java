@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.trace;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
@@ -43,6 +44,39 @@ final class TraceContextReader implements Closeable {
 
     EndpointResolver ends() {
         return ends;
+    }
+
+    /**
+     * Resolves the source of a trace.
+     *
+     * @param destination is used to choose among several source addresses; blank if there is none
+     * @throws CannotTraceException also if the source is the host of a secondary network, which has no part in it
+     */
+    Endpoint source(String text, String destination) throws IOException {
+        Endpoint source = ends.source(text, destination);
+        if (source.pod().isEmpty() && host.isSecondary()) {
+            throw new CannotTraceException("the host has no address in this secondary network: trace from a pod");
+        }
+        return source;
+    }
+
+    /** Refuses a destination that a pod of a secondary network reaches over the primary network, such as a Service. */
+    void requireOurNetwork(Endpoint source, Endpoint destination) throws IOException {
+        if (source.pod().isEmpty() || !host.isSecondary()) {
+            return;
+        }
+        ContainerDevice pod = source.pod().get();
+        Optional<String> other = HostReader.hop(pod, Optional.empty(), destination.address())
+                .map(TraceContext.Hop::device)
+                .filter(device ->
+                        ends.interfacesOf(pod).noneMatch(each -> each.device().equals(device)));
+        if (other.isPresent() && destination.pod().isEmpty()) {
+            throw new CannotTraceException(
+                    source.name() + " reaches " + InetAddresses.toAddrString(destination.address())
+                            + " over " + other.get() + ", but fastdp is only the secondary network on " + pod.device()
+                            + ", which has no Services, hosts or external addresses: give the destination's name or its address in"
+                            + " that network");
+        }
     }
 
     String nodeName() {

@@ -131,8 +131,9 @@ public final class Tracer {
     private Trace trace(String source, String destination, int protocol, int port, int repeats) throws IOException {
         Stopwatch reading = Stopwatch.createStarted();
         try (TraceContextReader reader = new TraceContextReader(agent, directory, defaults)) {
-            Endpoint from = reader.ends().source(source, destination);
+            Endpoint from = reader.source(source, destination);
             Endpoint to = reader.ends().destination(destination, from);
+            reader.requireOurNetwork(from, to);
             TracedConnection question = new TracedConnection(from.address(), to.address(), protocol, port);
             TraceContext context = reader.read(question, from, to, Optional.empty());
             ProbePacket probe = probe(question);

@@ -103,19 +103,17 @@ public final class MulticastCheck {
         if (members.size() < 2 || members.stream().noneMatch(Node::maySend)) {
             return;
         }
-        List<String> found = new ArrayList<>();
+        MulticastRound first = new MulticastRound(List.of());
         if (Group.of(group).isPresent() && members.stream().anyMatch(Node::isSnooping)) {
-            MulticastRound round = confirmed(group, members, members.subList(0, 1), reaches);
-            found.addAll(round.faults());
-            toOthers += round.toOthers();
-            spared += round.spared();
+            first = confirmed(group, members, members.subList(0, 1), reaches);
+            toOthers += first.toOthers();
+            spared += first.spared();
         }
         MulticastRound round = confirmed(group, members, members, reaches);
-        found.addAll(round.faults());
         toSubscribers += round.toSubscribers();
         groups.add(InetAddresses.toAddrString(group));
         boolean ipv6 = group instanceof Inet6Address;
-        for (String fault : found.stream().distinct().toList()) {
+        for (String fault : first.and(round).faults()) {
             if (!ipv6 || !faults.contains(fault)) {
                 faults.add(ipv6 ? "over IPv6, " + fault : fault);
             }

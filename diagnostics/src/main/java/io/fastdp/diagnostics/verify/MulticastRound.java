@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Judges one round of the multicast test of {@code fastdp verify}, in which every node has sent a few datagrams to a
@@ -53,6 +54,12 @@ record MulticastRound(List<Delivery> deliveries) {
 
     private record Kind(Fault fault, MulticastCheck.Node from) {}
 
+    /** Combines two rounds, so that a fault of both is reported once. */
+    MulticastRound and(MulticastRound other) {
+        return new MulticastRound(
+                Stream.concat(deliveries.stream(), other.deliveries.stream()).toList());
+    }
+
     /** Returns one line for each sender and kind of fault, worst first. */
     List<String> faults() {
         Map<Kind, List<Delivery>> found = new LinkedHashMap<>();
@@ -67,7 +74,11 @@ record MulticastRound(List<Delivery> deliveries) {
 
     private static String text(Fault fault, List<Delivery> alike) {
         String from = "multicast from " + alike.get(0).from().name();
-        String to = names(alike.stream().map(each -> each.to().name()).toList());
+        String to = names(alike.stream()
+                .map(Delivery::to)
+                .distinct()
+                .map(MulticastCheck.Node::name)
+                .toList());
         Sent sent = alike.get(0).sent();
         return switch (fault) {
             case NOT_SENT -> from + " cannot be sent: " + sent.error();

@@ -23,13 +23,20 @@ public final class VerifyResponses {
      * @param ipv6 blank if it has no IPv6 address
      * @param exposed whether the node's bridge has an address
      * @param directRouting whether the node has direct routing turned on
+     * @param secondary whether the node is part of a secondary network, which leads to no other network
      * @param multicast empty if the node's release has no multicast test
      */
     public record Endpoint(
-            String ipv4, String ipv6, boolean exposed, boolean directRouting, Optional<Multicast> multicast) {
+            String ipv4,
+            String ipv6,
+            boolean exposed,
+            boolean directRouting,
+            boolean secondary,
+            Optional<Multicast> multicast) {
         Map<String, Object> fields() {
             Map<String, Object> fields = new HashMap<>(
                     Map.of("address", ipv4, "address6", ipv6, "exposed", exposed, "directRouting", directRouting));
+            fields.put("secondary", secondary);
             multicast.ifPresent(
                     it -> fields.put("multicast", Map.of("allowed", it.isAllowed(), "snooping", it.isSnooping())));
             return fields;
@@ -121,6 +128,7 @@ public final class VerifyResponses {
                 root.get("address6").optional(VerifyResponses::address).orElse(""),
                 root.get("exposed").booleanValue(),
                 root.get("directRouting").optional(JsonField::booleanValue).orElse(false),
+                root.get("secondary").optional(JsonField::booleanValue).orElse(false),
                 root.get("multicast")
                         .optional(it -> new Multicast(
                                 it.get("allowed").booleanValue(),

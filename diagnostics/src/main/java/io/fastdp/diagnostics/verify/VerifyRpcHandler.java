@@ -4,11 +4,13 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.Json;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.multicast.GroupView;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -166,6 +168,7 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
                                 .orElse(""),
                         current.endpoint.gateway().isPresent(),
                         direct.isOn(),
+                        NodeRole.hasSecondary(NetlinkKernel.host()),
                         Optional.of(new VerifyResponses.Multicast(settings.isAllowed(), settings.isSnooping())))
                 .fields();
     }

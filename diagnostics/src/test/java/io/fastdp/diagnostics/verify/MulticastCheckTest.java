@@ -81,6 +81,14 @@ class MulticastCheckTest {
     }
 
     @Test
+    void faultOfBothRoundsIsReportedOnce() throws IOException {
+        add("a", true, true).add("b", true, true).add("c", true, true);
+        broken.putAll(Map.of(List.of("c", "a"), NONE, List.of("c", "b"), NONE));
+
+        assertThat(run().faults()).containsExactly("multicast from c does not arrive at a, b");
+    }
+
+    @Test
     void lossInOneRoundOnlyIsNoFault() throws IOException {
         add("a", true, false).add("b", true, false);
         broken.put(List.of("a", "b"), new Received(2, 2));
@@ -142,7 +150,7 @@ class MulticastCheckTest {
 
     private MulticastCheckTest add(String name, boolean isAllowed, boolean isSnooping) {
         Endpoint endpoint =
-                new Endpoint("10.32.0.1", "", false, false, Optional.of(new Multicast(isAllowed, isSnooping)));
+                new Endpoint("10.32.0.1", "", false, false, false, Optional.of(new Multicast(isAllowed, isSnooping)));
         nodes.add(new Node(name, name, VerifyResponses.endpoint(endpoint.fields())));
         if (isSnooping) {
             snooping.add(name);

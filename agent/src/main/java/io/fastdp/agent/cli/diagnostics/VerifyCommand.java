@@ -364,6 +364,9 @@ public final class VerifyCommand {
 
     /** Tests destinations outside the pod network. Adds the failures to {@code faults} and returns a summary. */
     private List<String> testOutside(List<Reply> started, List<String> faults) throws IOException {
+        if (started.stream().allMatch(reply -> endpoint(reply).secondary())) {
+            return List.of("Outside: does not apply, because a secondary network leads to no host or Service");
+        }
         List<String> exposed = started.stream()
                 .filter(reply -> endpoint(reply).exposed())
                 .map(Reply::peer)
