@@ -1,9 +1,15 @@
 # What the value `preset` stands for. The overlays in overlays/ render the same objects.
 #
 # range is the distribution's default pod range. Its kube-proxy masquerades Service traffic from all other addresses,
-# which would hide the sender from network policies.
+# which would hide the sender from network policies. A secondary network does not use it.
+#
+# secondary has the settings that differ with `mode: secondary`, for which there are no overlays.
 k3s:
   range: 10.42.0.0/16
+  # k3s has directories of its own while it runs its flannel. Set cni.binDir and cni.confDir if it does not.
+  secondary:
+    binDir: /var/lib/rancher/k3s/data/cni
+    confDir: /var/lib/rancher/k3s/agent/etc/cni/net.d
 rke2:
   range: 10.42.0.0/16
 k0s:

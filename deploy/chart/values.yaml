@@ -1,5 +1,9 @@
 # All values are optional: without any, the chart equals deploy/fastdp.yaml. Its objects are in kube-system, whatever the release's namespace.
 
+# primary makes fastdp the cluster's pod network. secondary runs it beside another one, as deploy/secondary.yaml does,
+# and adds a NetworkAttachmentDefinition for Multus in the namespace default.
+mode: primary
+
 # The Kubernetes distribution: k3s, rke2, k0s, talos or microk8s. It sets the pod range and the defaults of cni and
 # loadKernelModules, as presets.yaml shows. On a running cluster, keep the range by setting env.IPALLOC_RANGE.
 preset: ""
@@ -11,13 +15,14 @@ cni:
   # By default /etc/cni/net.d.
   confDir: ""
 
-# The directory on the nodes for the agent's state. By default /var/lib/weave. The chart does not move existing state.
+# The directory on the nodes for the agent's state. By default /var/lib/weave, or /var/lib/fastdp-secondary.
+# The chart does not move existing state.
 stateDir: ""
 
 # false takes the capability SYS_MODULE and the mount of /lib/modules from the init container. By default true.
 loadKernelModules: null
 
-# true replaces the agents with the DaemonSet of deploy/remove.yaml, which removes fastdp from the nodes.
+# true replaces the agents with the DaemonSet of deploy/remove.yaml or deploy/secondary-remove.yaml, which removes fastdp from the nodes.
 remove: false
 
 # Overrides the image of deploy/fastdp.yaml.

@@ -2,13 +2,26 @@
 {{- define "fastdp.settings" }}
 {{- $settings := dict "loadKernelModules" true "remove" false }}
 
+{{- $mode := lower (toString (.Values.mode | default "primary")) }}
+{{- if not (has $mode (list "primary" "secondary")) }}
+{{- fail (printf "mode is %q: set it to primary or secondary" (toString .Values.mode)) }}
+{{- end }}
+{{- $_ := set $settings "mode" $mode }}
+{{- $env := .Values.env | default dict }}
+{{- if hasKey $env "SECONDARY_NETWORK" }}{{ fail "env.SECONDARY_NETWORK is set: set the value mode instead" }}{{ end }}
+{{- if and (eq $mode "secondary") (has (lower (toString $env.DIRECT_ROUTING)) (list "1" "true" "yes" "on")) }}
+{{- fail "env.DIRECT_ROUTING is on, but the nodes do not route a secondary network: remove it" }}
+{{- end }}
+
 {{- $presets := fromYaml (.Files.Get "presets.yaml") }}
 {{- with .Values.preset }}
 {{- $name := lower (toString .) }}
 {{- if not (hasKey $presets $name) }}
 {{- fail (printf "preset %q is unknown: choose one of %s, or leave it empty" (toString .) (keys $presets | sortAlpha | join ", ")) }}
 {{- end }}
-{{- range $key, $value := get $presets $name }}{{ $_ := set $settings $key $value }}{{ end }}
+{{- $preset := get $presets $name }}
+{{- if eq $mode "secondary" }}{{ $preset = merge (dict) ($preset.secondary | default dict) (omit $preset "range") }}{{ end }}
+{{- range $key, $value := omit $preset "secondary" }}{{ $_ := set $settings $key $value }}{{ end }}
 {{- end }}
 
 {{- $cni := .Values.cni | default dict }}

@@ -1,6 +1,9 @@
-{{- /* deploy/fastdp.yaml or deploy/remove.yaml with the values applied, so that no object is defined twice. */ -}}
+{{- /* One of the manifests in deploy/ with the values applied, so that no object is defined twice. */ -}}
 {{- $settings := fromYaml (include "fastdp.settings" .) }}
 {{- $manifest := ternary "files/remove.yaml" "files/fastdp.yaml" $settings.remove }}
+{{- if eq $settings.mode "secondary" }}
+{{- $manifest = ternary "files/secondary-remove.yaml" "files/secondary.yaml" $settings.remove }}
+{{- end }}
 {{- range $document := splitList "\n---\n" (.Files.Get $manifest) }}
 {{- $object := fromYaml $document }}
 {{- if eq $object.kind "DaemonSet" }}
@@ -9,7 +12,10 @@
 {{- range $container := concat $pod.initContainers $pod.containers }}
 {{- with $.Values.image }}{{ $_ := set $container "image" . }}{{ end }}
 {{- $env := list }}
-{{- range $container.env }}{{ if not (hasKey $.Values.env .name) }}{{ $env = append $env . }}{{ end }}{{ end }}
+{{- range $container.env }}
+{{- $overridden := or (hasKey $.Values.env .name) (and $.Values.passwordSecret (eq .name "WEAVE_PASSWORD")) }}
+{{- if not $overridden }}{{ $env = append $env . }}{{ end }}
+{{- end }}
 {{- range $name, $value := $.Values.env }}{{ $env = append $env (dict "name" $name "value" (toString $value)) }}{{ end }}
 {{- if eq $container.name "weave" }}
 {{- $derived := dict "IPALLOC_RANGE" $settings.range "HOST_CNI_BIN_DIR" $settings.binDir "HOST_CNI_CONF_DIR" $settings.confDir }}
@@ -19,6 +25,9 @@
 {{- with $.Values.passwordSecret }}
 {{- $key := dict "name" . "key" "password" }}
 {{- $env = append $env (dict "name" "WEAVE_PASSWORD" "valueFrom" (dict "secretKeyRef" $key)) }}
+{{- end }}
+{{- if and $.Values.monitoring (not $container.ports) }}
+{{- $_ := set $container "ports" (list (dict "name" "metrics" "containerPort" 6782)) }}
 {{- end }}
 {{- with $.Values.args }}{{ $_ := set $container "args" . }}{{ end }}
 {{- with $.Values.resources }}{{ $_ := set $container "resources" . }}{{ end }}

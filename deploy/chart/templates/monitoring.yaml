@@ -1,24 +1,27 @@
 {{- /* deploy/monitoring as objects for the Prometheus operator and Grafana's sidecar. */ -}}
-{{- if and .Values.monitoring (not (fromYaml (include "fastdp.settings" .)).remove) }}
-{{- $labels := merge (dict "name" "weave-net") .Values.monitoringLabels }}
+{{- $settings := fromYaml (include "fastdp.settings" .) }}
+{{- if and .Values.monitoring (not $settings.remove) }}
+{{- $secondary := eq $settings.mode "secondary" }}
+{{- $name := ternary "fastdp-secondary" "weave-net" $secondary }}
+{{- $labels := merge (dict "name" $name) .Values.monitoringLabels }}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: weave-net
+  name: {{ $name }}
   namespace: kube-system
   labels:
     {{- toYaml $labels | nindent 4 }}
 spec:
   selector:
     matchLabels:
-      name: weave-net
+      name: {{ $name }}
   podMetricsEndpoints:
     - port: metrics
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: weave-net
+  name: {{ $name }}
   namespace: kube-system
   labels:
     {{- toYaml $labels | nindent 4 }}
@@ -28,7 +31,7 @@ spec:
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: fastdp-dashboard
+  name: {{ ternary "fastdp-secondary-dashboard" "fastdp-dashboard" $secondary }}
   namespace: kube-system
   labels:
     grafana_dashboard: "1"

@@ -124,6 +124,8 @@ class ChartTest {
                         "cni.bindir=/opt", "cni.bindir is unknown: the values are cni.binDir and cni.confDir",
                         "cni=none", "cni is \"none\": set cni.binDir or cni.confDir",
                         "loadKernelModules=never", "loadKernelModules is \"never\": set it to true or false",
+                        "mode=second", "mode is \"second\": set it to primary or secondary",
+                        "env.SECONDARY_NETWORK=1", "env.SECONDARY_NETWORK is set: set the value mode instead",
                         "remove=no", "remove is \"no\": set it to true or false")
                 .forEach((value, message) ->
                         assertThatThrownBy(() -> Manifest.renderChart(value)).hasMessageContaining(message));

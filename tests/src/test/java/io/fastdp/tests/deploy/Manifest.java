@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
@@ -11,6 +12,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.DaemonSet;
@@ -43,7 +45,35 @@ public record Manifest(List<HasMetadata> objects) {
             "rbac.authorization.k8s.io/v1/ClusterRoleBinding", ClusterRoleBinding.class,
             "rbac.authorization.k8s.io/v1/Role", Role.class,
             "rbac.authorization.k8s.io/v1/RoleBinding", RoleBinding.class,
-            "apps/v1/DaemonSet", DaemonSet.class);
+            "apps/v1/DaemonSet", DaemonSet.class,
+            "k8s.cni.cncf.io/v1/NetworkAttachmentDefinition", NetworkAttachmentDefinition.class);
+
+    /** Multus's custom resource. */
+    @JsonDeserialize
+    record NetworkAttachmentDefinition(String apiVersion, String kind, ObjectMeta metadata, Spec spec)
+            implements HasMetadata {
+        record Spec(String config) {}
+
+        @Override
+        public String getKind() {
+            return kind;
+        }
+
+        @Override
+        public ObjectMeta getMetadata() {
+            return metadata;
+        }
+
+        @Override
+        public void setMetadata(ObjectMeta other) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void setApiVersion(String other) {
+            throw new UnsupportedOperationException();
+        }
+    }
 
     /** The classes would keep fields that they do not know. */
     private static final class Strict extends JacksonAnnotationIntrospector {
@@ -57,7 +87,11 @@ public record Manifest(List<HasMetadata> objects) {
 
     /** The one in {@code deploy/}. */
     public static Manifest ours() throws IOException {
-        return parse(Files.readString(DEPLOY.resolve("fastdp.yaml")));
+        return read("fastdp.yaml");
+    }
+
+    static Manifest read(String file) throws IOException {
+        return parse(Files.readString(DEPLOY.resolve(file)));
     }
 
     /** Renders the chart with values in the form of Helm's {@code --set}, such as {@code preset=talos}. */
