@@ -23,8 +23,10 @@ import org.junit.jupiter.api.Test;
 class MulticastBench {
     private static final String GROUP = "239.1.1.1";
     private static final int NODES = 10;
-    private static final int ROUNDS = 1000;
-    private static final int BURST = 50;
+    private static final int ROUNDS = 2000;
+
+    /** Far shorter than a time slice, so that few bursts include the time of other processes. */
+    private static final int BURST = 4;
 
     /** The kernel would otherwise receive each copy on the sender's thread. Heartbeats are smaller or larger. */
     private static final String SINK = "table bridge sink { chain inbound { type filter hook prerouting priority -300;"
