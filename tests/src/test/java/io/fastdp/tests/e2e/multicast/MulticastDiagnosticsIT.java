@@ -115,7 +115,7 @@ class MulticastDiagnosticsIT {
             here.launch("EXTRA_ARGS=--allow-mcast=false");
             there.launch().awaitReady();
             here.awaitEnforced();
-            there.awaitEnforced();
+            there.awaitStatus("the cluster has none");
             TestPod camera = here.run("camera-0");
             TestPod viewer = there.run("viewer-0");
             camera.awaitPing(viewer, here::status);
@@ -154,7 +154,7 @@ class MulticastDiagnosticsIT {
                     """).orFail();
             camera.awaitPing(viewer, agents.get(0)::log);
 
-            assertThat(run(node, 0, "trace", "camera", "viewer", "tcp", "80")).doesNotContain("To do", "unclear");
+            assertThat(run(node, 0, "trace", "camera", viewer.address(), "tcp", "80")).doesNotContain("To do", "unclear");
             try (GroupMember unused = GroupMember.join(viewer, GROUP)) {
                 assertThat(run(node, 0, "trace", "camera", GROUP)).contains("viewer reached");
             }
