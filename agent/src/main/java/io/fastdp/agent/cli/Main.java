@@ -135,7 +135,8 @@ public final class Main {
     }
 
     /**
-     * Launches the agent. An overlap with the host's routes is fatal for the default range and for a secondary network, and otherwise a warning.
+     * Launches the agent. An overlap with the host's routes is fatal for the default range and for a secondary network,
+     * and otherwise a warning.
      */
     private static int launch(LaunchConfig config) {
         try {

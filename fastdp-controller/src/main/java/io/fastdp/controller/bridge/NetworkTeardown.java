@@ -55,7 +55,8 @@ public final class NetworkTeardown {
 
     /**
      * Removes the containers' interfaces, the bridge, the datapath and the devices between them, with all flows,
-     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies, and its nftables filters.
+     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies, and its
+     * nftables filters.
      *
      * @return names of the removed items, for the operator
      */

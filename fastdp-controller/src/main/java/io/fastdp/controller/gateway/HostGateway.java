@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * Makes the host the containers' gateway. It adds and removes the bridge's own IP addresses (the commands {@code
  * expose} and {@code hide}), and joins other Linux bridges of the host to the network. The addresses are saved in a
  * file, so they survive restarts of the agent and of the host. The firewall derives its masquerading rules from {@link
- * #facts}. A secondary network has no gateway, and refuses both. Thread-safe: changes are serialized, so that the file, the bridge and the rules agree.
+ * #facts}. A secondary network has no gateway, and refuses both. Thread-safe: changes are serialized, so that the file,
+ * the bridge and the rules agree.
  */
 public final class HostGateway implements HostAttachment {
     /** What follows the prefix in the name of the file of exposed addresses. */

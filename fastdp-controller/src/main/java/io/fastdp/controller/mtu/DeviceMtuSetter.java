@@ -48,7 +48,8 @@ public final class DeviceMtuSetter {
     /**
      * Changes the MTU, including that of containers that still have the previous one; those with an MTU of their own
      * keep it. So does an interface that is a port of a bridge in its container: the virtual machine behind it would not
-     * notice the change, and its large frames would be dropped silently. The bridge is changed last, so that an interrupted change is repeated completely.
+     * notice the change, and its large frames would be dropped silently. The bridge is changed last, so that an
+     * interrupted change is repeated completely.
      */
     public void setMtu(int mtu) throws IOException {
         attachLock.lock();

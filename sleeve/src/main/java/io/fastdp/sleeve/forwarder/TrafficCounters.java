@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts the packets, frames and drops of sleeve, the user-space UDP overlay. Only the thread of the sleeve event loop
- * updates the counts; other threads may call only {@link #snapshot} and {@link #groupCopies}. To avoid an atomic operation per frame, they see
- * new counts only after {@link #publish}.
+ * updates the counts; other threads may call only {@link #snapshot} and {@link #groupCopies}. To avoid an atomic
+ * operation per frame, they see new counts only after {@link #publish}.
  */
 final class TrafficCounters {
     private static final Logger LOG = LoggerFactory.getLogger(TrafficCounters.class);

@@ -47,8 +47,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Simulates the control planes of many agents (topology, endpoints, IPAM and optionally multicast groups) on a network that counts their traffic.
- * Every agent has all nodes as peers, as on Kubernetes. Runs with the same seed are identical.
+ * Simulates the control planes of many agents (topology, endpoints, IPAM and optionally multicast groups) on a network
+ * that counts their traffic. Every agent has all nodes as peers, as on Kubernetes. Runs with the same seed are
+ * identical.
  */
 public final class SimulatedAgents {
     private static final Duration STEP = Duration.ofMillis(250);

@@ -29,7 +29,8 @@ import java.util.Set;
 
 /**
  * {@code fastdp trace}: predicts the path of a packet and verifies it with a probe packet. The exit status is 0 if the
- * probe arrived and was answered, or reached all subscribers of a group, 1 if not, and 2 if the result is inconclusive. Stateless.
+ * probe arrived and was answered, or reached all subscribers of a group, 1 if not, and 2 if the result is inconclusive.
+ * Stateless.
  */
 public final class TraceCommand {
     private static final String USAGE = DiagnosticsHelp.TRACE.usage();
