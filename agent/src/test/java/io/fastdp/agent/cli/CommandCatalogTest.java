@@ -96,7 +96,7 @@ class CommandCatalogTest {
                 "new- | new-password",
                 "de | detach detach-bridge",
                 "help ver | verify version",
-                "status _ | connections peers targets ipam dns",
+                "status _ | connections peers targets ipam dns multicast",
                 "ip l | lookup list",
                 "launch 192.0.2.1 --pass | --password-file --password",
                 "events --f | --follow",

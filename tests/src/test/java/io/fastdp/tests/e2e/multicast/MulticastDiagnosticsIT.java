@@ -154,7 +154,8 @@ class MulticastDiagnosticsIT {
                     """).orFail();
             camera.awaitPing(viewer, agents.get(0)::log);
 
-            assertThat(run(node, 0, "trace", "camera", viewer.address(), "tcp", "80")).doesNotContain("To do", "unclear");
+            assertThat(run(node, 0, "trace", "camera", viewer.address(), "tcp", "80"))
+                    .doesNotContain("To do", "unclear");
             try (GroupMember unused = GroupMember.join(viewer, GROUP)) {
                 assertThat(run(node, 0, "trace", "camera", GROUP)).contains("viewer reached");
             }
