@@ -34,7 +34,7 @@ class Ipv6UnderlayIT {
             TestPod right = cluster.node(2).pod("right", "10.32.2.1/12");
             left.awaitPing(right, cluster::logs);
 
-            assertThat(left.mtu()).isEqualTo(1500 - 70);
+            assertThat(left.mtu()).as(cluster::logs).isEqualTo(1500 - 70);
             left.run("ping", "-c1", "-W10", "-Mdo", "-s" + (left.mtu() - 28), right.address())
                     .orFail();
             assertThat(cluster.agent(1).http("/status/peers").output()).contains("-> [fd00:17::1", "<- [fd00:17::1");
