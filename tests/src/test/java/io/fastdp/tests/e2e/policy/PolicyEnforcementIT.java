@@ -91,9 +91,9 @@ class PolicyEnforcementIT {
 
             // A peer that does not answer, so that there is a connection to count.
             agent.request("POST", "/connect?peer=127.0.0.1:9").orFail();
-            // Only an agent with --direct-routing has its metrics; DirectRoutingMetricsTest checks their names.
+            // Only an agent with --direct-routing or --multicast-snooping has the metrics of that flag.
             Set<String> asked = Monitoring.ours().metrics().stream()
-                    .filter(name -> !name.startsWith("fastdp_direct_"))
+                    .filter(name -> !name.startsWith("fastdp_direct_") && !name.startsWith("fastdp_multicast_"))
                     .collect(Collectors.toSet());
             assertThat(asked).isNotEmpty();
             Await.until(
