@@ -60,7 +60,9 @@ public final class PolicyNetwork implements ProbeRunner.Ends, Closeable {
         for (Map.Entry<String, List<String>> node : cluster.nodes().entrySet()) {
             Host host = host(nodes.size() + 1);
             nodes.put(node.getKey(), host);
-            host.route().links().create(LinkSpec.bridge(BRIDGE).started());
+            // Without an address of its own, a bridge changes its MAC with its ports, and pods lose their gateway.
+            MacAddress mac = MacAddress.parse("02:01:00:00:00:%02x".formatted(host.number()));
+            host.route().links().create(LinkSpec.bridge(BRIDGE).withMac(mac).started());
             add(host, BRIDGE, List.of(gateway(host, true), gateway(host, false)), false);
             add(host, BRIDGE, node.getValue(), true);
             connectOutside(host, node.getValue());
