@@ -123,7 +123,7 @@ public final class GroupTraceFormatter {
                 + ignoring();
     }
 
-    /** Points out the containers that the probe reaches in vain, since the user probably asks about one of them. */
+    /** Points out containers that receive the probe but discard it, since the user probably means one of them. */
     private String ignoring() {
         long elsewhere = trace.joined().stream()
                 .filter(each -> !each.member().isSubscriber())
