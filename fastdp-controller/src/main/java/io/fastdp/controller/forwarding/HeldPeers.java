@@ -70,7 +70,8 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
      * short id, that has no path, or whose time is up.
      *
      * @param links the paths. On its old path a peer counts as known again only when a new connection carries frames to
-     * its next hop, since the mesh's view may be older than the end of the old connection
+     * its next hop, since the mesh's view may be older than the end of the old connection. A peer that was behind a
+     * relay is released as soon as it is connected directly, because the relay then stops forwarding for it
      */
     HeldPeers prune(RoutingTable live, NeighbourPaths links, Duration now) {
         if (byName.isEmpty()) {
@@ -80,9 +81,11 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
             PeerEntry entry = held.entry();
             Optional<PeerEntry> known = live.peer(entry.name());
             boolean samePath = known.isPresent() && known.get().nextHop().equals(entry.nextHop());
+            boolean direct = known.isPresent() && known.get().nextHop().equals(entry.name());
             boolean back = samePath
                     ? links.isTakenOver(entry.nextHop())
-                    : known.isPresent() && now.compareTo(held.preferUntil()) >= 0;
+                    : (direct && links.isTakenOver(entry.name()))
+                            || (known.isPresent() && now.compareTo(held.preferUntil()) >= 0);
             boolean replaced = live.self().equals(entry.shortId())
                     || live.owner(entry.shortId())
                             .filter(owner -> !owner.name().equals(entry.name()))

@@ -128,6 +128,23 @@ class HeldPeersTest {
         assertThat(scene.state.held()).isEqualTo(HeldPeers.NONE);
     }
 
+    /** Agents that start together dial each other, and replace the first connection with its duplicate. */
+    @ParameterizedTest
+    @EnumSource(names = {"DUPLICATE", "REMOTE_CLOSED"})
+    void aPeerBehindAReconnectedRelayIsReachedDirectlyAsSoonAsItConnects(CloseReason reason) {
+        ForwardingFixture scene = ForwardingFixture.in("1-2 2-3", 1);
+        scene.announce(1, new int[] {3, 1});
+        scene.stop(2, reason);
+
+        scene.connect(3);
+        scene.mesh("2-3 3-1");
+        scene.connect(2);
+        scene.mesh(TRIANGLE);
+
+        assertThat(scene.flows(Purpose.TO_ENDPOINT)).isEqualTo("br dst:02:00:00:00:03:01 -> T(1>3 to 3)");
+        assertThat(scene.state.held()).isEqualTo(HeldPeers.NONE);
+    }
+
     @Test
     void flowsStayWhileARestartedNeighbourConnectsAgain() {
         ForwardingFixture scene = ForwardingFixture.in("1-2", 1);

@@ -106,6 +106,17 @@ class RestartTest {
     }
 
     @Test
+    void aPeerThatWasBehindARelayIsReachedDirectlyAsSoonAsItConnects() throws IOException {
+        ForwardingFixture after = restarted(running("1-2 2-3", 1));
+        after.connect(2);
+        after.connect(3);
+
+        after.mesh(TRIANGLE);
+
+        assertThat(after.flows(FlowPlan.Purpose.TO_ENDPOINT)).contains("T(1>3 to 3)");
+    }
+
+    @Test
     void aPeerThatIsAwayForFiveMinutesIsForgotten() throws IOException {
         ForwardingFixture after = restarted(running(TRIANGLE, 1));
 
