@@ -45,6 +45,9 @@ public record MeshConfig(
      */
     public static final String COMPARES_STATES = "ComparesStates";
 
+    /** The value of {@link #COMPARES_STATES} that turns it on. */
+    static final String COMPARING = "1";
+
     public MeshConfig {
         if (port < 0 || port > 65535) {
             throw new IllegalArgumentException("port must be in range [0,65535], is " + port);
@@ -53,6 +56,11 @@ public record MeshConfig(
             throw new IllegalArgumentException("connection limit must not be negative, is " + connectionLimit);
         }
         extraFeatures = Map.copyOf(extraFeatures);
+    }
+
+    /** Whether the features of a handshake turn on {@link #COMPARES_STATES}. */
+    public static boolean comparesStates(Map<String, String> features) {
+        return COMPARING.equals(features.get(COMPARES_STATES));
     }
 
     /** The defaults of the protocol for a peer of this identity. */

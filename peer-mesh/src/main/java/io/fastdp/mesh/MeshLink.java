@@ -26,9 +26,6 @@ import org.slf4j.LoggerFactory;
  * mesh's event loop, except for the methods of {@link OverlayLink}.
  */
 final class MeshLink implements OverlayLink {
-    /** The value of the feature {@link MeshConfig#COMPARES_STATES}. */
-    static final String COMPARING = "1";
-
     private static final Logger log = LoggerFactory.getLogger(MeshLink.class);
 
     private final PeerConnection connection;
@@ -67,7 +64,8 @@ final class MeshLink implements OverlayLink {
         this.connection = connection;
         this.introduction = introduction;
         this.scheduler = scheduler;
-        this.compares = compares(introduction.ours()) && compares(introduction.theirs());
+        this.compares = MeshConfig.comparesStates(introduction.ours().entries())
+                && MeshConfig.comparesStates(introduction.theirs().entries());
         this.commonOverlays = countCommonOverlays();
         this.outbox = new Outbox(introduction.self());
         this.onEstablished = () -> onEstablished.accept(this);
@@ -97,10 +95,6 @@ final class MeshLink implements OverlayLink {
     /** Whether both ends send only deltas and compare their states. */
     boolean compares() {
         return compares;
-    }
-
-    private static boolean compares(Features features) {
-        return COMPARING.equals(features.entries().get(MeshConfig.COMPARES_STATES));
     }
 
     State state() {

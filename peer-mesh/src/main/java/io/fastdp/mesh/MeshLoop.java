@@ -57,7 +57,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
             Overlay overlay,
             Consumer<MeshEvent> listener) {
         Map<String, String> features = new HashMap<>(given.extraFeatures());
-        features.putIfAbsent(MeshConfig.COMPARES_STATES, MeshLink.COMPARING);
+        features.putIfAbsent(MeshConfig.COMPARES_STATES, MeshConfig.COMPARING);
         this.config = given.withExtraFeatures(features);
         this.environment = environment;
         listeners.add(guarded(listener));
@@ -80,7 +80,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
                 new ConnectionManager.Dependencies(peers, channels, this::greet, dialler, events, posting::request));
         this.topologyChannel = channels.add(TopologyManager.CHANNEL, peers);
         this.changes = new TopologyDeltaGossiper(peers, this::unicastChange);
-        this.changesChannel = MeshLink.COMPARING.equals(features.get(MeshConfig.COMPARES_STATES))
+        this.changesChannel = MeshConfig.comparesStates(features)
                 ? Optional.of(channels.add(TopologyDeltaGossiper.CHANNEL, changes))
                 : Optional.empty();
     }

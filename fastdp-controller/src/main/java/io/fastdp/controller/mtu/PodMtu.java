@@ -131,11 +131,15 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
 
     /** Weave Net acknowledges heartbeats, but does not report how many it has received. */
     private static boolean runsWeaveNet(NeighbourConnection neighbour) {
-        return neighbour.established() && !neighbour.heartbeats().answered();
+        return neighbour.established() && !runsFastdp(neighbour);
+    }
+
+    private static boolean runsFastdp(NeighbourConnection neighbour) {
+        return neighbour.runsFastdp() || neighbour.heartbeats().answered();
     }
 
     /** Whether a peer that is silent on fastdp's gossip channels runs fastdp, as its connection shows. */
     static boolean runsFastdp(ForwardingState state, PeerName peer) {
-        return state.links().to(peer).filter(n -> n.heartbeats().answered()).isPresent();
+        return state.links().to(peer).filter(PodMtu::runsFastdp).isPresent();
     }
 }

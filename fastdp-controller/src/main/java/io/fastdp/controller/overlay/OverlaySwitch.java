@@ -183,6 +183,9 @@ public final class OverlaySwitch implements Overlay {
             boolean withSleeve) {
         NeighbourConnection neighbour = NeighbourConnection.prepared(
                 handle, setup.connectionUid(), setup.remote(), setup.remoteShortId(), link);
+        if (MeshConfig.comparesStates(setup.remoteFeatures())) {
+            neighbour = neighbour.toFastdpPeer();
+        }
         if (keys.isPresent()) {
             neighbour =
                     neighbour.encrypted(ConnectionEncryption.offering(keys.get().generate(random), limits));

@@ -94,6 +94,18 @@ class PodMtuReconcilerTest {
         assertThat(set).containsExactly(1450);
     }
 
+    @Test
+    void busyPeerWhoseHandshakeShowedFastdpIsNeverTakenForWeaveNet() throws IOException {
+        PodMtuReconciler keeper = keeper(1450, false);
+        node.on(new AgentEvent.ConnectionPrepared(node.neighbour(2).toFastdpPeer()));
+        node.on(new AgentEvent.ConnectionConfirmed(2));
+        node.on(new AgentEvent.HeartbeatAcknowledged(2));
+
+        look(keeper, 100);
+
+        assertThat(set).containsExactly(1450);
+    }
+
     /** With --no-fastdp its containers have 65535, and sleeve cuts what is too large. */
     @Test
     void originalThatOffersNoFastdpDoesNotBoundTheMtu() {

@@ -35,6 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class OverlaySwitchTest {
     private static final PeerId REMOTE = new PeerId(PeerName.of(2), "node2");
@@ -81,6 +83,15 @@ class OverlaySwitchTest {
             assertThatThrownBy(() -> secondary.prepare(setup(primary)))
                     .hasMessageContaining("this node belongs to a secondary");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ComparesStates, 1, true", "ComparesStates, 0, false", "Other, 1, false"})
+    void handshakeShowsWhetherThePeerRunsFastdp(String feature, String value, boolean runsFastdp)
+            throws OverlayRefusedException {
+        overlay.prepare(setup(Map.of("Overlays", "fastdp sleeve", feature, value)));
+
+        assertThat(prepared().runsFastdp()).isEqualTo(runsFastdp);
     }
 
     @Test

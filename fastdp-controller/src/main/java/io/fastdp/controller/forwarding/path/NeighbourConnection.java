@@ -19,6 +19,7 @@ import java.util.Optional;
  * @param connection the number that identifies the connection within this agent
  * @param connectionUid identifies the connection in heartbeats, the same at both ends
  * @param peer the other end
+ * @param runsFastdp whether its handshake showed that it runs fastdp; releases before 88542840 do not show it
  * @param shortId the peer's 12-bit id for VXLAN tunnel ids, if it sent one in the handshake
  * @param link the VXLAN path: its underlay addresses and UDP port
  * @param home the peer's underlay address when the connection began; the path may have moved since
@@ -33,6 +34,7 @@ public record NeighbourConnection(
         long connection,
         long connectionUid,
         PeerId peer,
+        boolean runsFastdp,
         Optional<ShortId> shortId,
         VxlanPath link,
         InetAddress home,
@@ -71,6 +73,7 @@ public record NeighbourConnection(
                 connection,
                 connectionUid,
                 peer,
+                false,
                 shortId,
                 link,
                 link.remote(),
@@ -80,6 +83,24 @@ public record NeighbourConnection(
                 Optional.empty(),
                 SleeveState.ABSENT,
                 false);
+    }
+
+    /** Records that the peer's handshake has a feature that Weave Net lacks. */
+    public NeighbourConnection toFastdpPeer() {
+        return new NeighbourConnection(
+                connection,
+                connectionUid,
+                peer,
+                true,
+                shortId,
+                link,
+                home,
+                heartbeats,
+                size,
+                encryption,
+                excluded,
+                sleeve,
+                idle);
     }
 
     /** Adds encryption of frames on the fast datapath. */
@@ -94,7 +115,19 @@ public record NeighbourConnection(
 
     private NeighbourConnection with(Optional<ConnectionEncryption> by, Optional<FallbackReason> reason) {
         return new NeighbourConnection(
-                connection, connectionUid, peer, shortId, link, home, heartbeats, size, by, reason, sleeve, idle);
+                connection,
+                connectionUid,
+                peer,
+                runsFastdp,
+                shortId,
+                link,
+                home,
+                heartbeats,
+                size,
+                by,
+                reason,
+                sleeve,
+                idle);
     }
 
     /** Replaces the state of sleeve. */
@@ -103,6 +136,7 @@ public record NeighbourConnection(
                 connection,
                 connectionUid,
                 peer,
+                runsFastdp,
                 shortId,
                 link,
                 home,
@@ -116,7 +150,19 @@ public record NeighbourConnection(
 
     private NeighbourConnection with(HeartbeatState next) {
         return new NeighbourConnection(
-                connection, connectionUid, peer, shortId, link, home, next, size, encryption, excluded, sleeve, idle);
+                connection,
+                connectionUid,
+                peer,
+                runsFastdp,
+                shortId,
+                link,
+                home,
+                next,
+                size,
+                encryption,
+                excluded,
+                sleeve,
+                idle);
     }
 
     private NeighbourConnection with(PathMtuDiscovery next) {
@@ -124,6 +170,7 @@ public record NeighbourConnection(
                 connection,
                 connectionUid,
                 peer,
+                runsFastdp,
                 shortId,
                 link,
                 home,
@@ -140,6 +187,7 @@ public record NeighbourConnection(
                 connection,
                 connectionUid,
                 peer,
+                runsFastdp,
                 shortId,
                 link,
                 home,
@@ -270,6 +318,7 @@ public record NeighbourConnection(
                 connection,
                 connectionUid,
                 peer,
+                runsFastdp,
                 shortId,
                 to,
                 home,
