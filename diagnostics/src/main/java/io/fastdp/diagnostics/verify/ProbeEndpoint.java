@@ -18,6 +18,7 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class ProbeEndpoint implements Closeable {
     /** Short, because the kernel also removes the interface with the namespace. */
     private static final int REMOVAL_TIMEOUT_SECONDS = 3;
 
+    private static final LinkIndex LOOPBACK = new LinkIndex(1);
     private static final int MAX_TTL = 255;
     private static final int AWAIT_MILLIS = 500;
     private static final Logger LOG = LoggerFactory.getLogger(ProbeEndpoint.class);
@@ -105,6 +107,7 @@ final class ProbeEndpoint implements Closeable {
             await(network.attach(new AttachRequest(
                             IDENTIFIER, given, false, link(namespace, address, gateway, network.ipv6()), false))
                     .result());
+            enableLoopback(namespace);
             EchoSocket echo = namespace.call(() -> EchoSocket.open(run));
             opened.add(0, echo);
             ThroughputSocket throughput = ThroughputSocket.open(namespace, run);
@@ -117,6 +120,13 @@ final class ProbeEndpoint implements Closeable {
             if (!done) {
                 closeAll(opened);
             }
+        }
+    }
+
+    /** The endpoint is among its own targets, and would otherwise wait for that reply until the timeout. */
+    private static void enableLoopback(NetworkNamespace namespace) throws IOException {
+        try (RouteNetlink route = RouteNetlink.open(namespace.kernel())) {
+            route.links().setUp(LOOPBACK);
         }
     }
 
