@@ -12,6 +12,7 @@ import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.multicast.group.HopFilter;
 import io.fastdp.multicast.group.LocalMembers;
 import io.fastdp.multicast.group.Subscription;
+import io.fastdp.multicast.plan.AbsentAgents;
 import io.fastdp.multicast.plan.FilterPlanner;
 import io.fastdp.multicast.snoop.Snooper;
 import io.fastdp.netlink.NetlinkKernel;
@@ -95,7 +96,7 @@ public final class MulticastSnooping implements Closeable {
                 changes.drainPermits();
                 MeshView view = mesh.view();
                 ForwardingState state = forwarding.get();
-                ImmutableMap<PeerName, Subscription> peers = gossip.subscriptions(view);
+                ImmutableMap<PeerName, Subscription> peers = AbsentAgents.mark(gossip.subscriptions(view), state);
                 HopFilter filter = planner.plan(view, state, peers, now());
                 filters.apply(filter, state, now());
                 status = new MulticastStatus(local, peers, filter, filters.kernelError(), filters.copies());

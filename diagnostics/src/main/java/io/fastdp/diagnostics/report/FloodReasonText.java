@@ -16,7 +16,7 @@ public final class FloodReasonText {
     public static String of(FloodReason reason) {
         return switch (reason) {
             case NOT_ANNOUNCED -> "the agent runs without --multicast-snooping, or is Weave Net";
-            case AGENT_AWAY -> "the agent is not connected";
+            case AGENT_AWAY -> "the agent is not connected or does not respond";
             case OUT_OF_SYNC -> "the announced groups have not all arrived yet";
             case LEARNING -> "the agent is still learning the containers' groups";
             case QUERIER -> "a container sends IGMP or MLD queries";
@@ -37,7 +37,7 @@ public final class FloodReasonText {
     public static String toDo(FloodReason reason) {
         return switch (reason) {
             case NOT_ANNOUNCED -> "start the agent there with --multicast-snooping (MULTICAST_SNOOPING=1)";
-            case AGENT_AWAY -> "start the agent there";
+            case AGENT_AWAY -> "start or restart the agent there";
             case OUT_OF_SYNC, LEARNING -> "wait a minute; if this lasts, read the agent's log on that node";
             case QUERIER, ROUTER ->
                 "nothing if that container must see all groups; otherwise stop its multicast routing or its querier";

@@ -6,7 +6,7 @@ import java.util.Locale;
 public enum FloodReason {
     /** Its running agent has announced nothing: it lacks the flag, is of an earlier release, or is Weave Net's. */
     NOT_ANNOUNCED,
-    /** Its agent is not connected to the mesh. */
+    /** Its agent is not connected to the mesh, or does not respond. */
     AGENT_AWAY,
     /** A part of its announcement has not arrived here. */
     OUT_OF_SYNC,

@@ -62,6 +62,9 @@ public record HeartbeatState(
     /** The number of consecutive reports of received heartbeats that make it healthy again. */
     private static final int HEALTHY_AFTER = 2;
 
+    /** The number of consecutive heartbeats without a report, about 5 s, after which the other agent counts as hung. */
+    private static final int UNRESPONSIVE_AFTER = 8;
+
     static final HeartbeatState NONE =
             new HeartbeatState(false, Optional.empty(), false, Duration.ZERO, Duration.ZERO, true, Answers.NONE, 0);
 
@@ -72,9 +75,10 @@ public record HeartbeatState(
      * @param streak reports in a row: positive with received heartbeats, negative without
      * @param noneFrom when the next report without received heartbeats counts
      * @param starting until when the other agent may still be starting: such reports then count as one
+     * @param pending the heartbeats sent since the last report
      */
-    public record Answers(boolean any, int streak, Duration noneFrom, Duration starting) {
-        static final Answers NONE = new Answers(false, 0, Duration.ZERO, Duration.ZERO);
+    public record Answers(boolean any, int streak, Duration noneFrom, Duration starting, int pending) {
+        static final Answers NONE = new Answers(false, 0, Duration.ZERO, Duration.ZERO, 0);
 
         /**
          * Counts a report. Reports of no heartbeats that arrive together count once: a busy agent may handle our
@@ -82,23 +86,32 @@ public record HeartbeatState(
          */
         Answers next(boolean some, Duration now) {
             if (!some && now.compareTo(noneFrom) < 0) {
-                return new Answers(true, streak, noneFrom, starting);
+                return new Answers(true, streak, noneFrom, starting, 0);
             }
             int run = some ? Math.max(streak, 0) + 1 : Math.min(streak, 0) - 1;
             int least = now.compareTo(starting) < 0 ? -1 : -UNHEALTHY_AFTER;
             Duration from = some ? now : now.plus(ANSWERED.dividedBy(2));
-            return new Answers(true, Math.max(least, Math.min(run, HEALTHY_AFTER)), from, starting);
+            return new Answers(true, Math.max(least, Math.min(run, HEALTHY_AFTER)), from, starting, 0);
         }
 
         /** Restarts the streak; reports of none before {@code from} are ignored. */
         Answers restarted(Duration from) {
-            return new Answers(any, 0, from, starting);
+            return new Answers(any, 0, from, starting, pending);
+        }
+
+        Answers requested() {
+            return new Answers(any, streak, noneFrom, starting, Math.min(pending + 1, UNRESPONSIVE_AFTER));
         }
     }
 
     /** Whether the other end reports received heartbeats, and so runs fastdp. */
     public boolean answered() {
         return answers.any();
+    }
+
+    /** Whether the other agent has stopped sending reports although its connection is open. Its kernel may still forward. */
+    public boolean isUnresponsive() {
+        return answered() && answers.pending() == UNRESPONSIVE_AFTER;
     }
 
     boolean heard() {
@@ -116,12 +129,20 @@ public record HeartbeatState(
     }
 
     HeartbeatState confirm(Duration now) {
-        Answers later = new Answers(answers.any(), 0, now.plus(START), now.plus(START));
+        Answers later = new Answers(answers.any(), 0, now.plus(START), now.plus(START), 0);
         return new HeartbeatState(true, heardAt, established, now, now.plus(TIMEOUT), true, later, unanswered);
     }
 
     HeartbeatState sent(Duration now) {
-        return due(now.plus(interval()));
+        return new HeartbeatState(
+                confirmed,
+                heardAt,
+                established,
+                now.plus(interval()),
+                deadline,
+                healthy,
+                answers.requested(),
+                unanswered);
     }
 
     private Duration interval() {

@@ -1,5 +1,7 @@
 package io.fastdp.tests.e2e.multicast;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
@@ -149,20 +151,15 @@ class SnoopingContinuityIT {
     }
 
     @Test
-    void containerJoinsAfterItsHungAgentHasTimedOut() {
+    void containerJoinsWhileItsAgentHangs() {
         suspendAgent(2);
-        Await.until(
-                "the timeout of the connection to node 2",
-                Lab.COMMAND_LIMIT.multipliedBy(2),
-                cluster::logs,
-                () -> cluster.agent(1)
-                                .connections()
-                                .lines()
-                                .filter(line -> line.contains("established"))
-                                .count()
-                        == 1);
 
         assertThatAJoinTakesEffect();
+        assertThat(cluster.agent(1).connections().lines().filter(line -> line.contains("established")))
+                .as("the connections, which have not timed out yet")
+                .hasSize(2);
+        assertThat(cluster.node(1).fastdp("status", "multicast").output())
+                .contains("node02: the agent is not connected or does not respond");
     }
 
     private void suspendAgent(int number) {
