@@ -8,6 +8,7 @@ import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.multicast.NodeMembers.Member;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.multicast.snoop.ProcNet;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;

@@ -199,7 +199,8 @@ public final class Snooper implements Closeable {
                     table.onUnsent(query);
                 }
             } else if (hostVersions.add(query.ipv4())) {
-                Message answer = Message.Report.ofCurrent(KernelMemberships.read(bridge.index(), query.ipv4()));
+                // A query on the bridge would reach all nodes, and the host's firewall might drop it.
+                Message answer = Message.Report.ofCurrent(ProcNet.CURRENT.groups(bridge.index(), query.ipv4()));
                 table.onLocal(MembershipTable.HOST, bridge.mac(), answer, now);
             }
         }

@@ -1,9 +1,10 @@
-package io.fastdp.diagnostics.multicast;
+package io.fastdp.multicast.snoop;
 
 import static com.google.common.net.InetAddresses.forString;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,8 @@ class ProcNetTest {
         assertThat(tables.joinedOn(forString("239.1.2.3"))).containsExactly("a-long-device");
         assertThat(tables.joinedOn(forString("224.0.0.1"))).containsExactly("lo", "a-long-device");
         assertThat(tables.joinedOn(forString("239.3.2.1"))).isEmpty();
+        assertThat(tables.groups(new LinkIndex(7), true))
+                .containsExactly(forString("239.1.2.3"), forString("224.0.0.1"));
     }
 
     @Test
