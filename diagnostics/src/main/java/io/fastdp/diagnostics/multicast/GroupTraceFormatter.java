@@ -125,17 +125,19 @@ public final class GroupTraceFormatter {
 
     /** Points out containers that receive the probe but discard it, since the user probably means one of them. */
     private String ignoring() {
+        if (trace.outcome() == GroupTrace.Outcome.LOST) {
+            return "";
+        }
         long elsewhere = trace.joined().stream()
                 .filter(each -> !each.member().isSubscriber())
                 .count();
+        if (elsewhere > 0) {
+            return "; " + count(elsewhere, "container") + (elsewhere == 1 ? " has" : " have")
+                    + " joined on another interface";
+        }
         boolean isPortClosed = trace.joined().stream()
                 .anyMatch(each -> each.member().isSubscriber() && !each.member().listens());
-        return trace.outcome() == GroupTrace.Outcome.LOST
-                ? ""
-                : elsewhere > 0
-                        ? "; " + count(elsewhere, "container") + (elsewhere == 1 ? " has" : " have")
-                                + " joined on another interface"
-                        : isPortClosed ? "; not every subscriber listens at that port" : "";
+        return isPortClosed ? "; not every subscriber listens at that port" : "";
     }
 
     private Optional<Row> firstFault() {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class EventQueueTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FOREVER = Duration.ofDays(1);
     private static final AgentEvent HEARTBEAT = new AgentEvent.HeartbeatArrived(Octets.EMPTY);
     private static final AgentEvent REQUEST = new AgentEvent.HeartbeatCountRequested(1);
@@ -43,7 +43,7 @@ class EventQueueTest {
         queue.post(new AgentEvent.Tick());
         queue.post(miss(2));
 
-        assertThat(queue.take(PATIENCE, Duration.ZERO))
+        assertThat(queue.take(TIMEOUT, Duration.ZERO))
                 .containsExactly(local(1), new AgentEvent.Tick(), view, claims(1), miss(1), miss(2));
         assertThat(queue.take(Duration.ZERO, Duration.ZERO)).isEmpty();
     }
@@ -56,7 +56,7 @@ class EventQueueTest {
             queue.post(relayed);
         }
 
-        assertThat(queue.take(PATIENCE, Duration.ZERO).size() + queue.droppedFrames())
+        assertThat(queue.take(TIMEOUT, Duration.ZERO).size() + queue.droppedFrames())
                 .isEqualTo(3000);
         assertThat(queue.droppedFrames()).isPositive();
     }
@@ -68,7 +68,7 @@ class EventQueueTest {
         queue.post(new AgentEvent.Tick());
         queue.post(local(3));
 
-        assertThat(queue.take(PATIENCE, Duration.ZERO)).hasSize(3).last().isEqualTo(local(3));
+        assertThat(queue.take(TIMEOUT, Duration.ZERO)).hasSize(3).last().isEqualTo(local(3));
     }
 
     @Test
@@ -80,7 +80,7 @@ class EventQueueTest {
         queue.post(claims(3));
         queue.post(claims(2));
 
-        assertThat(queue.take(PATIENCE, Duration.ZERO))
+        assertThat(queue.take(TIMEOUT, Duration.ZERO))
                 .hasSize(2)
                 .contains(claims(3))
                 .anySatisfy(event -> assertThat(event)
@@ -94,7 +94,7 @@ class EventQueueTest {
     void viewsOlderThanTheOneTakenAreIgnored() throws InterruptedException {
         queue.post(mesh(3));
         queue.post(claims(3));
-        queue.take(PATIENCE, Duration.ZERO);
+        queue.take(TIMEOUT, Duration.ZERO);
 
         queue.post(mesh(2));
         queue.post(claims(2));
@@ -109,10 +109,10 @@ class EventQueueTest {
             queue.post(new AgentEvent.Tick());
         }
 
-        assertThat(queue.take(PATIENCE, Duration.ZERO)).hasSize(5000 + 2048);
+        assertThat(queue.take(TIMEOUT, Duration.ZERO)).hasSize(5000 + 2048);
         assertThat(queue.droppedFrames()).isEqualTo(5000 - 2048);
         queue.post(miss(1));
-        assertThat(queue.take(PATIENCE, Duration.ZERO)).containsExactly(miss(1));
+        assertThat(queue.take(TIMEOUT, Duration.ZERO)).containsExactly(miss(1));
     }
 
     @Test
@@ -123,11 +123,11 @@ class EventQueueTest {
         queue.post(new AgentEvent.HeartbeatAcknowledged(2));
         queue.post(new AgentEvent.ConnectionConfirmed(1));
 
-        assertThat(queue.take(PATIENCE, Duration.ZERO))
+        assertThat(queue.take(TIMEOUT, Duration.ZERO))
                 .hasSize(256 + 2)
                 .startsWith(new AgentEvent.HeartbeatAcknowledged(2), new AgentEvent.ConnectionConfirmed(1));
         queue.post(new AgentEvent.HeartbeatCountRequested(1));
-        assertThat(queue.take(PATIENCE, Duration.ZERO)).hasSize(1);
+        assertThat(queue.take(TIMEOUT, Duration.ZERO)).hasSize(1);
     }
 
     @Test
@@ -135,7 +135,7 @@ class EventQueueTest {
         queue.post(REQUEST);
         queue.post(HEARTBEAT);
 
-        assertThat(queue.take(PATIENCE, Duration.ZERO)).containsExactly(HEARTBEAT, REQUEST);
+        assertThat(queue.take(TIMEOUT, Duration.ZERO)).containsExactly(HEARTBEAT, REQUEST);
     }
 
     static Stream<AgentEvent> urgentEvents() {
@@ -152,7 +152,7 @@ class EventQueueTest {
     @MethodSource("urgentEvents")
     void heartbeatsWaitForMoreUntilAnUrgentEventComes(AgentEvent urgent) throws Exception {
         queue.post(local(1));
-        queue.take(PATIENCE, Duration.ZERO);
+        queue.take(TIMEOUT, Duration.ZERO);
         queue.post(HEARTBEAT);
         queue.post(REQUEST);
         queue.post(new AgentEvent.HeartbeatCountReported(1, 1));
@@ -189,7 +189,7 @@ class EventQueueTest {
 
     private int takeSize() {
         try {
-            return queue.take(PATIENCE, Duration.ZERO).size();
+            return queue.take(TIMEOUT, Duration.ZERO).size();
         } catch (InterruptedException e) {
             return -1;
         }
@@ -203,6 +203,6 @@ class EventQueueTest {
         queue.post(local(1));
 
         assertThat(waiting.get(30, TimeUnit.SECONDS)).isEqualTo(-1);
-        assertThatThrownBy(() -> queue.take(PATIENCE, Duration.ZERO)).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> queue.take(TIMEOUT, Duration.ZERO)).isInstanceOf(InterruptedException.class);
     }
 }

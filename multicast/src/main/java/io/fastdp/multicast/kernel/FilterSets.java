@@ -13,7 +13,6 @@ import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftSet;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,9 +31,6 @@ import java.util.function.BiConsumer;
 record FilterSets(Set<NeighbourPath> paths, Map<ShortId, ImmutableSet<MacAddress>> wanted) {
     static final FilterSets EMPTY = new FilterSets(Set.of(), Map.of());
 
-    /** Limits the kernel's memory and the size of a transaction. The neighbours with the most groups are flooded first. */
-    static final int MAX_PAIRS = 65_536;
-
     static FilterSets of(HopFilter filter, ForwardingState state) {
         ActionBuilder forwarding = new ActionBuilder(state);
         Set<NeighbourPath> paths = new HashSet<>();
@@ -52,20 +48,7 @@ record FilterSets(Set<NeighbourPath> paths, Map<ShortId, ImmutableSet<MacAddress
                 }
             });
         }
-        limit(wanted);
         return new FilterSets(paths, wanted);
-    }
-
-    private static void limit(Map<ShortId, ImmutableSet<MacAddress>> wanted) {
-        int pairs = wanted.values().stream().mapToInt(Set::size).sum();
-        while (pairs > MAX_PAIRS) {
-            Map.Entry<ShortId, ImmutableSet<MacAddress>> largest = wanted.entrySet().stream()
-                    .max(Map.Entry.<ShortId, ImmutableSet<MacAddress>>comparingByValue(Comparator.comparing(Set::size))
-                            .thenComparing(Map.Entry.comparingByKey()))
-                    .orElseThrow();
-            pairs -= largest.getValue().size();
-            wanted.remove(largest.getKey());
-        }
     }
 
     /** The changes that turn other elements into these. There are none if both are equal. */

@@ -28,7 +28,7 @@ import java.util.Set;
  * unchanged set of a neighbour, are the same objects as in the previous plan. Pure; not thread-safe.
  */
 public final class FilterPlanner {
-    /** The most pairs of a neighbour and a MAC address in a filter. Beyond that, the largest sets are left out. */
+    /** The most pairs of a neighbour and a MAC address in a filter, which limits the kernel's memory and the size of a transaction. Beyond that, the largest sets are left out. */
     public static final int MAX_ENTRIES = 65_536;
 
     /**

@@ -11,6 +11,7 @@ import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.HopFilter;
+import io.fastdp.multicast.plan.FilterPlanner;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
@@ -138,14 +139,11 @@ class VxlanFilterKernelTest {
     }
 
     @Test
-    void beyondTheLimitTheNeighbourWithTheMostGroupsIsFlooded() throws IOException {
+    void theLargestFilterFitsIntoOneTransaction() throws IOException {
         inside((kernel, filter) -> {
-            filter.apply(filter(groups(FilterSets.MAX_PAIRS - 1), List.of(B)), STATE);
+            filter.apply(filter(groups(FilterPlanner.MAX_ENTRIES - 1), List.of(B)), STATE);
+
             assertThat(sent(FIRST)).isEmpty();
-
-            filter.apply(filter(groups(FilterSets.MAX_PAIRS), List.of(B)), STATE);
-
-            assertThat(sent(FIRST)).containsExactly(A, B);
             assertThat(sent(SECOND)).containsExactly(B);
         });
     }
