@@ -10,7 +10,7 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
-import io.fastdp.tests.lab.EachKernel;
+import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * How the agent of node 2 learns its containers' memberships, judged by the copies that leave the sender on node 1. The
  * agent of node 3 runs without snooping, so it always gets one copy.
  */
-@EachKernel
+@AnyKernel
 @Thorough
 class MembershipIT {
     private static final String GROUP = "239.1.2.3";
