@@ -1,7 +1,10 @@
 package io.fastdp.controller.forwarding;
 
 import io.fastdp.controller.forwarding.routing.RoutingTable;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +15,23 @@ import org.jspecify.annotations.Nullable;
 final class EffectiveRoutes {
     private final RoutingTable live;
     private final HeldPeers held;
+    private final Optional<TopologyChange> change;
+
+    /** The live routes without the broadcast hops that must wait for the end of the change. */
+    private final RoutingTable loopFree;
 
     /** Computed by the first thread that needs it; if two do so at once, their results are equal. */
     private volatile @Nullable RoutingTable combined;
 
     EffectiveRoutes(RoutingTable live, HeldPeers held) {
+        this(live, held, Optional.empty());
+    }
+
+    private EffectiveRoutes(RoutingTable live, HeldPeers held, Optional<TopologyChange> change) {
         this.live = live;
         this.held = held;
+        this.change = change;
+        this.loopFree = change.map(it -> it.withoutReversedHops(live)).orElse(live);
     }
 
     RoutingTable live() {
@@ -33,31 +46,66 @@ final class EffectiveRoutes {
     RoutingTable routingTable() {
         RoutingTable known = combined;
         if (known == null) {
-            known = held.over(live);
+            known = held.over(loopFree);
             combined = known;
         }
         return known;
     }
 
-    /** Replaces the mesh's view. */
-    EffectiveRoutes withLive(RoutingTable next) {
-        return next.equals(live) ? this : new EffectiveRoutes(next, held);
+    /**
+     * The routes whose broadcast trees a held peer keeps. A dead agent's connections leave the topology one by one, and
+     * each node loses the peer at another of these steps. If nodes kept the trees of different steps, broadcasts could
+     * loop between them. So all keep the trees from before the first step, which the dead agent's kernel still uses.
+     */
+    RoutingTable settled(Duration now) {
+        return changeAt(now).map(TopologyChange::before).orElseGet(this::routingTable);
+    }
+
+    private Optional<TopologyChange> changeAt(Duration now) {
+        return change.filter(it -> now.compareTo(it.expiry()) < 0);
+    }
+
+    /**
+     * Replaces the mesh's view.
+     *
+     * @param changing whether the view has a connection that only one end reports
+     */
+    EffectiveRoutes withLive(RoutingTable next, boolean changing, Duration now) {
+        Optional<TopologyChange> current = changing
+                ? changeAt(now)
+                        .or(() -> Optional.of(new TopologyChange(routingTable(), now.plus(TopologyChange.TIMEOUT))))
+                : Optional.empty();
+        return next.equals(live) && current.equals(change) ? this : new EffectiveRoutes(next, held, current);
+    }
+
+    /** Ends a change of the topology that has timed out. */
+    EffectiveRoutes expire(Duration now) {
+        return changeAt(now).equals(change) ? this : new EffectiveRoutes(live, held);
+    }
+
+    /** When the routes may change without another event. */
+    Optional<Duration> nextChange(Duration now) {
+        return Stream.concat(change.map(TopologyChange::expiry).stream(), held.nextChange(now).stream())
+                .min(Duration::compareTo);
     }
 
     /** Replaces the held peers. */
     EffectiveRoutes withHeld(HeldPeers next) {
-        return next.equals(held) ? this : new EffectiveRoutes(live, next);
+        return next.equals(held) ? this : new EffectiveRoutes(live, next, change);
     }
 
     @Override
     public boolean equals(Object other) {
         return this == other
-                || (other instanceof EffectiveRoutes that && live.equals(that.live) && held.equals(that.held));
+                || (other instanceof EffectiveRoutes that
+                        && live.equals(that.live)
+                        && loopFree.equals(that.loopFree)
+                        && held.equals(that.held));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(live, held);
+        return Objects.hash(live, loopFree, held);
     }
 
     @Override

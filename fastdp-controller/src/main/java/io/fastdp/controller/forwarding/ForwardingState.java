@@ -58,7 +58,7 @@ public record ForwardingState(
         for (NeighbourPaths.Kept path : paths) {
             links = links.keeping(path);
         }
-        HeldPeers held = HeldPeers.NONE.hold(routes, routes.peers().values(), Duration.ZERO, HeldPeers.PREFER);
+        HeldPeers held = HeldPeers.NONE.hold(routes, routes, routes.peers().values(), Duration.ZERO, HeldPeers.PREFER);
         return new ForwardingState(
                 self,
                 ports,
@@ -124,8 +124,8 @@ public record ForwardingState(
         return new ForwardingState(self, next, mesh, links, endpoints, learning);
     }
 
-    ForwardingState withLive(RoutingTable next) {
-        return new ForwardingState(self, ports, mesh.withLive(next), links, endpoints, learning);
+    ForwardingState withMesh(EffectiveRoutes next) {
+        return new ForwardingState(self, ports, next, links, endpoints, learning);
     }
 
     ForwardingState withLinks(NeighbourPaths next) {

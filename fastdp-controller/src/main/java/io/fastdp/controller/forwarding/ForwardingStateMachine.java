@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Makes the agent's forwarding decisions. For each event it computes the next {@link ForwardingState} and the actions
@@ -93,10 +94,8 @@ public final class ForwardingStateMachine {
     /** When the next {@link AgentEvent.Tick} is needed if no other event comes first. */
     public static Optional<Duration> nextWake(ForwardingState state, Duration now) {
         Optional<Duration> heartbeat = state.links().nextWake();
-        Optional<Duration> held = state.held().nextChange(now);
-        return heartbeat.isPresent() && held.isPresent()
-                ? Optional.of(heartbeat.get().compareTo(held.get()) < 0 ? heartbeat.get() : held.get())
-                : heartbeat.or(() -> held);
+        return Stream.concat(heartbeat.stream(), state.mesh().nextChange(now).stream())
+                .min(Duration::compareTo);
     }
 
     private static final class Cases implements AgentEvent.Handler<Transition> {
@@ -118,8 +117,9 @@ public final class ForwardingStateMachine {
                     .filter(entry -> !state.held().byName().containsKey(entry.name()))
                     .filter(entry -> !state.endpoints().departed().contains(entry.name()))
                     .toList();
-            ForwardingState next = state.withLive(live)
-                    .withHeld(state.held().hold(effective, lost, now, Duration.ZERO))
+            ForwardingState next = state.withMesh(
+                            state.mesh().withLive(live, event.view().routes().hasOneSidedConnection(), now))
+                    .withHeld(state.held().hold(effective, state.mesh().settled(now), lost, now, Duration.ZERO))
                     .withLearning(state.learning().withoutDetours());
             return Transition.to(settle(next));
         }
@@ -342,7 +342,12 @@ public final class ForwardingStateMachine {
                             neighbour.link(), neighbour.encryption().isPresent())))
                     // The node that timed out may be dead, so any detour is preferred.
                     .withHeld(state.held()
-                            .hold(effective, behind, now, kernelForwards ? HeldPeers.PREFER : Duration.ZERO));
+                            .hold(
+                                    effective,
+                                    state.mesh().settled(now),
+                                    behind,
+                                    now,
+                                    kernelForwards ? HeldPeers.PREFER : Duration.ZERO));
         }
 
         @Override
@@ -462,7 +467,7 @@ public final class ForwardingStateMachine {
 
         @Override
         public Transition onTick(AgentEvent.Tick event) {
-            return HeartbeatMonitor.due(settle(state), now);
+            return HeartbeatMonitor.due(settle(state.withMesh(state.mesh().expire(now))), now);
         }
 
         private Transition onConnection(

@@ -36,31 +36,51 @@ public record HeldPeer(
         return known && preferUntil.compareTo(forgetAt) < 0 ? preferUntil : forgetAt;
     }
 
+    /**
+     * The entry to forward by. Once the mesh has lost this peer's relay and reaches the peer on another path, the other
+     * nodes flood its broadcasts along the new tree. The old tree may point the opposite way, which would make a loop.
+     */
+    PeerEntry entryOver(RoutingTable live) {
+        return live.peer(entry.name())
+                .filter(known -> live.peer(entry.nextHop()).isEmpty())
+                .map(entry::withBroadcastsOf)
+                .orElse(entry);
+    }
+
     static HeldPeer of(Context context, PeerEntry entry, Duration preferUntil, Duration forgetAt) {
         PeerName name = entry.name();
+        Trees trees = context.settled.routes.peers().containsKey(name) ? context.settled : context.current;
         return new HeldPeer(
-                entry,
-                context.routes.ownBroadcastTo().contains(name),
-                ImmutableSet.copyOf(context.broadcastSources.get(name)),
+                trees.routes.peer(name).map(entry::withBroadcastsOf).orElse(entry),
+                entry.isNeighbour() && trees.routes.ownBroadcastTo().contains(name),
+                entry.isNeighbour() ? ImmutableSet.copyOf(trees.sources.get(name)) : ImmutableSet.of(),
                 ImmutableList.copyOf(context.relays.get(name)),
                 preferUntil,
                 forgetAt);
     }
 
-    /**
-     * A routing table's broadcasts and relays, indexed by peer: a relay between a hundred peers has ten thousand pairs.
-     */
-    static final class Context {
+    /** The broadcast trees of a routing table, with the peers whose broadcasts each neighbour gets from this node. */
+    private static final class Trees {
         private final RoutingTable routes;
-        private final ListMultimap<PeerName, PeerName> broadcastSources = ArrayListMultimap.create();
+        private final ListMultimap<PeerName, PeerName> sources = ArrayListMultimap.create();
+
+        Trees(RoutingTable routes) {
+            this.routes = routes;
+            routes.peers().values().forEach(peer -> peer.broadcastTo().forEach(next -> sources.put(next, peer.name())));
+        }
+    }
+
+    /** Broadcasts and relays, indexed by peer: a relay between a hundred peers has ten thousand pairs. */
+    static final class Context {
+        private final Trees current;
+        private final Trees settled;
         private final ListMultimap<PeerName, Relay> relays = ArrayListMultimap.create();
 
-        Context(RoutingTable routes) {
-            this.routes = routes;
-            routes.peers()
-                    .values()
-                    .forEach(peer -> peer.broadcastTo().forEach(next -> broadcastSources.put(next, peer.name())));
-            routes.relays().forEach(relay -> relay.peers().forEach(peer -> relays.put(peer, relay)));
+        /** @param settled gives the broadcast trees for the peers that it has */
+        Context(RoutingTable current, RoutingTable settled) {
+            this.current = new Trees(current);
+            this.settled = new Trees(settled);
+            current.relays().forEach(relay -> relay.peers().forEach(peer -> relays.put(peer, relay)));
         }
     }
 }

@@ -42,12 +42,18 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
     /** No peer is held. */
     static final HeldPeers NONE = new HeldPeers(ImmutableMap.of());
 
-    HeldPeers hold(RoutingTable effective, Collection<PeerEntry> entries, Duration now, Duration prefer) {
+    /** @param settled the routes whose broadcast trees the peers keep; see {@link EffectiveRoutes#settled} */
+    HeldPeers hold(
+            RoutingTable effective,
+            RoutingTable settled,
+            Collection<PeerEntry> entries,
+            Duration now,
+            Duration prefer) {
         if (entries.isEmpty()) {
             return this;
         }
         Map<PeerName, HeldPeer> all = new LinkedHashMap<>(byName);
-        HeldPeer.Context context = new HeldPeer.Context(effective);
+        HeldPeer.Context context = new HeldPeer.Context(effective, settled);
         for (PeerEntry entry : entries) {
             HeldPeer before = all.get(entry.name());
             Duration forgetAt = before == null ? now.plus(LINGER) : before.forgetAt();
@@ -81,7 +87,7 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
             PeerEntry entry = held.entry();
             Optional<PeerEntry> known = live.peer(entry.name());
             boolean samePath = known.isPresent() && known.get().nextHop().equals(entry.nextHop());
-            boolean direct = known.isPresent() && known.get().nextHop().equals(entry.name());
+            boolean direct = known.filter(PeerEntry::isNeighbour).isPresent();
             boolean back = samePath
                     ? links.isTakenOver(entry.nextHop())
                     : (direct && links.isTakenOver(entry.name()))
@@ -122,7 +128,7 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
         }
         Map<PeerName, PeerEntry> peers = new LinkedHashMap<>(live.peers());
         Set<PeerName> own = new LinkedHashSet<>(live.ownBroadcastTo());
-        byName.values().forEach(held -> peers.put(held.entry().name(), held.entry()));
+        byName.values().forEach(held -> peers.put(held.entry().name(), held.entryOver(live)));
         Map<RelayMatch, Relay> relays = new LinkedHashMap<>();
         for (HeldPeer held : byName.values()) {
             PeerName name = held.entry().name();
@@ -177,12 +183,6 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
     private static PeerEntry alsoTo(PeerEntry entry, PeerName next) {
         Set<PeerName> to = new LinkedHashSet<>(entry.broadcastTo());
         to.add(next);
-        return new PeerEntry(
-                entry.name(),
-                entry.shortId(),
-                entry.nextHop(),
-                entry.unicastFrom(),
-                entry.broadcastFrom(),
-                ImmutableSet.copyOf(to));
+        return entry.withBroadcastTo(ImmutableSet.copyOf(to));
     }
 }

@@ -57,6 +57,14 @@ public final class Routes {
         return established.reaches(destination);
     }
 
+    /**
+     * Whether only one end of some connection reports it as established. That is so while a connection starts or ends,
+     * and from the death of a peer's process until the mesh removes that peer.
+     */
+    public boolean hasOneSidedConnection() {
+        return established.hasOneSidedConnection();
+    }
+
     /** The neighbours to which this peer passes a data broadcast that began at {@code source}, ascending. */
     public List<PeerName> broadcast(PeerName source) {
         return established.broadcast(source);

@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class RoutingView {
     private final PeerIndex index;
     private final BitSet[] edges;
+
+    /** Whether a connection is left out because only one end reports it. */
+    private final boolean oneSided;
+
     private final int self;
 
     /** For each peer the neighbour that leads to it, or {@link PeerIndex#ABSENT}; this peer leads to itself. */
@@ -28,16 +32,17 @@ final class RoutingView {
     private final AtomicReferenceArray<@Nullable List<PeerName>> broadcasts;
     private volatile @Nullable NavigableMap<PeerName, PeerName> nextHops;
 
-    private RoutingView(PeerIndex index, BitSet[] edges, int self) {
+    private RoutingView(PeerIndex index, BitSet[] edges, boolean oneSided, int self) {
         this.index = index;
         this.edges = edges;
+        this.oneSided = oneSided;
         this.self = self;
         this.firstHops = searchUnicast();
         this.broadcasts = new AtomicReferenceArray<>(index.size());
     }
 
     static RoutingView all(PeerIndex index, Topology topology) {
-        return new RoutingView(index, edges(index, topology, false), index.self());
+        return new RoutingView(index, edges(index, topology, false), false, index.self());
     }
 
     static RoutingView established(PeerIndex index, Topology topology) {
@@ -49,7 +54,7 @@ final class RoutingView {
                 mutual[from].set(to, described[to].get(from));
             }
         }
-        return new RoutingView(index, mutual, index.self());
+        return new RoutingView(index, mutual, !Arrays.equals(mutual, described), index.self());
     }
 
     private static BitSet[] edges(PeerIndex index, Topology topology, boolean establishedOnly) {
@@ -75,7 +80,7 @@ final class RoutingView {
         if (number == PeerIndex.ABSENT) {
             throw new IllegalArgumentException("no routes of " + peer + ", which is not in the topology");
         }
-        return new RoutingView(index, edges, number);
+        return new RoutingView(index, edges, oneSided, number);
     }
 
     Optional<PeerName> nextHop(PeerName destination) {
@@ -85,6 +90,10 @@ final class RoutingView {
 
     boolean reaches(PeerName destination) {
         return firstHop(destination) != PeerIndex.ABSENT;
+    }
+
+    boolean hasOneSidedConnection() {
+        return oneSided;
     }
 
     private int firstHop(PeerName destination) {

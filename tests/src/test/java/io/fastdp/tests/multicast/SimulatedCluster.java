@@ -24,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Nodes that are numbered from 1, and their connections. Gossip arrives at once wherever the mesh reaches. */
 final class SimulatedCluster {
@@ -40,7 +41,14 @@ final class SimulatedCluster {
 
     final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<Link> links = new ArrayList<>();
+
+    /** The closed connections of dead agents, which their last descriptions still list. */
+    private final List<String> oneSided = new ArrayList<>();
+
     private final Random random;
+
+    /** How many copies have come back to a link that they had taken before. */
+    int loops;
 
     /**
      * @param edges as {@code "1-2 2-3"}
@@ -108,6 +116,7 @@ final class SimulatedCluster {
                 links.stream().filter(link -> link.touches(dead.number)).toList());
         Collections.shuffle(lost, random);
         for (Link link : lost) {
+            oneSided.add(dead.number + ">" + (link.one() + link.other() - dead.number));
             close(link, CloseReason.REMOTE_CLOSED);
             afterEachStep.run();
         }
@@ -165,8 +174,12 @@ final class SimulatedCluster {
                 if (!filtered || at.filter.sends(name(next), frame.group())) {
                     Outcome there = node(next).handle(frame, at.number, sleeve);
                     received.add(next, there.deliveries);
-                    if (taken.add(new Link(at.number, next))) {
+                    Link link = new Link(at.number, next);
+                    if (taken.add(link)) {
                         follow(frame, node(next), there, filtered, received, taken);
+                        taken.remove(link);
+                    } else {
+                        loops++;
                     }
                 }
             }
@@ -174,7 +187,8 @@ final class SimulatedCluster {
     }
 
     private String edges() {
-        return links.stream().map(Link::toString).collect(Collectors.joining(" "));
+        return Stream.concat(links.stream().map(Link::toString), oneSided.stream())
+                .collect(Collectors.joining(" "));
     }
 
     @Override

@@ -127,6 +127,26 @@ class SnoopingSimulationTest {
                 .isGreaterThan(SEEDS);
     }
 
+    /** Each node loses the dead agent at another step, and that agent's kernel keeps relaying by the old trees. */
+    @Test
+    void noBroadcastLoopsWhileAnAgentIsAway() {
+        for (seed = 0; seed < 3 * SEEDS; seed++) {
+            random = new Random(seed);
+            int size = 4 + random.nextInt(7);
+            start(size, RandomTopologies.connected(size, random), () -> Kind.FLOODING);
+
+            cluster.kill(cluster.node(1 + random.nextInt(size)), this::assertNoLoop);
+            cluster.pass(Duration.ofSeconds(11));
+
+            assertNoLoop();
+        }
+    }
+
+    private void assertNoLoop() {
+        cluster.nodes.forEach(source -> cluster.send(new Frame(source.number, MDNS), false));
+        assertThat(cluster.loops).as("seed %d: %s", seed, cluster).isZero();
+    }
+
     private void startMixedCluster() {
         random = new Random(seed);
         int size = 3 + random.nextInt(8);

@@ -58,8 +58,19 @@ public record RoutingTable(
             Optional<PeerName> broadcastFrom,
             ImmutableSet<PeerName> broadcastTo) {
 
-        boolean isNeighbour() {
+        /** Whether frames go to it without a relay. */
+        public boolean isNeighbour() {
             return nextHop.equals(name);
+        }
+
+        /** The same entry with other next hops for the peer's broadcasts. */
+        public PeerEntry withBroadcastTo(ImmutableSet<PeerName> next) {
+            return new PeerEntry(name, shortId, nextHop, unicastFrom, broadcastFrom, next);
+        }
+
+        /** The same unicast route with the broadcast tree of another entry. */
+        public PeerEntry withBroadcastsOf(PeerEntry other) {
+            return new PeerEntry(name, shortId, nextHop, unicastFrom, other.broadcastFrom, other.broadcastTo);
         }
     }
 

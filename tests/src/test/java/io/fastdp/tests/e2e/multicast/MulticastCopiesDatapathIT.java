@@ -2,14 +2,14 @@ package io.fastdp.tests.e2e.multicast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.multicast.GroupSender;
-import io.fastdp.tests.lab.multicast.GroupMember;
-import io.fastdp.tests.lab.TestPod;
-import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.FullKernel;
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.CopyScenarios;
+import io.fastdp.tests.lab.multicast.GroupMember;
+import io.fastdp.tests.lab.multicast.GroupSender;
 import org.junit.jupiter.api.Test;
 
 /** Counts the copies of a group's datagrams with openvswitch. The emulated CPU is too slow for more than three nodes. */

@@ -26,8 +26,10 @@ class SecondaryBesideWeaveIT {
             router.awaitReady();
             List<String> links = node.links();
 
-            CommandResult refused =
-                    node.program("launch", "--secondary", "--db-prefix=" + lab.directory("secondary").resolve("state"));
+            CommandResult refused = node.program(
+                    "launch",
+                    "--secondary",
+                    "--db-prefix=" + lab.directory("secondary").resolve("state"));
 
             assertThat(refused.status()).as(refused::toString).isOne();
             assertThat(refused.errors()).contains("is the primary network of this node");
