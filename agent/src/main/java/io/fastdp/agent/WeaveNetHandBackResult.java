@@ -36,21 +36,31 @@ public record WeaveNetHandBackResult(List<String> done, List<String> warnings) {
      * @throws IOException with a message for the operator; a retry completes the remaining steps
      */
     public static WeaveNetHandBackResult of(HostResourceNames parts, PeerName self, Host host) throws IOException {
-        WeaveNetExport written = WeaveNetExport.write(parts.dbPrefix(), self);
+        WeaveNetHandBackResult exported = exportAddresses(parts.dbPrefix(), self);
         List<String> removed = host.release(parts.bridge(), parts.datapath());
-        List<String> done = new ArrayList<>();
-        done.add("wrote " + written.file() + ": addresses in use " + written.inUse() + ", owned " + written.owned());
+        List<String> done = new ArrayList<>(exported.done());
         if (!removed.isEmpty()) {
             done.add("removed " + String.join(", ", removed));
         }
         done.add("Weave Net's router can start here");
+        return new WeaveNetHandBackResult(done, exported.warnings());
+    }
+
+    private static WeaveNetHandBackResult exportAddresses(String dbPrefix, PeerName self) throws IOException {
+        if (WeaveNetExport.isUnnecessary(dbPrefix)) {
+            return new WeaveNetHandBackResult(
+                    List.of("no addresses to hand back: the agent has saved none"), List.of());
+        }
+        WeaveNetExport written = WeaveNetExport.write(dbPrefix, self);
         List<String> warnings = new ArrayList<>();
         written.leftOut().forEach(address -> warnings.add("another node owns " + address + ": it is not in the file"));
         if (written.outdated()) {
             warnings.add("the agent had not heard from all other nodes: start Weave Net here only once they are"
                     + " reachable, or two pods may get one address");
         }
-        return new WeaveNetHandBackResult(done, warnings);
+        String done =
+                "wrote " + written.file() + ": addresses in use " + written.inUse() + ", owned " + written.owned();
+        return new WeaveNetHandBackResult(List.of(done), warnings);
     }
 
     /** Serializes the result for {@link #parse}. */

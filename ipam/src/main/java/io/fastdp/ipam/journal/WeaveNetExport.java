@@ -26,6 +26,9 @@ import java.util.Optional;
  *     not yet heard from all of them. Weave Net allocates addresses without waiting for such a confirmation
  */
 public record WeaveNetExport(Path file, long owned, int inUse, List<String> leftOut, boolean outdated) {
+    private static final String FETCH_RING =
+            "start the agent so that it fetches the ring from the other nodes, stop it, and try again";
+
     /** Copies the list. */
     public WeaveNetExport {
         leftOut = List.copyOf(leftOut);
@@ -44,6 +47,18 @@ public record WeaveNetExport(Path file, long owned, int inUse, List<String> left
     }
 
     /**
+     * Whether there is nothing to export, because an agent ran with this prefix and stopped before its first save, and
+     * Weave Net never ran here. The journal's lock file tells such a prefix from a mistyped one.
+     */
+    public static boolean isUnnecessary(String dbPrefix) {
+        JournalFiles journal = new JournalFiles(Path.of(dbPrefix + "ipam.journal"));
+        return Files.exists(journal.lock())
+                && Files.notExists(journal.path())
+                && Files.notExists(Path.of(dbPrefix + "data.db"))
+                && !AllocationStore.isInUse(dbPrefix);
+    }
+
+    /**
      * Like {@link #write}, for an agent that stops on a node where Weave Net has run and may start next.
      *
      * @return empty if Weave Net never ran here
@@ -58,8 +73,10 @@ public record WeaveNetExport(Path file, long owned, int inUse, List<String> left
         JournalFiles data = new JournalFiles(Path.of(dbPrefix + "data.db"));
         Path journal = Path.of(dbPrefix + "ipam.journal");
         if (!Files.exists(journal)) {
-            throw new IOException("cannot write " + data.path() + ": there is no " + journal
-                    + "; give the --db-prefix that the agent was started with");
+            String remedy = Files.exists(new JournalFiles(journal).lock())
+                    ? FETCH_RING
+                    : "give the --db-prefix that the agent was started with";
+            throw new IOException("cannot write " + data.path() + ": there is no " + journal + "; " + remedy);
         }
         try (AllocationStore store = AllocationStore.open(dbPrefix)) {
             AllocationStore.Loaded loaded = store.loaded();
@@ -89,9 +106,7 @@ public record WeaveNetExport(Path file, long owned, int inUse, List<String> left
     private static AllocatorSnapshot requireOf(Optional<PeerName> expected, SavedAllocations content, Path journal)
             throws IOException {
         AllocatorSnapshot snapshot = content.snapshot()
-                .orElseThrow(() -> new IOException("cannot read the address ring in " + journal
-                        + "; start the agent so that it fetches the ring from the other nodes,"
-                        + " stop it, and try again"));
+                .orElseThrow(() -> new IOException("cannot read the address ring in " + journal + "; " + FETCH_RING));
         PeerName self = snapshot.ring().self();
         if (!self.equals(expected.orElse(self))) {
             throw new IOException(journal + " belongs to peer " + self + ", not to " + expected.get()

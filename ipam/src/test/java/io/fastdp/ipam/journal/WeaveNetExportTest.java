@@ -133,6 +133,31 @@ class WeaveNetExportTest {
     }
 
     @Test
+    void exportIsUnnecessaryOnlyAfterAnAgentStoppedBeforeItsFirstSave() throws IOException {
+        assertThat(WeaveNetExport.isUnnecessary(prefix)).as("no agent ran").isFalse();
+
+        AllocationStore running = AllocationStore.open(prefix);
+        assertThat(WeaveNetExport.isUnnecessary(prefix)).as("the agent runs").isFalse();
+        running.close();
+        assertThat(WeaveNetExport.isUnnecessary(prefix)).isTrue();
+
+        allocate(RING, "a", "10.40.0.1/12");
+        assertThat(WeaveNetExport.isUnnecessary(prefix)).as("the agent saved").isFalse();
+    }
+
+    @Test
+    void aLostJournalIsRefusedBecauseWeaveNetsFileMayBeStale() throws IOException {
+        putWeaveNetData();
+        allocate(RING, "a", "10.40.0.1/12");
+        Files.delete(file("ipam.journal"));
+
+        assertThat(WeaveNetExport.isUnnecessary(prefix)).isFalse();
+        assertThatThrownBy(() -> WeaveNetExport.write(prefix, SELF))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("there is no " + file("ipam.journal") + "; start the agent so that it fetches");
+    }
+
+    @Test
     void theJournalOfAnotherPeerIsRefused() throws IOException {
         allocate(RING, "a", "10.40.0.1/12");
 

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node rolls back to Weave Net: the router gets its addresses back, and pod traffic continues. */
 @AnyKernel
@@ -55,6 +57,29 @@ class WeaveRollbackIT {
             String prefix = "--db-prefix=" + lab.directory(node.name()).resolve("weave");
             assertThat(node.program("hand-back", prefix).orFail().output())
                     .contains("wrote " + data + ": addresses in use 3, owned ");
+        }
+    }
+
+    /** An agent without peers or containers has no ring yet, and therefore no journal. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void agentThatHasSavedNothingIsHandedBack(boolean killed) {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Agent agent = node.launch(List.of(), "--no-fastdp", "--host-rules=auto");
+            agent.awaitReady();
+            Path state = lab.directory(node.name());
+            if (killed) {
+                agent.kill();
+            }
+            assertThat(state.resolve("weaveipam.journal")).doesNotExist();
+
+            String done = node.program("hand-back", "--db-prefix=" + state.resolve("weave"))
+                    .orFail()
+                    .output();
+
+            assertThat(done).contains("no addresses to hand back", "Weave Net's router can start here");
+            assertThat(state.resolve("weavedata.db")).doesNotExist();
         }
     }
 }
