@@ -42,6 +42,7 @@ import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.LocalEndpointWatch;
 import io.fastdp.controller.neighbour.PeerPorts;
+import io.fastdp.controller.neighbour.ProbeReplyFilter;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.secondary.HostIsolation;
@@ -66,6 +67,7 @@ import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -312,6 +314,9 @@ final class AgentAssembly {
     private AttachedContainers attached(DataPath dataPath) throws NetlinkException {
         AttachedContainers attached = new AttachedContainers(queue);
         attached.follow(parts.add(HairpinBroadcastFilter.open(kernel))::update);
+        if (dataPath.devices().routerPort().isPresent()) {
+            attached.follow(parts.add(ProbeReplyFilter.open(kernel, MacAddress.of(self.value())))::update);
+        }
         dataPath.follow(attached);
         return attached;
     }

@@ -17,6 +17,7 @@ import io.fastdp.controller.device.VethPair;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.kernel.SenderFilter;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
+import io.fastdp.controller.neighbour.ProbeReplyFilter;
 import io.fastdp.controller.secondary.IsolationTables;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
@@ -75,6 +76,7 @@ public final class NetworkTeardown {
             removeEncryption(kernel, removed);
             removed.addAll(SenderFilter.remove(kernel));
             removed.addAll(HairpinBroadcastFilter.remove(kernel));
+            removed.addAll(ProbeReplyFilter.remove(kernel));
             removed.addAll(IsolationTables.remove(kernel));
             return removed;
         } catch (IOException e) {
@@ -133,6 +135,7 @@ public final class NetworkTeardown {
             removeEncryption(kernel, encryption);
             removed.addAll(SenderFilter.remove(kernel));
             removed.addAll(HairpinBroadcastFilter.remove(kernel));
+            removed.addAll(ProbeReplyFilter.remove(kernel));
         } catch (IOException e) {
             throw new BridgeException("unable to hand the devices back: " + e.getMessage(), e);
         }

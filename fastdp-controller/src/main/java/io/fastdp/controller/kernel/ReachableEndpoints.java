@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * @param tunnels the VXLAN device of each peer that has one; all other peers are behind the bridge's port
  *     {@code vethwe-bridge}
  * @param bridge the MAC address of this node's bridge
- * @param withLocal whether the containers on this node get neighbour entries too
+ * @param withLocal whether all addresses of the containers on this node get neighbour entries. Their floating
+ *     addresses always count, because another node may still claim those after a failover
  */
 public record ReachableEndpoints(
         EndpointTable table,
@@ -65,7 +66,9 @@ public record ReachableEndpoints(
     }
 
     List<BridgeEndpoint> all() {
-        return among(Sets.union(Sets.union(table.remote().keySet(), learned.keySet()), local().keySet()));
+        return among(Sets.union(
+                Sets.union(table.remote().keySet(), learned.keySet()),
+                table.local().keySet()));
     }
 
     /** The addresses whose endpoint may have come, changed or gone. */
@@ -76,23 +79,23 @@ public record ReachableEndpoints(
         Set<MacAddress> changed = table.changedSince(before.table, otherwise);
         changed.addAll(learned.keySet());
         changed.addAll(before.learned.keySet());
-        Sets.symmetricDifference(local().entrySet(), before.local().entrySet())
+        Sets.symmetricDifference(table.local().entrySet(), before.table.local().entrySet())
                 .forEach(entry -> changed.add(entry.getKey()));
+        if (withLocal != before.withLocal) {
+            changed.addAll(table.local().keySet());
+        }
         return changed;
     }
 
     List<BridgeEndpoint> among(Set<MacAddress> macs) {
-        Stream<BridgeEndpoint> here = local().entrySet().stream()
+        Stream<BridgeEndpoint> here = table.local().entrySet().stream()
                 .filter(entry ->
                         macs.contains(entry.getKey()) && !entry.getKey().equals(bridge))
                 .filter(entry -> entry.getValue().origin() != LocalEndpoint.Origin.BRIDGE)
                 .map(entry ->
-                        BridgeEndpoint.ofLocal(entry.getKey(), entry.getValue().addresses()));
+                        BridgeEndpoint.ofLocal(entry.getKey(), entry.getValue().addresses()))
+                .map(endpoint -> withLocal ? endpoint : endpoint.floating());
         return Stream.concat(remoteAmong(macs), here).toList();
-    }
-
-    private Map<MacAddress, LocalEndpoint> local() {
-        return withLocal ? table.local() : Map.of();
     }
 
     private Stream<BridgeEndpoint> remoteAmong(Set<MacAddress> macs) {

@@ -1,5 +1,8 @@
 package io.fastdp.controller.neighbour;
 
+import com.google.common.collect.Sets;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
@@ -32,5 +35,19 @@ public record BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkInd
     /** Returns an endpoint on this node. */
     public static BridgeEndpoint ofLocal(MacAddress mac, Set<InetAddress> addresses) {
         return new BridgeEndpoint(mac, addresses, LinkIndex.NONE, true);
+    }
+
+    /**
+     * Whether a program may have added this address, as for failover, and may move it. That holds for all of the
+     * endpoint's addresses except its only one and those from which its MAC address is derived.
+     */
+    boolean mayFloat(InetAddress address) {
+        return addresses.size() > 1
+                && !Attachment.macOf(Ipv6Range.ipv4Of(address)).equals(mac);
+    }
+
+    /** Returns this endpoint with only the addresses that {@linkplain #mayFloat may float}. */
+    public BridgeEndpoint floating() {
+        return new BridgeEndpoint(mac, Sets.filter(addresses, this::mayFloat), port, local);
     }
 }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Relays gratuitous ARP, unsolicited neighbour advertisements and duplicate address probes to other nodes, since a
  * Linux bridge with neighbour suppression does not forward them. Hosts need them to move an IP address to another
- * container or MAC address, and to detect conflicts. A thread reads the broadcasts and multicasts that the bridge
- * passes to this host.
+ * container or MAC address, and to detect conflicts. Newer kernels do forward a probe for an unknown address, which
+ * then arrives twice. A thread reads the broadcasts and multicasts that the bridge passes to this host.
  */
 public final class NeighbourRelay implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(NeighbourRelay.class);

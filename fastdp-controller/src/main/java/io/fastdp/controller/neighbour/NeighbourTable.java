@@ -11,8 +11,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A set of the bridge's neighbour (IP to MAC) and forwarding (MAC to port) entries for containers. It represents either the desired entries or those in the kernel, and computes the changes that lead from one to the
- * other. Confined to one thread.
+ * A set of the bridge's neighbour (IP to MAC) and forwarding (MAC to port) entries for containers. It represents
+ * either the desired entries or those in the kernel, and computes the changes that lead from one to the other. Confined
+ * to one thread.
  *
  * @param neighbours MAC by IP address
  * @param remote the {@linkplain BridgeEndpoint#port bridge port} of each MAC address on another node, including those without an IP
@@ -22,36 +23,34 @@ import java.util.Set;
 record NeighbourTable(
         Map<InetAddress, MacAddress> neighbours, Map<MacAddress, LinkIndex> remote, Set<InetAddress> contested) {
     /**
-     * If two remote endpoints claim one IP address, the lower MAC gets it, so that all nodes choose alike. A local
-     * endpoint gets only the addresses that no other endpoint has, so that it never hides a move or a conflict.
+     * Builds the entries. A contested address gets one only for a remote endpoint on which it is not {@linkplain
+     * BridgeEndpoint#mayFloat floating}; among several, the lower MAC wins, so that all nodes choose alike. Otherwise
+     * ARP finds the owner, because after a failover one of the claims is that of a dead node.
      */
     static NeighbourTable of(Collection<BridgeEndpoint> endpoints) {
         Map<InetAddress, MacAddress> neighbours = new HashMap<>(2 * endpoints.size());
         Map<MacAddress, LinkIndex> remote = new HashMap<>(2 * endpoints.size());
         Set<InetAddress> contested = new HashSet<>();
-        Map<InetAddress, MacAddress> local = new HashMap<>();
         for (BridgeEndpoint endpoint : endpoints) {
-            if (endpoint.local()) {
-                for (InetAddress address : endpoint.addresses()) {
-                    if (local.put(address, endpoint.mac()) != null) {
-                        contested.add(address);
-                    }
-                }
-                continue;
+            if (!endpoint.local()) {
+                remote.put(endpoint.mac(), endpoint.port());
             }
-            remote.put(endpoint.mac(), endpoint.port());
             for (InetAddress address : endpoint.addresses()) {
-                if (neighbours.containsKey(address)) {
+                if (neighbours.put(address, endpoint.mac()) != null) {
                     contested.add(address);
                 }
-                neighbours.merge(address, endpoint.mac(), (a, b) -> a.compareTo(b) <= 0 ? a : b);
             }
         }
-        local.forEach((address, mac) -> {
-            if (!contested.contains(address) && neighbours.putIfAbsent(address, mac) != null) {
-                contested.add(address);
+        if (!contested.isEmpty()) {
+            contested.forEach(neighbours::remove);
+            for (BridgeEndpoint endpoint : endpoints) {
+                for (InetAddress address : endpoint.addresses()) {
+                    if (contested.contains(address) && !endpoint.local() && !endpoint.mayFloat(address)) {
+                        neighbours.merge(address, endpoint.mac(), (a, b) -> a.compareTo(b) <= 0 ? a : b);
+                    }
+                }
             }
-        });
+        }
         return new NeighbourTable(neighbours, remote, contested);
     }
 

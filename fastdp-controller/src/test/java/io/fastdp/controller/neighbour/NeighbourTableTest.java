@@ -2,8 +2,11 @@ package io.fastdp.controller.neighbour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.net.InetAddresses;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -27,6 +30,10 @@ class NeighbourTableTest {
         }
     }
 
+    private static MacAddress macOf(int last) {
+        return Attachment.macOf((Inet4Address) ip(last));
+    }
+
     @Test
     void theLowerMacGetsAnAddressThatTwoEndpointsClaim() {
         BridgeEndpoint low = new BridgeEndpoint(LOW, Set.of(ip(5)));
@@ -36,6 +43,36 @@ class NeighbourTableTest {
                 .isEqualTo(NeighbourTable.of(List.of(high, low)))
                 .extracting(NeighbourTable::neighbours)
                 .isEqualTo(Map.of(ip(5), LOW));
+    }
+
+    @Test
+    void aFloatingAddressThatTwoEndpointsClaimIsLeftToArp() {
+        BridgeEndpoint dead = new BridgeEndpoint(macOf(1), Set.of(ip(1), ip(5)));
+        BridgeEndpoint remote = new BridgeEndpoint(macOf(2), Set.of(ip(2), ip(5)));
+        BridgeEndpoint local = BridgeEndpoint.ofLocal(macOf(2), Set.of(ip(2), ip(5)));
+
+        assertThat(NeighbourTable.of(List.of(dead, remote)).neighbours()).containsOnlyKeys(ip(1), ip(2));
+        assertThat(NeighbourTable.of(List.of(dead, local.floating())).neighbours())
+                .containsOnlyKeys(ip(1));
+    }
+
+    @Test
+    void anEndpointKeepsTheAddressFromWhichItsMacIsDerived() {
+        BridgeEndpoint intruder = new BridgeEndpoint(macOf(1), Set.of(ip(1), ip(5)));
+        BridgeEndpoint owner = new BridgeEndpoint(macOf(5), Set.of(ip(5), ip(6)));
+
+        assertThat(NeighbourTable.of(List.of(intruder, owner)).neighbours()).containsEntry(ip(5), macOf(5));
+    }
+
+    @Test
+    void aDerivedIpv6AddressDoesNotFloat() {
+        InetAddress added = InetAddresses.forString("fd00::100");
+        InetAddress derived = InetAddresses.forString("fd00::10.32.0.1");
+
+        assertThat(BridgeEndpoint.ofLocal(macOf(1), Set.of(ip(1), derived, added))
+                        .floating()
+                        .addresses())
+                .containsExactly(added);
     }
 
     @Test

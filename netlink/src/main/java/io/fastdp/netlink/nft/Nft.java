@@ -47,6 +47,8 @@ final class Nft {
     static final int NFTA_CHAIN_TYPE = 7;
     static final int NFTA_HOOK_HOOKNUM = 1;
     static final int NFTA_HOOK_PRIORITY = 2;
+    static final int NFTA_HOOK_DEV = 3;
+    static final int NF_NETDEV_EGRESS = 1;
 
     static final int NFTA_RULE_TABLE = 1;
     static final int NFTA_RULE_CHAIN = 2;

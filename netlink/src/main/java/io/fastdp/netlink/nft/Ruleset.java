@@ -29,7 +29,6 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
     /** {@code NFTA_RULE_HANDLE} and {@code NFTA_HOOK_*} of linux/netfilter/nf_tables.h. */
     private static final int HANDLE = 3;
 
-    private static final int HOOK_DEVICE = 3;
     private static final int HOOK_DEVICES = 4;
 
     public Ruleset {
@@ -155,7 +154,7 @@ public record Ruleset(Map<TableName, Map<String, Chain>> chains) {
             switch (from.type()) {
                 case Nft.NFTA_HOOK_HOOKNUM -> hook = from.be32();
                 case Nft.NFTA_HOOK_PRIORITY -> priority = from.be32();
-                case HOOK_DEVICE -> devices.add(from.string());
+                case Nft.NFTA_HOOK_DEV -> devices.add(from.string());
                 case HOOK_DEVICES -> {
                     AttributeReader list = from.nested();
                     while (list.next()) {

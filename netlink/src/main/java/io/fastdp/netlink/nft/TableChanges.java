@@ -85,6 +85,24 @@ public final class TableChanges {
         return addChain(chain, "nat");
     }
 
+    /**
+     * Adds a base chain for the frames that a device sends, to a table of the family {@code netdev}. Kernels before
+     * Linux 5.16 refuse it.
+     */
+    public NftChange addEgressChain(String name, String device) {
+        return change(
+                "add chain " + name + " to",
+                Nft.NFT_MSG_NEWCHAIN,
+                to -> to.string(Nft.NFTA_CHAIN_TABLE, table.name())
+                        .string(Nft.NFTA_CHAIN_NAME, name)
+                        .nestFlagged(
+                                Nft.NFTA_CHAIN_HOOK,
+                                at -> at.be32(Nft.NFTA_HOOK_HOOKNUM, Nft.NF_NETDEV_EGRESS)
+                                        .be32(Nft.NFTA_HOOK_PRIORITY, 0)
+                                        .string(Nft.NFTA_HOOK_DEV, device))
+                        .string(Nft.NFTA_CHAIN_TYPE, "filter"));
+    }
+
     private NftChange addChain(NftChain chain, String type) {
         return change("add chain " + chain.name() + " to", Nft.NFT_MSG_NEWCHAIN, to -> {
             to.string(Nft.NFTA_CHAIN_TABLE, table.name()).string(Nft.NFTA_CHAIN_NAME, chain.name());

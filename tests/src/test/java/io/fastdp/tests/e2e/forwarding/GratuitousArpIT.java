@@ -11,15 +11,18 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Gratuitous ARP and its IPv6 equivalents reach pods on all nodes. */
+/** A floating address moves between pods on different nodes, by gratuitous ARP and its IPv6 equivalents. */
 @AnyKernel
 class GratuitousArpIT {
     private static final String FLOATING = "10.45.0.100";
     private static final String FLOATING6 = "fd00::100";
+    private static final String TAKEN6 = "fd00::101";
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -32,11 +35,7 @@ class GratuitousArpIT {
             TestPod client = nodes.get(0).pod("client", "10.32.1.2/12");
             owner.run("ip", "address", "add", FLOATING + "/32", "dev", owner.device())
                     .orFail();
-            Await.until(
-                    "answer of the first owner",
-                    Lab.COMMAND_LIMIT,
-                    agents.get(0)::log,
-                    () -> client.run("ping", "-c", "1", "-W", "1", FLOATING).succeeded());
+            awaitAnswer(client, FLOATING, cluster);
             RunningCommand atClient = incoming(client);
             RunningCommand atNext = incoming(next);
 
@@ -44,8 +43,7 @@ class GratuitousArpIT {
                     .orFail();
             next.run("ip", "address", "add", FLOATING + "/32", "dev", next.device())
                     .orFail();
-            // Makes the kernel announce all addresses.
-            next.run("ip", "link", "set", next.device(), "address", next.mac()).orFail();
+            announce(next);
 
             Await.until(
                     "announcement on the other node",
@@ -65,64 +63,118 @@ class GratuitousArpIT {
         }
     }
 
-    /** Which the network does not give out, but other address managers do. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void anAddressOfIpv6IsSeenToBeTakenOnOtherNodesAndMoves(boolean bySleeve) {
+    void duplicateAddressDetectionFailsOnlyWhileAnotherNodeHasTheAddress(boolean bySleeve) {
         try (Cluster cluster = bySleeve ? Cluster.startSleeveOnly(2) : Cluster.start(2)) {
-            List<Node> nodes = List.of(cluster.node(1), cluster.node(2));
-            List<Agent> agents = cluster.agents();
-            TestPod owner = nodes.get(0).pod("owner", "10.32.1.1/12");
-            TestPod client = nodes.get(0).pod("client", "10.32.1.2/12");
-            TestPod next = nodes.get(1).pod("next", "10.32.2.1/12");
-            String[] change = {"ip", "-6", "address", "add", FLOATING6 + "/64", "dev", owner.device()};
-            owner.run(change).orFail();
-            client.run("ip", "-6", "address", "add", "fd00::2/64", "dev", client.device())
+            TestPod owner = cluster.node(1).pod("owner", "10.32.1.1/12");
+            TestPod client = cluster.node(1).pod("client", "10.32.1.2/12");
+            TestPod next = cluster.node(2).pod("next", "10.32.2.1/12");
+            client.run("ip", "address", "add", "fd00::2/64", "dev", client.device(), "nodad")
                     .orFail();
-            awaitAnswer(client, agents);
+            for (String address : List.of(FLOATING6, TAKEN6)) {
+                owner.run("ip", "address", "add", address + "/64", "dev", owner.device(), "nodad")
+                        .orFail();
+            }
+            announce(owner);
+            awaitAnswer(client, FLOATING6, cluster);
+            awaitNeighbour(cluster, 2, TAKEN6, owner);
+            assertThat(addWithDetection(next, TAKEN6)).contains("dadfailed");
 
-            next.run(change).orFail();
-            Await.until(
-                    "word that the address is taken",
-                    Lab.COMMAND_LIMIT,
-                    () -> addresses(next) + agents.get(1).log(),
-                    () -> addresses(next).contains("dadfailed"));
-
-            change[3] = "del";
-            owner.run(change).orFail();
-            next.run(change).orFail();
-            next.run("sysctl", "-qw", "net.ipv6.conf." + next.device() + ".ndisc_notify=1")
+            // Node 2 keeps this entry until the owner's agent next scans its containers.
+            awaitNeighbour(cluster, 2, FLOATING6, owner);
+            owner.run("ip", "address", "del", FLOATING6 + "/64", "dev", owner.device())
                     .orFail();
-            change[3] = "add";
-            next.run(change).orFail();
-            Await.until(
-                    "the new owner's address",
-                    Lab.COMMAND_LIMIT,
-                    () -> addresses(next),
-                    () -> !addresses(next).contains("tentative"));
-            // Makes the kernel announce all addresses.
-            next.run("ip", "link", "set", next.device(), "address", next.mac()).orFail();
+
+            assertThat(addWithDetection(next, FLOATING6)).doesNotContain("dadfailed");
+            announce(next);
             Await.until(
                     "the new owner's MAC address at the client",
                     Lab.COMMAND_LIMIT,
-                    agents.get(0)::log,
-                    () -> client.run("ip", "-6", "neigh", "show", FLOATING6)
-                            .output()
-                            .contains(next.mac()));
-            awaitAnswer(client, agents);
+                    cluster::logs,
+                    () -> client.run("ip", "neigh", "show", FLOATING6).output().contains(next.mac()));
+            awaitAnswer(client, FLOATING6, cluster);
         }
     }
 
-    private static void awaitAnswer(TestPod client, List<Agent> agents) {
-        Await.until(
-                "answer of " + FLOATING6,
-                Lab.COMMAND_LIMIT,
-                agents.get(0)::log,
-                () -> client.run("ping", "-c", "1", "-W", "1", FLOATING6).succeeded());
+    /** The dead node's claim stays for minutes. Its container has the lower MAC address, which wins other ties. */
+    @Test
+    void anAddressFailsOverFromADeadNode() {
+        try (Cluster cluster = Cluster.start(3)) {
+            TestPod owner = cluster.node(1).pod("owner", "10.32.1.1/12");
+            TestPod next = cluster.node(2).pod("next", "10.32.2.1/12");
+            TestPod near = cluster.node(2).pod("near", "10.32.2.2/12");
+            TestPod far = cluster.node(3).pod("far", "10.32.3.1/12");
+            owner.run("ip", "address", "add", FLOATING + "/32", "dev", owner.device())
+                    .orFail();
+            addWithDetection(owner, FLOATING6);
+            announce(owner);
+            awaitNeighbour(cluster, 2, FLOATING6, owner);
+            awaitNeighbour(cluster, 2, FLOATING, owner);
+            awaitNeighbour(cluster, 3, FLOATING, owner);
+
+            Node dead = cluster.node(1);
+            cluster.lab().unplug(dead);
+            cluster.agent(1).kill();
+            cluster.lab().remove(dead);
+
+            assertThat(addWithDetection(next, FLOATING6)).doesNotContain("dadfailed");
+            next.run("ip", "address", "add", FLOATING + "/32", "dev", next.device())
+                    .orFail();
+            // An announcement would hide the fault for some seconds, as it deletes the entries until the next audit.
+            for (int node : List.of(2, 3)) {
+                Await.until(
+                        "end of the dead owner's neighbour entry on node " + node,
+                        Lab.COMMAND_LIMIT,
+                        () -> neighbour(cluster.node(node), FLOATING),
+                        () -> neighbour(cluster.node(node), FLOATING).isEmpty());
+            }
+            for (TestPod client : List.of(near, far)) {
+                awaitAnswer(client, FLOATING, cluster);
+            }
+        }
     }
 
-    private static String addresses(TestPod pod) {
-        return pod.run("ip", "-6", "address", "show", "dev", pod.device()).output();
+    /** Setting the MAC address makes the kernel announce all addresses of the interface. */
+    private static void announce(TestPod pod) {
+        pod.run("sysctl", "-qw", "net.ipv6.conf." + pod.device() + ".ndisc_notify=1")
+                .orFail();
+        pod.run("ip", "link", "set", pod.device(), "address", pod.mac()).orFail();
+    }
+
+    /** Adds an IPv6 address, waits until duplicate address detection ends, and returns the address with its flags. */
+    private static String addWithDetection(TestPod pod, String address) {
+        pod.run("ip", "address", "add", address + "/64", "dev", pod.device()).orFail();
+        Supplier<String> state = () ->
+                pod.run("ip", "-o", "address", "show", "to", address).orFail().output();
+        Await.until("end of duplicate address detection", Lab.COMMAND_LIMIT, state, () -> {
+            String now = state.get();
+            return now.contains("dadfailed") || !now.contains("tentative");
+        });
+        return state.get();
+    }
+
+    private static void awaitNeighbour(Cluster cluster, int node, String address, TestPod owner) {
+        String mac = owner.mac();
+        Await.until(
+                "neighbour entry for " + address + " on node " + node,
+                Lab.COMMAND_LIMIT,
+                cluster::logs,
+                () -> neighbour(cluster.node(node), address).contains(mac));
+    }
+
+    private static String neighbour(Node node, String address) {
+        return node.run("ip", "neigh", "show", address, "nud", "permanent")
+                .orFail()
+                .output();
+    }
+
+    private static void awaitAnswer(TestPod client, String address, Cluster cluster) {
+        Await.until(
+                "answer of " + address + " to " + client,
+                Lab.COMMAND_LIMIT,
+                () -> client.run("ip", "neigh", "show", address).output() + cluster.logs(),
+                () -> client.run("ping", "-c", "1", "-W", "1", address).succeeded());
     }
 
     private static RunningCommand incoming(TestPod pod) {
