@@ -13,6 +13,7 @@ import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.nft.RefusedChangeException;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.io.Closeable;
@@ -22,6 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +75,9 @@ public final class ProbeReplyFilter implements Closeable {
     /** Whether this object has written the shared chain. An earlier agent may have had another MAC address. */
     private boolean written;
 
+    /** The ports of the previous call, if that succeeded. */
+    private @Nullable Set<String> filtered;
+
     private boolean unsupported;
     private boolean failing;
 
@@ -96,13 +102,22 @@ public final class ProbeReplyFilter implements Closeable {
         }
     }
 
-    /** Reconciles the table with the attached interfaces. After a failure, the next call retries. */
+    /**
+     * Adds the chains of new interfaces. A call with an unchanged list, as after each periodic scan, reads the table
+     * and reconciles all of it. So does the call after a failure.
+     */
     public synchronized void update(Collection<Attachment> attached) {
         if (nft.isEmpty() || unsupported) {
             return;
         }
+        Set<String> ports = attached.stream().map(Attachment::hostLink).collect(Collectors.toSet());
+        Set<String> before = filtered;
+        filtered = null;
         try {
-            reconcile(nft.get(), attached.stream().map(Attachment::hostLink).collect(Collectors.toSet()));
+            if (before == null || before.equals(ports) || !add(nft.get(), Sets.difference(ports, before))) {
+                reconcile(nft.get(), ports);
+            }
+            filtered = ports;
             failing = false;
         } catch (NetlinkException e) {
             // A refused transaction takes milliseconds, which every attach would have to wait for.
@@ -114,7 +129,22 @@ public final class ProbeReplyFilter implements Closeable {
         }
     }
 
-    /** Reads the chains each time, because some kernels delete a chain with its device and others keep it. */
+    /** Returns false if the table was not as expected, and nothing has changed. */
+    private static boolean add(NftNetlink kernel, Set<String> ports) throws NetlinkException {
+        try {
+            kernel.commit(ports.stream()
+                    .flatMap(port -> Stream.of(
+                            TABLE.addEgressChain(port, port),
+                            TABLE.flushChain(port),
+                            TABLE.appendRule(port, PORT_RULE)))
+                    .toList());
+            return true;
+        } catch (RefusedChangeException e) {
+            return false;
+        }
+    }
+
+    /** Some kernels delete a chain with its device and others keep it, so only a dump shows which ones to delete. */
     private void reconcile(NftNetlink kernel, Set<String> ports) throws NetlinkException {
         Set<String> chains = kernel.chains(NAME).stream().map(NftChain::name).collect(Collectors.toSet());
         Set<String> withRules = kernel.rules(NAME).keySet();

@@ -85,9 +85,22 @@ class ProbeReplyFilterKernelTest {
     }
 
     @Test
-    void theChainOfADetachedContainerIsDeleted() throws IOException {
+    void aContainerThatIsAttachedAgainIsFiltered() throws IOException {
+        node.route.links().delete(prober.hostIndex());
+        filter.update(List.of(local));
+
+        prober = attach(process, PROBER);
+        filter.update(List.of(prober, local));
+
+        assertThat(answered("0.0.0.0")).containsExactlyInAnyOrder(HOST, LOCAL);
+        assertThat(nft.rules(TABLE).get(prober.hostLink())).hasSize(1);
+    }
+
+    @Test
+    void theChainOfADetachedContainerIsDeletedAtTheNextScan() throws IOException {
         node.route.links().delete(local.hostIndex());
 
+        filter.update(List.of(prober));
         filter.update(List.of(prober));
 
         assertThat(nft.chains(TABLE)).map(NftChain::name).containsExactlyInAnyOrder("local", prober.hostLink());
