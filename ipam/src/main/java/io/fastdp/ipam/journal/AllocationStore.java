@@ -83,7 +83,7 @@ public final class AllocationStore implements AllocatorService.Store {
 
     /** Whether the journal of this prefix contains a ring. */
     public static boolean hasRing(String dbPrefix) {
-        return new JournalFiles(Path.of(dbPrefix + "ipam.journal"))
+        return JournalFiles.ofJournal(dbPrefix)
                 .recover()
                 .content()
                 .snapshot()
@@ -93,7 +93,7 @@ public final class AllocationStore implements AllocatorService.Store {
 
     /** Whether an agent holds the files of this prefix. */
     public static boolean isInUse(String dbPrefix) {
-        Path lock = new JournalFiles(Path.of(dbPrefix + "ipam.journal")).lock();
+        Path lock = JournalFiles.ofJournal(dbPrefix).lock();
         if (!Files.exists(lock)) {
             return false;
         }
@@ -109,7 +109,7 @@ public final class AllocationStore implements AllocatorService.Store {
 
     /** Opens the store with another compaction threshold. */
     static AllocationStore open(String dbPrefix, long longestJournal) throws AllocationsInUseException {
-        JournalFiles files = new JournalFiles(Path.of(dbPrefix + "ipam.journal"));
+        JournalFiles files = JournalFiles.ofJournal(dbPrefix);
         Optional<AdvisoryLock> lock = Optional.empty();
         try {
             lock = Optional.of(lock(files));

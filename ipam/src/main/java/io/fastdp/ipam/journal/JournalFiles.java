@@ -30,6 +30,11 @@ final class JournalFiles {
         this.path = path.toAbsolutePath();
     }
 
+    /** Returns the journal of the agent with this {@code --db-prefix}. */
+    static JournalFiles ofJournal(String dbPrefix) {
+        return new JournalFiles(Path.of(dbPrefix + "ipam.journal"));
+    }
+
     Path path() {
         return path;
     }

@@ -51,7 +51,7 @@ public record WeaveNetExport(Path file, long owned, int inUse, List<String> left
      * Weave Net never ran here. The journal's lock file tells such a prefix from a mistyped one.
      */
     public static boolean isUnnecessary(String dbPrefix) {
-        JournalFiles journal = new JournalFiles(Path.of(dbPrefix + "ipam.journal"));
+        JournalFiles journal = JournalFiles.ofJournal(dbPrefix);
         return Files.exists(journal.lock())
                 && Files.notExists(journal.path())
                 && Files.notExists(Path.of(dbPrefix + "data.db"))
@@ -64,18 +64,19 @@ public record WeaveNetExport(Path file, long owned, int inUse, List<String> left
      * @return empty if Weave Net never ran here
      */
     public static Optional<WeaveNetExport> renew(String dbPrefix) throws IOException {
-        return Files.exists(Path.of(dbPrefix + "data.db")) && Files.exists(Path.of(dbPrefix + "ipam.journal"))
+        return Files.exists(Path.of(dbPrefix + "data.db"))
+                        && Files.exists(JournalFiles.ofJournal(dbPrefix).path())
                 ? Optional.of(write(dbPrefix, Optional.empty()))
                 : Optional.empty();
     }
 
     private static WeaveNetExport write(String dbPrefix, Optional<PeerName> expected) throws IOException {
         JournalFiles data = new JournalFiles(Path.of(dbPrefix + "data.db"));
-        Path journal = Path.of(dbPrefix + "ipam.journal");
+        JournalFiles files = JournalFiles.ofJournal(dbPrefix);
+        Path journal = files.path();
         if (!Files.exists(journal)) {
-            String remedy = Files.exists(new JournalFiles(journal).lock())
-                    ? FETCH_RING
-                    : "give the --db-prefix that the agent was started with";
+            String remedy =
+                    Files.exists(files.lock()) ? FETCH_RING : "give the --db-prefix that the agent was started with";
             throw new IOException("cannot write " + data.path() + ": there is no " + journal + "; " + remedy);
         }
         try (AllocationStore store = AllocationStore.open(dbPrefix)) {
