@@ -83,7 +83,8 @@ class PolicyEnforcementIT {
                         "ICMP connection from " + web.address() + " to " + db.address()
                                 + " blocked by Weave NPC: shop/web-0 to shop/db-0, ingress isolated by shop/db: no rule matches");
             }
-            web.run("ip", "address", "add", "10.32.99.99/32", "dev", "eth0").orFail();
+            // On eth0 the address would become the pod's own as soon as the agent scans its containers.
+            web.run("ip", "address", "add", "10.32.99.99/32", "dev", "lo").orFail();
             web.run("ping", "-c1", "-W1", "-I10.32.99.99", db.address());
             awaitLine(agent, "blocked by Weave NPC: pod shop/web-0 does not have the address 10.32.99.99");
             assertThat(metrics(kubernetes))
