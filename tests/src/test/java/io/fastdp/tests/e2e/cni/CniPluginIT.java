@@ -337,6 +337,19 @@ public class CniPluginIT {
         return installed(node, directory, directory);
     }
 
+    /** Installs only the plugin, as on a secondary network. */
+    static Plugin installSecondary(Node node) {
+        Path directory = node.lab().directory(node.name() + "-cni");
+        node.run(
+                        "env",
+                        "SECONDARY_NETWORK=1",
+                        Environment.program().toString(),
+                        "setup-cni",
+                        "--plugin-dir=" + directory)
+                .orFail();
+        return plugin(node, directory);
+    }
+
     /**
      * The same of a node that is new, as its init container prepares it; a policy controller would need more of the
      * kernel.
@@ -356,6 +369,10 @@ public class CniPluginIT {
     private static Plugin installed(Node node, Path plugins, Path configurations) throws IOException {
         assertThat(Files.readString(configurations.resolve("10-weave.conflist")))
                 .contains("\"weave-net\"");
+        return plugin(node, plugins);
+    }
+
+    private static Plugin plugin(Node node, Path plugins) {
         return new Plugin(
                 List.of(plugins.resolve("weave-net").toString()),
                 Map.of(

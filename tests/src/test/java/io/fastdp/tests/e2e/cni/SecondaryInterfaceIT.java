@@ -34,7 +34,7 @@ class SecondaryInterfaceIT {
         agents = nodes.stream()
                 .map(node -> CniPluginIT.launch(node, nodes, "--secondary", "--ipalloc-range6=fd00:32::/64"))
                 .toList();
-        plugins = List.of(CniPluginIT.install(nodes.get(0)), CniPluginIT.install(nodes.get(1)));
+        plugins = List.of(CniPluginIT.installSecondary(nodes.get(0)), CniPluginIT.installSecondary(nodes.get(1)));
         agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));
     }
 
