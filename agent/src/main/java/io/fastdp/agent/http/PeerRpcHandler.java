@@ -8,6 +8,7 @@ import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcResult;
 import io.fastdp.mesh.peer.PeerId;
+import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,16 +64,16 @@ final class PeerRpcHandler {
         Map<String, Object> arguments = arguments(request);
         Duration timeout = request.first("within").map(PeerRpcHandler::time).orElse(DEFAULT_TIMEOUT);
         List<String> names = request.all("node");
-        List<PeerId> peers = new ArrayList<>();
+        List<PeerName> peers = new ArrayList<>();
         if (names.isEmpty()) {
-            peers.addAll(rpc.others());
+            rpc.others().forEach(peer -> peers.add(peer.name()));
         } else if (names.equals(List.of(ALL))) {
-            peers.addAll(rpc.all());
+            rpc.all().forEach(peer -> peers.add(peer.name()));
         } else {
             names.forEach(name -> peers.add(named(rpc, name)));
         }
         List<CompletableFuture<RpcResult>> responses = peers.stream()
-                .map(peer -> rpc.request(peer.name(), kind, arguments, timeout))
+                .map(peer -> rpc.request(peer, kind, arguments, timeout))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .thenApply(all -> new ApiResponse(200, "application/json", json(responses)));
@@ -94,17 +95,23 @@ final class PeerRpcHandler {
         return given.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : given;
     }
 
-    private static PeerId named(PeerRpc rpc, String name) {
+    /** A peer name need not be in the mesh: a node that leaves during a command must not fail the others' requests. */
+    private static PeerName named(PeerRpc rpc, String name) {
         List<PeerId> found = rpc.named(name);
         if (found.size() > 1) {
             throw new IllegalArgumentException(
                     found.size() + " nodes are called " + name + ": use one of their peer names "
                             + found.stream().map(it -> it.name().toString()).collect(Collectors.joining(", ")));
         }
-        return found.stream()
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "no node of the mesh is called " + name + ": 'fastdp status peers' lists them"));
+        if (!found.isEmpty()) {
+            return found.get(0).name();
+        }
+        try {
+            return PeerName.parse(name);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "no node of the mesh is called " + name + ": 'fastdp status peers' lists them", e);
+        }
     }
 
     /** The responses are already JSON, so they are embedded without parsing. */

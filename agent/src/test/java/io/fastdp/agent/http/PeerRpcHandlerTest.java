@@ -57,6 +57,18 @@ class PeerRpcHandlerTest {
     }
 
     @Test
+    void aPeerThatHasLeftTheMeshDoesNotFailTheRequestToOthers() {
+        questions.register("echo", RpcHandler.Access.MEMBERS, (asker, arguments) -> arguments);
+
+        ApiResponse answer = ask(Map.of("kind", List.of("echo"), "node", List.of("host1", "00:00:00:00:00:02")));
+
+        assertThat(answer.body())
+                .contains(
+                        "\"node\":\"host1\",\"outcome\":\"answered\"",
+                        "\"outcome\":\"unable\",\"reason\":\"it is not connected to the mesh\"");
+    }
+
+    @Test
     void wrongParametersAreNamed() {
         Map<String, List<String>> echo = Map.of("kind", List.of("echo"), "node", List.of("host2"));
 

@@ -78,7 +78,7 @@ public final class PeerRpcClient {
      * @param nodes peer names or nicknames, an empty list for all other nodes, or {@link #ALL}
      * @param within the timeout for their responses
      * @return one reply for each node that was asked
-     * @throws IOException if the local agent does not respond or a node is unknown, with a message for the operator
+     * @throws IOException if the local agent does not respond or a nickname is unknown, with a message for the operator
      */
     public List<Reply> request(String kind, Map<String, Object> arguments, List<String> nodes, Duration within)
             throws IOException {

@@ -60,6 +60,9 @@ public final class VerifyCommand {
     private final String run = Long.toHexString(new SecureRandom().nextLong());
     private final Set<String> untested = new LinkedHashSet<>();
     private final List<DirectPath> directPaths = new ArrayList<>();
+    /** By peer name. The local agent forgets the nickname of a node that leaves the mesh during the test. */
+    private final Map<String, String> nicknames = new HashMap<>();
+
     private volatile boolean hasBegun;
 
     public VerifyCommand(ListenAddress address, Console console, boolean terminal) {
@@ -297,7 +300,10 @@ public final class VerifyCommand {
 
     /** Returns the successful replies, and records the other nodes as untested. */
     private List<Reply> successful(List<Reply> replies) {
-        replies.forEach(reply -> reply.refusal().ifPresent(why -> untested.add(reply.node() + ": " + why)));
+        for (Reply reply : replies) {
+            String node = nicknames.computeIfAbsent(reply.peer(), any -> reply.node());
+            reply.refusal().ifPresent(why -> untested.add(node + ": " + why));
+        }
         return replies.stream().filter(reply -> reply.refusal().isEmpty()).toList();
     }
 
@@ -373,7 +379,7 @@ public final class VerifyCommand {
                 .toList();
         int reached = 0;
         int tried = 0;
-        for (Reply reply : exposed.isEmpty() ? List.<Reply>of() : request("outside", exposed)) {
+        for (Reply reply : exposed.isEmpty() ? List.<Reply>of() : successful(request("outside", exposed))) {
             for (VerifyResponses.Attempt attempt : VerifyResponses.attempts(reply.answer())) {
                 String failure = attempt.failure();
                 tried++;

@@ -86,7 +86,13 @@ class TraceDirectRoutingIT {
                     .contains("the tunnels work, too");
 
             cluster.node(2).run("nft", "delete table inet fault").orFail();
-            filter(cluster.node(2), "input", "iifname eth0 udp dport { 6783, 6784 } drop");
+            // Only frames from the tunnel cross the bridge. Blocking the tunnel's ports would end the connection.
+            cluster.node(2)
+                    .run(
+                            "nft",
+                            "table bridge fault { chain in-forward { type filter hook forward priority -200;"
+                                    + " oifname vethwepl* udp dport 6799 drop; }; }")
+                    .orFail();
             CommandResult broken = cluster.node(1).fastdp("verify");
             assertThat(broken.output())
                     .as(broken::toString)

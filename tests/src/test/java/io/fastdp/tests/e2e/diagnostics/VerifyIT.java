@@ -56,6 +56,30 @@ class VerifyIT {
         }
     }
 
+    @Test
+    void aNodeThatLeavesDuringTheTestDoesNotCostTheOtherResults() {
+        try (Cluster cluster = Cluster.start(3)) {
+            int links = links(cluster.node(3)).size();
+            // The test waits for this agent, so it cannot end before node 3 is gone.
+            Lab.shell("kill -STOP " + cluster.agent(2).pid()).orFail();
+            RunningCommand verify =
+                    cluster.node(1).start("verify", Environment.program().toString(), "verify");
+            Await.until(
+                    "endpoint",
+                    Lab.COMMAND_LIMIT,
+                    verify::errors,
+                    () -> links(cluster.node(3)).size() > links);
+            cluster.agent(3).stop();
+            Lab.shell("kill -CONT " + cluster.agent(2).pid()).orFail();
+
+            CommandResult result = verify.await(Lab.COMMAND_LIMIT.multipliedBy(2));
+
+            assertThat(result.output()).as(result::toString).contains("Throughput node01 to node02: ");
+            assertThat(result.errors()).contains("not tested: node03: ");
+            assertThat(result.status()).isNotZero();
+        }
+    }
+
     /** Without those for peers and detours, which follow the mesh. */
     private static List<String> links(Node node) {
         return node.links().stream()
