@@ -14,6 +14,7 @@ import io.fastdp.tests.lab.multicast.GroupSender;
 import io.fastdp.tests.lab.multicast.GroupStream;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -158,8 +159,14 @@ class SnoopingContinuityIT {
         assertThat(cluster.agent(1).connections().lines().filter(line -> line.contains("established")))
                 .as("the connections, which have not timed out yet")
                 .hasSize(2);
-        assertThat(cluster.node(1).fastdp("status", "multicast").output())
-                .contains("node02: the agent is not connected or does not respond");
+        // Node 1 floods at once if it was waiting for a confirmation, and notices the hang only later.
+        Supplier<String> status =
+                () -> cluster.node(1).fastdp("status", "multicast").output();
+        Await.until(
+                "the hang in the status",
+                Lab.COMMAND_LIMIT,
+                status,
+                () -> status.get().contains("node02: the agent is not connected or does not respond"));
     }
 
     private void suspendAgent(int number) {

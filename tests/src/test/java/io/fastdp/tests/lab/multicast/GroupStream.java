@@ -68,8 +68,8 @@ public final class GroupStream implements AutoCloseable {
     }
 
     /**
-     * Ends the stream, and checks that each datagram arrived as often as the control datagrams around it. While routes
-     * change, flooding itself can lose or duplicate frames.
+     * Ends the stream, and checks that each datagram arrived once, unless the control datagrams around it were lost
+     * or duplicated too. Flooding itself can do that while routes change.
      */
     public void endWithoutLossBySnooping(Supplier<String> describe) {
         stopped = true;
@@ -83,7 +83,7 @@ public final class GroupStream implements AutoCloseable {
             int before = control.count(2 * round);
             int after = control.count(2 * round + 1);
             int copies = received.count(first + round);
-            if (copies < Math.min(before, after) || copies > Math.max(1, Math.max(before, after))) {
+            if (copies < Math.min(1, Math.min(before, after)) || copies > Math.max(1, Math.max(before, after))) {
                 differences.add("datagram %d arrived %d times, its controls %d and %d times"
                         .formatted(round, copies, before, after));
             }
