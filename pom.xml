@@ -526,6 +526,19 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>released-290da586</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/../tests/released/290da586/${project.artifactId}.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
       </plugins>

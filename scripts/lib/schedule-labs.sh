@@ -105,6 +105,11 @@ run_in_labs() {
     case " $* " in *" DoctorHostIT "*) need hosts ;; esac
     case " $* " in *" MulticastProgramsIT "*) need groups ;; esac
     case " $* " in *" Docker"* | *" DnsServerIT "*) need docker ;; esac
+    if [ -n "$(with '.*previousProgram' "$@")" ]; then
+        export FASTDP_PREVIOUS_BUILD
+        FASTDP_PREVIOUS_BUILD=$("$root/scripts/lib/released-build" --program 290da586 2>"$reports/previous-build.log") ||
+            echo previous-build >>"$reports/broken"
+    fi
 
     qemu_classes=$(with @FullKernel "$@")
     set -- $(without @FullKernel "$@")

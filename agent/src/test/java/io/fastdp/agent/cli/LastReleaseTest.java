@@ -6,14 +6,17 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.collect.ImmutableList;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
+import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.base.log.LogOutput;
+import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateJournal;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,12 +25,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
@@ -36,14 +41,16 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>To record a new release, add it to {@link Release}, copy the newest {@code answers.txt} into its folder, add the
  * new calls, and run {@link #callsAreAnsweredAsBefore} in a build of that release with {@code
- * -Dfastdp.released=ITS_NAME}.
+ * -Dfastdp.released=ITS_NAME}. That run also saves the files that {@link Release} lists. Write the other files with
+ * the release's own classes. The module {@code dns} has further recordings, for its {@code ReleasedFilesTest}.
  */
 class LastReleaseTest {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(20);
 
     private enum Release {
         COMMIT_71D7803("", false, "state.json", "ipam.journal", "exposed"),
-        COMMIT_88542840("88542840", true, "state.json", "ipam.journal", "exposed", "names");
+        COMMIT_88542840("88542840", true, "state.json", "ipam.journal", "exposed", "names"),
+        COMMIT_290DA586("290da586", true, "state.json", "ipam.journal", "exposed", "names");
 
         private final Path folder;
         private final boolean servesNames;
@@ -138,9 +145,10 @@ class LastReleaseTest {
         }
     }
 
-    @Test
-    void storedNamesResolve() throws IOException {
-        try (SimulatedAgentPair agents = startedOn(Release.COMMIT_88542840)) {
+    @ParameterizedTest
+    @EnumSource(from = "COMMIT_88542840")
+    void storedNamesResolve(Release release) throws IOException {
+        try (SimulatedAgentPair agents = startedOn(release)) {
             assertThat(agents.answer("fastdp dns-lookup web").text().lines()).containsExactly("10.32.0.2", "10.33.0.1");
             assertThat(agents.answer("fastdp dns-lookup db.prod.weave.local")
                             .text()
@@ -152,11 +160,11 @@ class LastReleaseTest {
         }
     }
 
-    /** The file is that of an agent process which connected to a peer, attached a pod and ended. */
-    @Test
-    void storedEventsStayBeforeNewOnes() throws IOException {
-        EventFile file =
-                new EventFile(Files.copy(Release.COMMIT_88542840.folder.resolve("events"), folder.resolve("events")));
+    /** Each file is that of an agent process which started and ended. */
+    @ParameterizedTest
+    @CsvSource({"COMMIT_88542840, 48, The agent ends, 51", "COMMIT_290DA586, 18, The agent is stopping, 19"})
+    void storedEventsStayBeforeNewOnes(Release release, int endIndex, String endText, int stored) throws IOException {
+        EventFile file = new EventFile(Files.copy(release.folder.resolve("events"), folder.resolve("events")));
 
         try (FlightRecorder recorder = FlightRecorder.start(file, LogOutput.standardError())) {
             recorder.onLine(Instant.now(), LogLevel.INFO, "after the upgrade");
@@ -165,14 +173,15 @@ class LastReleaseTest {
         List<String> events = new ArrayList<>();
         file.read(-1, event -> events.add(event.text()));
         assertThat(events.get(5)).isEqualTo("Our name is 00:00:00:00:00:01(node01)");
-        assertThat(events.get(48)).isEqualTo("The agent ends");
-        assertThat(events.subList(51, events.size())).contains("after the upgrade");
+        assertThat(events.get(endIndex)).isEqualTo(endText);
+        assertThat(events.subList(stored, events.size())).contains("after the upgrade");
     }
 
     /** The release wrote this journal by {@link StateJournal#append}, as it does for a state with many claims. */
-    @Test
-    void storedStateChangesApply() throws IOException {
-        Path state = Release.COMMIT_88542840.folder.resolve("journalled/state.json");
+    @ParameterizedTest
+    @EnumSource(from = "COMMIT_88542840")
+    void storedStateChangesApply(Release release) throws IOException {
+        Path state = release.folder.resolve("journalled/state.json");
 
         SavedState read = StateJournal.read(state, new StateFile(state).read().orElseThrow());
 
@@ -184,9 +193,10 @@ class LastReleaseTest {
                         new SavedState.ClaimEntry("00:00:00:00:00:02", "02:00:00:00:00:0b", 6, false, List.of()));
     }
 
-    @Test
-    void storedKubeadmNetworkServesWithoutApiServer() throws IOException {
-        Files.copy(Release.COMMIT_88542840.folder.resolve(KubeadmNetwork.FILE), folder.resolve(KubeadmNetwork.FILE));
+    @ParameterizedTest
+    @EnumSource(from = "COMMIT_88542840")
+    void storedKubeadmNetworkServesWithoutApiServer(Release release) throws IOException {
+        Files.copy(release.folder.resolve(KubeadmNetwork.FILE), folder.resolve(KubeadmNetwork.FILE));
 
         KubeadmNetwork read = KubeadmNetwork.read(
                 () -> {
@@ -197,6 +207,21 @@ class LastReleaseTest {
 
         assertThat(read.pods()).containsExactly("10.32.0.0/12", "fd00:32::/64");
         assertThat(read.services()).containsExactly("10.96.0.0/16", "fd00:96::/112");
+    }
+
+    @Test
+    void storedServiceRangesServeWithoutApiServer() throws IOException {
+        String file = ServiceRangeDiscovery.FILE;
+        Files.copy(Release.COMMIT_290DA586.folder.resolve(file), folder.resolve(file));
+        LaunchConfig.Ipam ipam = new LaunchConfig.Ipam(
+                Optional.of(Cidr.parse("10.32.0.0/12")), Optional.empty(), Optional.empty(), Optional.empty());
+        ServiceRangeDiscovery discovery = new ServiceRangeDiscovery(ipam, folder + "/", "");
+        List<String> routed = new ArrayList<>();
+
+        discovery.useFallback(List.of(), "no response");
+        discovery.follow(ranges -> ranges.routed().forEach(range -> routed.add(range.toString())));
+
+        assertThat(routed).containsExactly("10.43.0.0/24", "10.45.0.0/16");
     }
 
     /** The first agent alone, on the files of a release. */

@@ -79,8 +79,9 @@ record RecordedAnswer(String call, String outcome, Set<String> parts, String tex
     List<String> missingIn(RecordedAnswer later) {
         return parts.stream()
                 .map(part -> part.replace("#.#.#-SNAPSHOT", "#.#.#"))
-                .filter(part ->
-                        part.startsWith("|") ? !later.parts.contains(part) : !later.text.contains(part.substring(1)))
+                .filter(part -> part.startsWith("|")
+                        ? !later.parts.contains(part)
+                        : !later.text.contains(plain(part.substring(1))))
                 .toList();
     }
 

@@ -16,9 +16,21 @@ public final class Releases {
 
     /** Returns a file of the release 88542840, from {@code scripts/lib/released-build}. */
     public static Path earlier(String name) {
-        String directory = System.getenv("FASTDP_RELEASED_BUILD");
+        return builtFile("FASTDP_RELEASED_BUILD", name);
+    }
+
+    /**
+     * Returns {@code bin/fastdp} of the release 290da586. Call it from the test class itself, because {@code
+     * scripts/test} builds that release only if the source of a selected class has this method's name.
+     */
+    public static Path previousProgram() {
+        return builtFile("FASTDP_PREVIOUS_BUILD", "bin/fastdp");
+    }
+
+    private static Path builtFile(String variable, String name) {
+        String directory = System.getenv(variable);
         assertThat(directory)
-                .as("FASTDP_RELEASED_BUILD, which scripts/lib/released-build prints")
+                .as("%s, which scripts/lib/released-build prints", variable)
                 .isNotEmpty();
         return Path.of(directory, name);
     }
