@@ -110,7 +110,7 @@ final class KernelCheck implements Check {
             return missing(readings, "openvswitch", "", evidence);
         }
         if (reasons.contains(SkipReason.Code.OPENVSWITCH_LACKS_VXLAN)) {
-            return missing(readings, "vport-vxlan", "; then restart the agent", evidence);
+            return missing(readings, "vxlan", "; then restart the agent", evidence);
         }
         return Finding.of(
                 Severity.WARNING,

@@ -75,9 +75,8 @@ class KernelCheckTest {
     @Test
     void missingVxlanIsNamedFirst() {
         assertThat(SimulatedReadings.firstAfter(node -> node.connections = List.of(SimulatedReadings.overSleeve(
-                        "this node has no fast datapath: this kernel's openvswitch has no VXLAN: load the module vport-vxlan",
-                        false))))
-                .contains("the kernel module vport-vxlan is missing");
+                        "this node has no fast datapath: this kernel has no VXLAN: load the module vxlan", false))))
+                .contains("the kernel module vxlan is missing");
     }
 
     @Test

@@ -62,7 +62,7 @@ class RewordingTest {
     @ParameterizedTest
     @CsvSource({
         "sleeve, openvswitch_missing, module openvswitch is missing",
-        "sleeve, openvswitch_lacks_vxlan, module vport-vxlan is missing",
+        "sleeve, openvswitch_lacks_vxlan, module vxlan is missing",
         "sleeve, from_a_newer_agent, this node has no datapath",
         "sleeve, no_fastdp_flag, ''",
         "vxlan, openvswitch_missing, ''"

@@ -8,6 +8,7 @@ import io.fastdp.controller.datapath.openvswitch.OpenvswitchSetup;
 import io.fastdp.controller.datapath.selection.DataPathSelector;
 import io.fastdp.controller.datapath.vxlan.VxlanSetup;
 import io.fastdp.controller.device.BridgeException;
+import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.CaptureOffloads;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
@@ -36,6 +37,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Tears down a node's network for {@code fastdp reset}, or prepares the network so that Weave Net can take it over
@@ -112,6 +114,9 @@ public final class NetworkTeardown {
             if (replaceTunnels(route, bridge)) {
                 removed.add("VXLAN devices");
             }
+            if (replaceDatapath(kernel, route, bridge, datapath)) {
+                removed.add("the openvswitch datapath");
+            }
             Optional<Link> own = route.links().get(bridge);
             if (own.isPresent() && BridgeNeighbours.removeAll(route, own.get().index())) {
                 removed.add("neighbour entries");
@@ -175,6 +180,19 @@ public final class NetworkTeardown {
         route.links().setMaster(port, LinkSettings.present(route, bridge).index());
         route.links().setUp(LinkSettings.present(route, DeviceNames.CAPTURE).index());
         route.links().setUp(port);
+        return true;
+    }
+
+    /** Where Weave Net's router cannot use the datapath, leaves the containers on a Linux bridge without one. */
+    private static boolean replaceDatapath(NetlinkKernel kernel, RouteNetlink route, String bridge, String datapath)
+            throws IOException {
+        OptionalInt udpPort = OpenvswitchSetup.netdevVxlanPort(kernel, route);
+        if (udpPort.isEmpty()) {
+            return false;
+        }
+        Link own = LinkSettings.present(route, bridge);
+        DataPathSelector.forHandBack(kernel)
+                .select(new BridgePlan(BridgeType.BRIDGE, bridge, datapath, own.mac(), own.mtu(), udpPort.getAsInt()));
         return true;
     }
 

@@ -37,6 +37,7 @@ public record DatapathState(
      */
     public static boolean isOfContainers(Vport vport) {
         return (vport.type() == VportType.NETDEV || vport.type() == VportType.INTERNAL)
+                && !DeviceNames.isVxlan(vport.name())
                 && !vport.name().equals(DeviceNames.DATAPATH_PORT)
                 && !vport.name().equals(DeviceNames.SLEEVE_PORT);
     }

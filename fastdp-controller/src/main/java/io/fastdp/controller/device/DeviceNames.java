@@ -33,7 +33,10 @@ public final class DeviceNames {
      */
     public static final String TUNNEL_PARENT = "vethwe-tunnels";
 
-    /** A device that exists for a moment, to see whether the kernel can make it. */
+    /**
+     * A device that exists for a moment, to see whether the kernel can make it. On a node whose VXLAN vports are netdev
+     * vports, it is an alternative name of {@link #CAPTURE} instead (ADR 58).
+     */
     public static final String PROBE = PREFIX + "-probe";
 
     /** A bridge that stays down. Its ports are the tunnels of relayed frames, since only ports get path-MTU replies. */

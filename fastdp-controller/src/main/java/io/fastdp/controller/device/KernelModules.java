@@ -40,6 +40,7 @@ public final class KernelModules {
             return;
         }
         load("openvswitch", MODPROBE_TIMEOUT);
+        // Linux 7.3 has no such module, and needs only the one that the link loads.
         load("vport-vxlan", MODPROBE_TIMEOUT);
         makeAndDeleteVxlanLink(route);
     }

@@ -19,7 +19,7 @@ public record SkipReason(Code code, String text) {
         NO_OPENVSWITCH_FLAG,
         /** The kernel has no openvswitch module. The agent restarts when the module is loaded. */
         OPENVSWITCH_MISSING,
-        /** The kernel's openvswitch cannot create VXLAN vports. */
+        /** The kernel has openvswitch, but no VXLAN for its vports. */
         OPENVSWITCH_LACKS_VXLAN,
         /** The datapath could not be created on a node that ran without one before. */
         OPENVSWITCH_SETUP_FAILED,

@@ -39,13 +39,7 @@ final class LinkWriter {
                         attributes(peer, veth.peer());
                     }));
         } else if (kind instanceof LinkKind.Vxlan vxlan) {
-            info.nest(
-                    IFLA_INFO_DATA,
-                    data -> data.u32(IFLA_VXLAN_ID, 0)
-                            .u8(IFLA_VXLAN_LEARNING, 0)
-                            .be16(IFLA_VXLAN_PORT, vxlan.udpPort())
-                            .u8(IFLA_VXLAN_COLLECT_METADATA, 1)
-                            .u8(IFLA_VXLAN_UDP_ZERO_CSUM6_RX, 1));
+            info.nest(IFLA_INFO_DATA, data -> VxlanCodec.external(data, vxlan.udpPort()));
         }
     }
 
@@ -91,6 +85,11 @@ final class LinkWriter {
 
     static AttributeWriter alias(LinkIndex link, String alias) {
         return byIndex(link).string(IFLA_IFALIAS, alias);
+    }
+
+    static AttributeWriter alternativeName(LinkIndex link, String name) {
+        return byIndex(link)
+                .nestFlagged(Rtnetlink.IFLA_PROP_LIST, list -> list.string(Rtnetlink.IFLA_ALT_IFNAME, name));
     }
 
     static AttributeWriter move(LinkIndex link, NetworkNamespace target, String name) {

@@ -5,9 +5,11 @@ import static io.fastdp.netlink.route.Rtnetlink.IFLA_IFNAME;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_INFO_DATA;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_INFO_KIND;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_LINKINFO;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_COLLECT_METADATA;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_ID;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_LEARNING;
 import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_PORT;
+import static io.fastdp.netlink.route.Rtnetlink.IFLA_VXLAN_UDP_ZERO_CSUM6_RX;
 import static io.fastdp.netlink.route.Rtnetlink.NDA_DST;
 import static io.fastdp.netlink.route.Rtnetlink.NDA_LLADDR;
 
@@ -64,6 +66,35 @@ final class VxlanCodec {
                                                 .u8(IFLA_VXLAN_TTL, TTL)
                                                 .u8(IFLA_VXLAN_UDP_CSUM, 0)
                                                 .u8(IFLA_VXLAN_DF, 1)));
+    }
+
+    static AttributeWriter createExternal(String name, int udpPort, LinkIndex parent) {
+        return LinkWriter.byName(name)
+                .nest(
+                        IFLA_LINKINFO,
+                        info -> info.string(IFLA_INFO_KIND, KIND)
+                                .nest(
+                                        IFLA_INFO_DATA,
+                                        data -> external(data, udpPort).u32(IFLA_VXLAN_LINK, parent.value())));
+    }
+
+    /** Writes the settings that openvswitch gives the device of a vport of type {@code vxlan}. */
+    static AttributeWriter external(AttributeWriter data, int udpPort) {
+        return data.u32(IFLA_VXLAN_ID, 0)
+                .u8(IFLA_VXLAN_LEARNING, 0)
+                .be16(IFLA_VXLAN_PORT, udpPort)
+                .u8(IFLA_VXLAN_COLLECT_METADATA, 1)
+                .u8(IFLA_VXLAN_UDP_ZERO_CSUM6_RX, 1);
+    }
+
+    /** Empty for all other links. */
+    static Optional<ExternalVxlanDevice> readExternal(ByteBuffer payload) {
+        boolean external = LinkReader.kindData(payload, KIND)
+                .filter(data -> data.seek(IFLA_VXLAN_COLLECT_METADATA) && data.u8() != 0)
+                .isPresent();
+        return LinkReader.kindData(payload, KIND)
+                .filter(data -> external && data.seek(IFLA_VXLAN_PORT))
+                .map(data -> new ExternalVxlanDevice(LinkReader.read(payload), data.be16()));
     }
 
     static AttributeWriter list() {

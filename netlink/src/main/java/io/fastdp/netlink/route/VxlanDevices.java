@@ -18,11 +18,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * Creates and lists VXLAN devices, and manages their remotes (the remote tunnel endpoints). Each device receives one
- * VNI, and sends a copy of every frame to each of its remotes. Thread-safe; see {@link RouteNetlink}.
+ * VNI, and sends a copy of every frame to each of its remotes, unless it is an {@link ExternalVxlanDevice}.
+ * Thread-safe; see {@link RouteNetlink}.
  */
 public final class VxlanDevices {
     private final TableSocket socket;
@@ -46,6 +48,29 @@ public final class VxlanDevices {
                 RTM_NEWLINK,
                 NLM_F_CREATE | NLM_F_EXCL,
                 VxlanCodec.create(name, vni, local, udpPort, parent));
+    }
+
+    /**
+     * Creates an {@link ExternalVxlanDevice} that is down.
+     *
+     * @param parent the kernel removes the device with this link; may be {@link LinkIndex#NONE}
+     * @throws NetlinkException EOPNOTSUPP if the kernel has no VXLAN; EEXIST if the name is taken, or another such device
+     *     has this port
+     */
+    public void createExternal(String name, int udpPort, LinkIndex parent) throws NetlinkException {
+        socket.execute(
+                "create vxlan " + name,
+                RTM_NEWLINK,
+                NLM_F_CREATE | NLM_F_EXCL,
+                VxlanCodec.createExternal(name, udpPort, parent));
+    }
+
+    /** The external device with this name; empty if there is no such link, or if it is of another kind. */
+    public Optional<ExternalVxlanDevice> external(String name) throws NetlinkException {
+        var query = new TableSocket.Query<>("list VXLAN devices", RTM_GETLINK, RTM_NEWLINK, VxlanCodec::readExternal);
+        return socket.dump(query, VxlanCodec.list()).stream()
+                .filter(device -> device.link().name().equals(name))
+                .findFirst();
     }
 
     /** Those of all programs that have a local address. */

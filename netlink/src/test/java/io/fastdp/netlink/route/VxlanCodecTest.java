@@ -20,6 +20,16 @@ class VxlanCodecTest {
     private static final Remote REMOTE = new Remote(ADDRESS, 4098);
     private static final ByteBuffer DEVICE =
             VxlanCodec.create("x", 8193, ADDRESS, 6784, LINK).toByteBuffer();
+    private static final ByteBuffer EXTERNAL =
+            VxlanCodec.createExternal("x", 6790, LINK).toByteBuffer();
+
+    @Test
+    void onlyADeviceThatCollectsMetadataIsExternal() {
+        assertThat(VxlanCodec.readExternal(EXTERNAL))
+                .map(ExternalVxlanDevice::udpPort)
+                .contains(6790);
+        assertThat(VxlanCodec.readExternal(DEVICE)).isEmpty();
+    }
 
     @Test
     void devicesRemotesAndRedirectsAreReadAsWritten() {
@@ -39,16 +49,18 @@ class VxlanCodecTest {
         Random random = new Random(5);
         List<ByteBuffer> valid = List.of(
                 DEVICE,
+                EXTERNAL,
                 VxlanCodec.write(LINK, REMOTE).toByteBuffer(),
                 Redirects.write(LINK, 1, new Redirect(LINK, true)).toByteBuffer());
-        List<Consumer<ByteBuffer>> readers = List.of(VxlanCodec::read, VxlanCodec::readRemote, Redirects::read);
+        List<Consumer<ByteBuffer>> readers =
+                List.of(VxlanCodec::read, VxlanCodec::readExternal, VxlanCodec::readRemote, Redirects::read);
         int refused = 0;
         for (int i = 0; i < Integer.getInteger("fastdp.fuzz.iterations", 5000); i++) {
-            byte[] bytes = new byte[valid.get(i % 3).remaining()];
-            valid.get(i % 3).duplicate().get(bytes);
+            byte[] bytes = new byte[valid.get(i % valid.size()).remaining()];
+            valid.get(i % valid.size()).duplicate().get(bytes);
             bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
             try {
-                readers.get(i % 3)
+                readers.get(i % valid.size())
                         .accept(ByteBuffer.wrap(
                                 bytes, 0, random.nextBoolean() ? bytes.length : random.nextInt(bytes.length)));
             } catch (MalformedMessageException e) {

@@ -38,7 +38,7 @@ class BootstrapTest {
         root = Files.createDirectory(directory.resolve("host"));
         file("etc/machine-id", "4f1d2c9be7\n");
         file("sys/module/openvswitch/refcnt", "0\n");
-        file("sys/module/vport_vxlan/refcnt", "0\n");
+        file("sys/module/vxlan/refcnt", "0\n");
         file("proc/sys/kernel/osrelease", "6.1.0\n");
         archive = Files.createDirectory(directory.resolve("archive"));
         Files.createDirectory(archive.resolve("bin"));

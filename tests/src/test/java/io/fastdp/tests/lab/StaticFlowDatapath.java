@@ -2,8 +2,10 @@ package io.fastdp.tests.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.controller.datapath.openvswitch.TunnelVports;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.xfrm.AeadKey;
 import io.fastdp.netlink.xfrm.InstalledAssociation;
 import io.fastdp.netlink.xfrm.XfrmNetlink;
@@ -16,6 +18,7 @@ import io.fastdp.odp.FlowPut;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.Ufid;
+import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportNumber;
 import io.fastdp.odp.VportSpec;
 import java.io.IOException;
@@ -49,8 +52,18 @@ public final class StaticFlowDatapath implements AutoCloseable {
         this.client = OdpClient.open(namespace.kernel());
         this.datapath = client.datapaths().create("hand", Set.of()).index();
         this.podPort = createVport(new VportSpec.Netdev(port));
-        this.tunnelPort = createVport(new VportSpec.Vxlan("hand-vxlan", UDP_PORT));
+        this.tunnelPort = createVxlanVport(namespace, datapath, new VportSpec.Vxlan("hand-vxlan", UDP_PORT), 0)
+                .number();
         this.podMac = MacAddress.parse(TestPod.existing(node.lab(), pod, cidr).mac());
+    }
+
+    /** Creates a VXLAN vport in the form that this kernel has. Its misses go to the port id {@code receiver}. */
+    public static Vport createVxlanVport(
+            NetworkNamespace namespace, DatapathIndex datapath, VportSpec.Vxlan spec, int receiver) throws IOException {
+        try (RouteNetlink route = RouteNetlink.open(namespace.kernel());
+                OdpClient odp = OdpClient.open(namespace.kernel())) {
+            return namespace.call(() -> new TunnelVports(route, odp).create(datapath, spec, List.of(receiver)));
+        }
     }
 
     /** Attaches the pod's veth directly to the datapath. */

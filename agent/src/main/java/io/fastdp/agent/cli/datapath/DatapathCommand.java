@@ -3,7 +3,9 @@ package io.fastdp.agent.cli.datapath;
 import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.controller.datapath.openvswitch.TunnelVports;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.OdpUnavailableException;
 import java.io.IOException;
@@ -33,15 +35,18 @@ public final class DatapathCommand {
         if (arguments.isEmpty()) {
             throw new UsageException(USAGE);
         }
-        try (OdpClient odp = OdpClient.open(kernel)) {
-            return dispatch(odp, arguments.get(0), arguments.subList(1, arguments.size()));
+        try (OdpClient odp = OdpClient.open(kernel);
+                RouteNetlink route = RouteNetlink.open(kernel)) {
+            return dispatch(
+                    odp, new TunnelVports(route, odp), arguments.get(0), arguments.subList(1, arguments.size()));
         } catch (OdpUnavailableException e) {
             throw new IOException("the kernel has no openvswitch datapath: load it with 'modprobe openvswitch'", e);
         }
     }
 
-    private int dispatch(OdpClient odp, String action, List<String> rest) throws UsageException, IOException {
-        DatapathSubcommands datapaths = new DatapathSubcommands(odp, console);
+    private int dispatch(OdpClient odp, TunnelVports tunnels, String action, List<String> rest)
+            throws UsageException, IOException {
+        DatapathSubcommands datapaths = new DatapathSubcommands(odp, tunnels, console);
         return switch (action) {
             case "list" -> datapaths.list(words(rest, 0, 0));
             case "show" -> datapaths.show(words(rest, 0, 1));
@@ -49,7 +54,7 @@ public final class DatapathCommand {
             case "delete" -> datapaths.delete(words(rest, 1, 1).get(0));
             case "monitor" ->
                 new DatapathMonitor(kernel, odp, console).run(words(rest, 1, 1).get(0));
-            case "vport" -> new VportSubcommands(odp, console).run(rest, USAGE);
+            case "vport" -> new VportSubcommands(odp, tunnels, console).run(rest, USAGE);
             case "flow" -> new FlowSubcommands(odp, console).run(rest, USAGE);
             default -> throw new UsageException(USAGE);
         };

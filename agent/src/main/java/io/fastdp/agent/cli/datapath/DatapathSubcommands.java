@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.datapath;
 
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.controller.datapath.openvswitch.TunnelVports;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.DatapathFeature;
 import io.fastdp.odp.OdpClient;
@@ -12,15 +13,18 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /** {@code fastdp datapath list|show|add|delete}: manages the kernel's openvswitch datapaths. Not thread-safe. */
 final class DatapathSubcommands {
     private final OdpClient odp;
+    private final TunnelVports tunnels;
     private final Console console;
 
-    DatapathSubcommands(OdpClient odp, Console console) {
+    DatapathSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
         this.odp = odp;
+        this.tunnels = tunnels;
         this.console = console;
     }
 
@@ -43,7 +47,7 @@ final class DatapathSubcommands {
     }
 
     int delete(String name) throws IOException {
-        odp.datapaths().delete(named(odp, name).index());
+        tunnels.deleteDatapath(named(odp, name).index());
         return Console.OK;
     }
 
@@ -78,7 +82,7 @@ final class DatapathSubcommands {
                         + perPacket(stats));
         console.out().println("  upcalls: " + receivers(datapath));
         for (Vport vport : odp.vports().list(datapath.index())) {
-            console.out().println("  port " + vport.number().value() + ": " + describe(vport));
+            console.out().println("  port " + vport.number().value() + ": " + describe(tunnels, vport));
         }
     }
 
@@ -91,6 +95,12 @@ final class DatapathSubcommands {
         return datapath.features().contains(DatapathFeature.DISPATCH_UPCALL_PER_CPU)
                 ? "by CPU, port ids " + datapath.perCpuPortIds()
                 : "by vport";
+    }
+
+    /** Shows both forms of a VXLAN vport alike. */
+    static String describe(TunnelVports tunnels, Vport vport) throws IOException {
+        OptionalInt udpPort = tunnels.udpPort(vport);
+        return udpPort.isPresent() ? vport.name() + " (vxlan: dst_port=" + udpPort.getAsInt() + ")" : describe(vport);
     }
 
     static String describe(Vport vport) {

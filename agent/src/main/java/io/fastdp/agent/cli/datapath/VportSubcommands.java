@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.datapath;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.controller.datapath.openvswitch.TunnelVports;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.OdpClient;
@@ -19,10 +20,12 @@ final class VportSubcommands {
     private static final List<Integer> NO_RECEIVER = List.of(0);
 
     private final OdpClient odp;
+    private final TunnelVports tunnels;
     private final Console console;
 
-    VportSubcommands(OdpClient odp, Console console) {
+    VportSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
         this.odp = odp;
+        this.tunnels = tunnels;
         this.console = console;
     }
 
@@ -46,7 +49,7 @@ final class VportSubcommands {
         for (Vport vport : odp.vports().list(datapath.index())) {
             Vport.Stats stats = vport.stats();
             console.out()
-                    .println("port " + vport.number().value() + ": " + DatapathSubcommands.describe(vport)
+                    .println("port " + vport.number().value() + ": " + DatapathSubcommands.describe(tunnels, vport)
                             + "\n    RX packets:" + stats.rxPackets() + " bytes:" + stats.rxBytes() + " errors:"
                             + stats.rxErrors() + " dropped:" + stats.rxDropped()
                             + "\n    TX packets:" + stats.txPackets() + " bytes:" + stats.txBytes() + " errors:"
@@ -56,15 +59,17 @@ final class VportSubcommands {
     }
 
     private int add(Datapath datapath, VportSpec spec) throws IOException {
-        Vport made = odp.vports().create(datapath.index(), spec, NO_RECEIVER);
-        console.out().println("port " + made.number().value() + ": " + DatapathSubcommands.describe(made));
+        Vport made = spec instanceof VportSpec.Vxlan vxlan
+                ? tunnels.create(datapath.index(), vxlan, NO_RECEIVER)
+                : odp.vports().create(datapath.index(), spec, NO_RECEIVER);
+        console.out().println("port " + made.number().value() + ": " + DatapathSubcommands.describe(tunnels, made));
         return Console.OK;
     }
 
     private int delete(Datapath datapath, String device) throws IOException {
         for (Vport vport : odp.vports().list(datapath.index())) {
             if (vport.name().equals(device)) {
-                odp.vports().delete(datapath.index(), vport.number());
+                tunnels.delete(vport);
                 return Console.OK;
             }
         }

@@ -74,15 +74,17 @@ final class SystemChecks {
     }
 
     private Optional<InstallCheckResult> kernelModules() {
-        return Stream.of("openvswitch", "vport_vxlan")
+        return Stream.of("vxlan", "openvswitch")
                 .filter(module -> !host.exists("/sys/module/" + module)
                         && host.programs()
                                 .output("modprobe", "-q", "-n", module)
                                 .isEmpty())
                 .findFirst()
                 .map(module -> InstallCheckResult.note(
-                        "the kernel module " + module
-                                + " is missing, so the agent uses VXLAN devices, which support up to 750 nodes and no weave-npc",
+                        "the kernel module " + module + " is missing, so the agent uses "
+                                + (module.equals("vxlan")
+                                        ? "sleeve, which is slower"
+                                        : "VXLAN devices, which support up to 750 nodes and no weave-npc"),
                         LinuxDistribution.of(host.root()).installKernelModules()));
     }
 

@@ -28,7 +28,9 @@ public final class KubeInitCommand {
 
     private static final String SET_MATCH = "xt_set";
     /** Loaded here, because the agent's container is not allowed to load modules. */
-    private static final List<String> FORWARDING = List.of("openvswitch", "vport_vxlan");
+    private static final List<String> FORWARDING = List.of("openvswitch", "vxlan");
+    /** The agent does without this module, which Linux 7.3 removed. */
+    private static final String VXLAN_VPORT_TYPE = "vport_vxlan";
 
     private final Modules modules;
     private final Path settings;
@@ -98,7 +100,7 @@ public final class KubeInitCommand {
 
     /**
      * Without the right to load modules, this and the next method test for features, because built-in modules are not
-     * always listed. The kernel itself loads {@code vport_vxlan} and {@code xt_set} on first use, but never {@code
+     * always listed. The kernel itself loads the VXLAN modules and {@code xt_set} on first use, but never {@code
      * br_netfilter}.
      */
     private void prepareForwarding() {
@@ -115,6 +117,7 @@ public final class KubeInitCommand {
                                 + ", so the agent will run without the openvswitch datapath");
             }
         }
+        modules.load(VXLAN_VPORT_TYPE);
     }
 
     /** Returns false if a module is missing that the operator has asked for. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.netlink.testing.FakeRouteKernel;
 import io.fastdp.odp.testing.FakeOvsKernel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -169,7 +170,8 @@ class DatapathCommandTest {
     private String command(String... arguments) throws UsageException, IOException {
         out.reset();
         PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
-        int status = new DatapathCommand(kernel, new Console(print, print)).run(new ArrayList<>(List.of(arguments)));
+        int status = new DatapathCommand(new FakeRouteKernel(kernel), new Console(print, print))
+                .run(new ArrayList<>(List.of(arguments)));
         assertThat(status).isZero();
         return out.toString(StandardCharsets.UTF_8);
     }

@@ -51,7 +51,7 @@ class InstallPlanTest {
         write("proc/net/route", ROUTES);
         write("sys/class/net/eth0/mtu", "1500");
         write("sys/module/openvswitch/refcnt", "0");
-        commands.put("modprobe -q -n vport_vxlan", "");
+        commands.put("modprobe -q -n vxlan", "");
     }
 
     @ParameterizedTest
@@ -196,7 +196,7 @@ class InstallPlanTest {
 
         assertThat(plan().notices()).singleElement().satisfies(note -> {
             assertThat(note.blocking()).isFalse();
-            assertThat(note.what()).contains("vport_vxlan");
+            assertThat(note.what()).contains("module vxlan is missing", "sleeve");
             assertThat(note.fix()).contains("apt-get install linux-modules-extra-");
         });
     }

@@ -40,7 +40,7 @@ class KubeInitCommandTest {
     void nodeIsPrepared() throws UsageException, IOException {
         assertThat(run()).isZero();
 
-        assertThat(asked).containsExactly("openvswitch", "vport_vxlan", "br_netfilter", "xt_set");
+        assertThat(asked).containsExactly("openvswitch", "vxlan", "vport_vxlan", "br_netfilter", "xt_set");
         assertThat(setting()).hasContent("1");
         assertThat(root.resolve("opt/cni/bin/weave-net")).exists();
         assertThat(root.resolve("etc/cni/net.d/10-weave.conflist")).content().contains("\"hairpinMode\": true");
@@ -52,7 +52,7 @@ class KubeInitCommandTest {
 
         assertThat(run()).isZero();
 
-        assertThat(asked).containsExactly("openvswitch", "vport_vxlan");
+        assertThat(asked).containsExactly("openvswitch", "vxlan", "vport_vxlan");
         assertThat(setting()).hasContent("0");
         assertThat(root.resolve("opt/cni/bin/weave-net")).exists();
         assertThat(root.resolve("etc/cni")).doesNotExist();
@@ -64,7 +64,7 @@ class KubeInitCommandTest {
         missing = "xt_set";
 
         assertThat(run()).isZero();
-        assertThat(asked).containsExactly("openvswitch", "vport_vxlan", "br_netfilter");
+        assertThat(asked).containsExactly("openvswitch", "vxlan", "vport_vxlan", "br_netfilter");
     }
 
     @Test
@@ -73,6 +73,14 @@ class KubeInitCommandTest {
 
         assertThat(run()).isZero();
         assertThat(errors()).contains("no module openvswitch");
+    }
+
+    @Test
+    void aKernelWithoutTheVxlanVportTypeIsNoFault() throws UsageException, IOException {
+        missing = "vport_vxlan";
+
+        assertThat(run()).isZero();
+        assertThat(errors()).doesNotContain("vport_vxlan");
     }
 
     @Test

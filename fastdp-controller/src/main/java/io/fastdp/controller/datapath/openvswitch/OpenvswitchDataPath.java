@@ -181,7 +181,11 @@ public final class OpenvswitchDataPath implements DataPath {
 
     @Override
     public void closeVxlanPort(int udpPort, KernelProgrammer programmer) {
-        programmer.run("vxlan vport " + udpPort, () -> VxlanVports.remove(odp, datapath.index(), udpPort));
+        programmer.run("vxlan vport " + udpPort, () -> {
+            try (RouteNetlink route = RouteNetlink.open(context.kernel())) {
+                new VxlanVports(route, odp, datapath.index(), claim.receivers()).remove(udpPort);
+            }
+        });
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeSetupSteps;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DatapathState;
-import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
@@ -24,13 +23,15 @@ import io.fastdp.odp.DatapathFeature;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.OdpUnavailableException;
+import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportNumber;
-import io.fastdp.odp.VportSpec;
+import io.fastdp.odp.VportType;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -150,10 +151,13 @@ public final class OpenvswitchSetup {
     /** Removes the datapaths with these names, and their vports; returns the removed ones. */
     public static List<String> remove(NetlinkKernel kernel, List<String> names) throws NetlinkException {
         List<String> removed = new ArrayList<>();
-        try (OdpClient odp = OdpClient.open(kernel)) {
+        try (OdpClient odp = OdpClient.open(kernel);
+                RouteNetlink route = RouteNetlink.open(kernel)) {
             for (String name : names) {
                 Optional<Datapath> found = odp.datapaths().get(name);
-                if (found.isPresent() && odp.datapaths().delete(found.get().index())) {
+                if (found.isPresent()
+                        && new TunnelVports(route, odp)
+                                .deleteDatapath(found.get().index())) {
                     removed.add(name);
                 }
             }
@@ -165,22 +169,30 @@ public final class OpenvswitchSetup {
     }
 
     /**
-     * Tries a vport on a datapath that is removed again. The UDP port may be in use meanwhile.
-     *
-     * @throws BridgeException.Unsupported this kernel's openvswitch has no VXLAN
+     * Removes the veth pair between a deleted datapath and the agent. The kernel removes the devices of that datapath's
+     * VXLAN vports with it, which frees their UDP ports and the name {@link DeviceNames#PROBE}.
      */
-    public static void requireVxlanSupport(OdpClient odp, int udpPort) throws IOException {
-        DatapathIndex probe =
-                odp.datapaths().create(DeviceNames.PROBE, Set.of()).index();
-        VportSpec.Vxlan spec = new VportSpec.Vxlan(DeviceNames.vxlan(udpPort), udpPort);
-        try {
-            odp.vports().create(probe, spec, List.of(0));
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EAFNOSUPPORT)) {
-                throw VxlanVports.explained(spec, e);
+    public static void removeLeftovers(RouteNetlink route) throws NetlinkException {
+        Optional<Link> end = route.links()
+                .get(DeviceNames.SLEEVE_PORT)
+                .filter(link -> link.isOfKind("veth") && link.master().isEmpty());
+        if (end.isPresent()) {
+            route.links().delete(end.get().index());
+        }
+    }
+
+    /** The UDP port of the agent's first VXLAN vport that is a netdev vport, which Weave Net's router cannot use. */
+    public static OptionalInt netdevVxlanPort(NetlinkKernel kernel, RouteNetlink route) throws NetlinkException {
+        try (OdpClient odp = OdpClient.open(kernel)) {
+            Optional<Vport> own = odp.vports().get(DeviceNames.SLEEVE_PORT);
+            for (Vport vport : own.isPresent() ? odp.vports().list(own.get().datapath()) : List.<Vport>of()) {
+                if (vport.type() == VportType.NETDEV && DeviceNames.isVxlan(vport.name())) {
+                    return new TunnelVports(route, odp).udpPort(vport);
+                }
             }
-        } finally {
-            odp.datapaths().delete(probe);
+            return OptionalInt.empty();
+        } catch (OdpUnavailableException e) {
+            return OptionalInt.empty();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.datapath.openvswitch;
 
+import com.google.common.collect.Maps;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
@@ -7,7 +8,9 @@ import io.fastdp.controller.device.SkipReason.Code;
 import io.fastdp.controller.device.UndoLog;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.ExternalVxlanDevice;
 import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.OdpClient;
@@ -20,10 +23,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
 
-/** VXLAN vports of the datapath: one for each UDP port in use. Confined to one thread. */
+/** The VXLAN vports of the agent's datapath: one for each UDP port in use. Confined to one thread. */
 final class VxlanVports {
     /** Attempts to create a vport, as older kernels free a UDP port only some time after its vport was deleted. */
     private static final int ATTEMPTS = 5;
@@ -32,6 +34,7 @@ final class VxlanVports {
 
     private final RouteNetlink route;
     private final OdpClient odp;
+    private final TunnelVports tunnels;
     private final DatapathIndex datapath;
     private final List<Integer> receivers;
 
@@ -43,16 +46,21 @@ final class VxlanVports {
     VxlanVports(RouteNetlink route, OdpClient odp, DatapathIndex datapath, List<Integer> receivers) {
         this.route = route;
         this.odp = odp;
+        this.tunnels = new TunnelVports(route, odp);
         this.datapath = datapath;
         this.receivers = List.copyOf(receivers);
     }
 
     /** The existing vports by UDP port. */
     Map<Integer, VportNumber> list() throws NetlinkException {
-        Map<Integer, VportNumber> found = new HashMap<>();
+        return Map.copyOf(Maps.transformValues(byUdpPort(), Vport::number));
+    }
+
+    private Map<Integer, Vport> byUdpPort() throws NetlinkException {
+        Map<Integer, Vport> found = new HashMap<>();
         for (Vport vport : odp.vports().list(datapath)) {
-            if (vport.type() == VportType.VXLAN) {
-                vport.udpPort().ifPresent(port -> found.put(port, vport.number()));
+            if (vport.type() == VportType.VXLAN || DeviceNames.isVxlan(vport.name())) {
+                tunnels.udpPort(vport).ifPresent(port -> found.put(port, vport));
             }
         }
         return found;
@@ -64,10 +72,39 @@ final class VxlanVports {
         if (existing != null) {
             return existing;
         }
+        removeDetachedDevice(udpPort);
         Vport made = create(new VportSpec.Vxlan(DeviceNames.vxlan(udpPort), udpPort));
-        undo.add(() -> odp.vports().delete(datapath, made.number()));
+        undo.add(() -> tunnels.delete(made));
         LinkSettings.disableIpv6(made.name());
         return made.number();
+    }
+
+    /** A device outlives its netdev vport, and would keep the name and the UDP port from the next one. */
+    private void removeDetachedDevice(int udpPort) throws NetlinkException {
+        Optional<ExternalVxlanDevice> detached = route.vxlan()
+                .external(DeviceNames.vxlan(udpPort))
+                .filter(device ->
+                        device.udpPort() == udpPort && device.link().master().isEmpty());
+        if (detached.isPresent()) {
+            route.links().delete(detached.get().link().index());
+        }
+    }
+
+    /**
+     * Returns the parent of the vports' devices, after giving it the alternative name {@link DeviceNames#PROBE}. The
+     * release 290da586 does not know these devices, but it deletes the link of that name when it starts. A rollback
+     * therefore finds the UDP ports free, even if this agent was killed.
+     */
+    private LinkIndex prepareParent() throws IOException {
+        LinkIndex parent = LinkSettings.present(route, DeviceNames.CAPTURE).index();
+        try {
+            route.links().addAlternativeName(parent, DeviceNames.PROBE);
+        } catch (NetlinkException e) {
+            if (!e.is(Errno.EEXIST, Errno.EOPNOTSUPP)) {
+                throw e;
+            }
+        }
+        return parent;
     }
 
     private Vport create(VportSpec.Vxlan spec) throws IOException {
@@ -90,21 +127,21 @@ final class VxlanVports {
     }
 
     /** Detects a failure that kernels 4.2 and 4.3 do not report: if the port is in use, they leave the device down. */
-    private Vport created(VportSpec.Vxlan spec) throws NetlinkException {
-        Vport vport = odp.vports().create(datapath, spec, receivers);
+    private Vport created(VportSpec.Vxlan spec) throws IOException {
+        Vport vport = tunnels.create(datapath, spec, receivers, this::prepareParent);
         Optional<Link> device = route.links().get(spec.name());
         if (device.isPresent() && !device.get().isUp()) {
-            odp.vports().delete(datapath, vport.number());
+            tunnels.delete(vport);
             throw new NetlinkException("bring " + spec.name() + " up", Errno.EADDRINUSE);
         }
         return vport;
     }
 
-    static IOException explained(VportSpec.Vxlan spec, NetlinkException e) {
-        if (e.is(Errno.EAFNOSUPPORT)) {
+    private static IOException explained(VportSpec.Vxlan spec, NetlinkException e) {
+        if (e.is(Errno.EOPNOTSUPP)) {
             return new BridgeException.Unsupported(
                     Code.OPENVSWITCH_LACKS_VXLAN,
-                    "this kernel's openvswitch has no VXLAN: load the module vport-vxlan (" + e.getMessage() + ")",
+                    "this kernel has no VXLAN: load the module vxlan (" + e.getMessage() + ")",
                     e);
         }
         if (e.is(Errno.EEXIST)) {
@@ -117,11 +154,10 @@ final class VxlanVports {
     }
 
     /** Removes the VXLAN vport of a UDP port. The vport is looked up first, since the kernel reuses vport numbers. */
-    static void remove(OdpClient odp, DatapathIndex datapath, int udpPort) throws NetlinkException {
-        for (Vport vport : odp.vports().list(datapath)) {
-            if (vport.type() == VportType.VXLAN && vport.udpPort().equals(OptionalInt.of(udpPort))) {
-                odp.vports().delete(datapath, vport.number());
-            }
+    void remove(int udpPort) throws NetlinkException {
+        Vport vport = byUdpPort().get(udpPort);
+        if (vport != null) {
+            tunnels.delete(vport);
         }
     }
 }

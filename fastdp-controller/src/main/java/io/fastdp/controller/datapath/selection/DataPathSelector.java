@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
  * applies:
  *
  * <ol>
- *   <li><b>openvswitch</b>, unless {@code --no-fastdp} or {@code --no-openvswitch} is given, the kernel lacks the module, or
- *       the module lacks VXLAN vports. Containers attach to a Linux bridge in front of the openvswitch datapath, or with
+ *   <li><b>openvswitch</b>, unless {@code --no-fastdp} or {@code --no-openvswitch} is given, or the kernel lacks
+ *       openvswitch or VXLAN. Containers attach to a Linux bridge in front of the openvswitch datapath, or with
  *       {@code --no-bridged-fastdp} to the datapath itself.
  *   <li><b>VXLAN devices</b>, unless {@code --no-fastdp} is given, weave-npc filters this node's packets (or that cannot be
  *       ruled out), or a probe device cannot be created on the VXLAN port. The kernel must also have tc redirects and XFRM,
@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Existing devices matter in two ways. First, a failure to set up an available openvswitch normally fails the
  * agent's start; a node that already runs without openvswitch skips it instead. Second, existing VXLAN devices are not
- * probed again, and they are removed only after a probe has shown that openvswitch supports VXLAN.
+ * probed again.
  *
  * <p>The choice holds for one run of the agent. The agent restarts itself to choose again when the openvswitch module
  * appears, or when weave-npc comes or goes. Whether a single connection uses VXLAN or sleeve is a separate decision,
@@ -73,21 +73,32 @@ public final class DataPathSelector {
     private final NetlinkKernel kernel;
     private final Optional<UpcallRegistration> upcalls;
     private final WeaveNpcDetector weaveNpc;
+    private final boolean checksForAgent;
 
-    private DataPathSelector(NetlinkKernel kernel, Optional<UpcallRegistration> upcalls, ExternalPolicyMode hooks) {
+    private DataPathSelector(
+            NetlinkKernel kernel,
+            Optional<UpcallRegistration> upcalls,
+            ExternalPolicyMode hooks,
+            boolean checksForAgent) {
         this.kernel = kernel;
         this.upcalls = upcalls;
         this.weaveNpc = new WeaveNpcDetector(kernel, hooks);
+        this.checksForAgent = checksForAgent;
     }
 
     /** A selector for an agent. {@code parts} closes the socket on which it receives a datapath's upcalls. */
     public static DataPathSelector forAgent(NetlinkKernel kernel, ExternalPolicyMode hooks, Closer parts) {
-        return new DataPathSelector(kernel, Optional.of(parts.add(new UpcallRegistration(kernel))), hooks);
+        return new DataPathSelector(kernel, Optional.of(parts.add(new UpcallRegistration(kernel))), hooks, true);
     }
 
     /** A selector that only detects and sets up devices. It ignores weave-npc and upcalls, and cannot {@link #open}. */
     public static DataPathSelector of(NetlinkKernel kernel) {
-        return new DataPathSelector(kernel, Optional.empty(), ExternalPolicyMode.OFF);
+        return new DataPathSelector(kernel, Optional.empty(), ExternalPolicyMode.OFF, true);
+    }
+
+    /** Like {@link #of}, but changes the type even if the mesh's port is in use: an exiting agent keeps it to the end. */
+    public static DataPathSelector forHandBack(NetlinkKernel kernel) {
+        return new DataPathSelector(kernel, Optional.empty(), ExternalPolicyMode.OFF, false);
     }
 
     /** The most preferred type that the flags allow. */
@@ -114,6 +125,9 @@ public final class DataPathSelector {
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             removeProbe(kernel, route);
             BridgeType existing = detect(route, plan.bridge(), plan.datapath());
+            if (!existing.hasDatapath()) {
+                OpenvswitchSetup.removeLeftovers(route);
+            }
             Optional<Link> before = route.links().get(plan.bridge());
             Set<IpPrefix> addresses =
                     before.isPresent() ? ContainerEndConfigurer.addresses(route, before.get()) : Set.of();
@@ -149,10 +163,6 @@ public final class DataPathSelector {
         }
         SkipReason reason;
         try (OdpClient odp = OdpClient.open(kernel)) {
-            if (existing == BridgeType.VXLAN) {
-                // VXLAN devices forward while the agent restarts, and give way only to a datapath that can do the same.
-                OpenvswitchSetup.requireVxlanSupport(odp, plan.vxlanPort());
-            }
             removeOldDevices(plan, route, existing, plan.type());
             return openvswitch(plan, route, existing, odp);
         } catch (OdpUnavailableException e) {
@@ -263,9 +273,12 @@ public final class DataPathSelector {
         if (existing == BridgeType.NONE || existing == next) {
             return;
         }
-        announceChange(plan, existing, next);
+        if (checksForAgent) {
+            announceChange(plan, existing, next);
+        }
         if (existing.hasDatapath()) {
             OpenvswitchSetup.remove(kernel, List.of(plan.datapath(), plan.bridge()));
+            OpenvswitchSetup.removeLeftovers(route);
         }
         if (existing == BridgeType.VXLAN) {
             VxlanSetup.remove(route);
@@ -295,7 +308,9 @@ public final class DataPathSelector {
      * VXLAN port. Returns whether there was one.
      */
     public static boolean removeProbe(NetlinkKernel kernel, RouteNetlink route) throws NetlinkException {
-        Optional<Link> probe = route.links().get(DeviceNames.PROBE);
+        // The kernel also finds a link by its alternative name.
+        Optional<Link> probe =
+                route.links().get(DeviceNames.PROBE).filter(link -> link.name().equals(DeviceNames.PROBE));
         if (probe.isEmpty()) {
             return false;
         }

@@ -126,18 +126,12 @@ class DoctorHostIT {
 
     @Test
     void kernelThatMayNotLoadVxlan() {
-        String rule = "/etc/modprobe.d/fastdp-test.conf";
-        shell("echo 'install vport-vxlan /bin/false' >" + rule);
-        Await.until(
-                "modules to be unused",
-                Lab.COMMAND_LIMIT,
-                () -> "",
-                () -> Lab.shell("rmmod vport_vxlan vxlan").succeeded());
+        UnloadedKernelModule blocked = UnloadedKernelModule.block("vport_vxlan", "vxlan");
         try {
             launch("sleeve", NO_TUNNELS);
-            expect("warning: the kernel module vport-vxlan is missing");
+            expect("warning: the kernel module vxlan is missing");
         } finally {
-            shell("rm " + rule + " && modprobe vport-vxlan");
+            blocked.close();
         }
     }
 

@@ -3,6 +3,7 @@ package io.fastdp.tests.e2e.openvswitch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.InterfaceOptions;
 import io.fastdp.controller.attach.InterfaceRequest;
@@ -76,7 +77,7 @@ class BridgeSetupIT {
     private static final BridgePlan PLAN = plan(BridgeType.BRIDGED_FASTDP, 1376);
     private static final BridgePlan PLAIN = plan(BridgeType.BRIDGE, 1376);
 
-    private NetworkNamespace node;
+    NetworkNamespace node;
     private RouteNetlink route;
 
     /** The plan's holds for what containers see; what lies between carries any. */
@@ -84,7 +85,7 @@ class BridgeSetupIT {
         return Set.of("weave", "datapath").contains(link) ? planned : 65535;
     }
 
-    private static BridgePlan plan(BridgeType type, int mtu) {
+    static BridgePlan plan(BridgeType type, int mtu) {
         return new BridgePlan(type, "weave", "datapath", MAC, mtu, 6784);
     }
 
@@ -103,7 +104,7 @@ class BridgeSetupIT {
         }
     }
 
-    private BridgeState ensure(BridgePlan plan) throws IOException {
+    BridgeState ensure(BridgePlan plan) throws IOException {
         return node.call(() -> DataPathSelector.of(NetlinkKernel.host()).select(plan));
     }
 
@@ -112,7 +113,7 @@ class BridgeSetupIT {
     }
 
     /** The host's end of a pod that was plugged in. */
-    private Link attach(long pod) throws IOException {
+    Link attach(long pod) throws IOException {
         InterfaceRequest request = new InterfaceRequest(
                 Long.toString(pod),
                 new NamespaceRef.OfProcess(pod),
@@ -133,7 +134,7 @@ class BridgeSetupIT {
         return link(node.call(() -> attacher.attach(request)).hostLink());
     }
 
-    private void assertPluggedIn(Link pod) throws IOException {
+    void assertPluggedIn(Link pod) throws IOException {
         assertThat(link(pod.name()).index()).isEqualTo(pod.index());
         assertThat(link(pod.name()).master()).contains(link("weave").index());
     }
@@ -142,7 +143,7 @@ class BridgeSetupIT {
         return route.links().get(name).orElseThrow();
     }
 
-    private List<String> links() throws IOException {
+    List<String> links() throws IOException {
         return route.links().list().stream().map(Link::name).toList();
     }
 
@@ -188,7 +189,9 @@ class BridgeSetupIT {
                                     DeviceNames.SLEEVE_PORT, VportType.NETDEV, datapath.sleeveVport()),
                             org.assertj.core.groups.Tuple.tuple(
                                     "vxlan-6784",
-                                    VportType.VXLAN,
+                                    Files.isDirectory(Path.of("/sys/module/vport_vxlan"))
+                                            ? VportType.VXLAN
+                                            : VportType.NETDEV,
                                     datapath.vxlanVports().get(6784)));
         }
     }
@@ -335,30 +338,66 @@ class BridgeSetupIT {
     }
 
     @Test
-    void tunnelsStayWhereOpenvswitchHasNoVxlan(@TempDir Path empty) throws IOException {
+    void tunnelsGiveWayToADatapathWithoutTheVxlanVportType(@TempDir Path empty) throws IOException {
+        BridgeState first;
         try (UnloadedKernelModule hidden = UnloadedKernelModule.hide(empty, "vport_vxlan")) {
-            BridgeState first = ensure(PLAN);
+            ensure(plan(BridgeType.VXLAN, 1376));
 
-            BridgeState second = ensure(PLAN);
+            first = ensure(PLAN);
 
-            assertThat(first.type()).as("%s", hidden).isEqualTo(BridgeType.VXLAN);
-            assertThat(SkipReason.describe(first.skipped())).contains("load the module vport-vxlan");
-            assertThat(first.skipped()).map(SkipReason::code).containsExactly(Code.OPENVSWITCH_LACKS_VXLAN);
-            assertThat(second.capture()).as("the tunnels' parent").isEqualTo(first.capture());
-            assertThat(links())
-                    .containsExactlyInAnyOrder("lo", "weave", DeviceNames.ROUTER_PORT, DeviceNames.TUNNEL_PARENT);
+            assertThat(first.type()).as("%s", hidden).isEqualTo(BridgeType.BRIDGED_FASTDP);
+            assertThat(links()).contains("vxlan-6784").doesNotContain(DeviceNames.TUNNEL_PARENT);
+        }
+        Set<LinkIndex> before = indexes();
+        assertThat(ensure(PLAN)).as("after the module has returned").isEqualTo(first);
+        assertThat(indexes()).isEqualTo(before);
+    }
+
+    @Test
+    void tunnelsGetTheUdpPortOfADeletedDatapath() throws IOException {
+        DatapathIndex datapath = ensure(PLAN).openvswitch().orElseThrow().index();
+        try (OdpClient odp = OdpClient.open(node.kernel())) {
+            odp.datapaths().delete(datapath);
+        }
+
+        assertThat(ensure(plan(BridgeType.VXLAN, 1376)).type()).isEqualTo(BridgeType.VXLAN);
+
+        assertThat(links())
+                .containsExactlyInAnyOrder("lo", "weave", DeviceNames.ROUTER_PORT, DeviceNames.TUNNEL_PARENT);
+    }
+
+    @Test
+    void theVxlanVportIsNotAContainersVport() throws IOException {
+        DatapathState datapath =
+                ensure(plan(BridgeType.FASTDP, 1376)).openvswitch().orElseThrow();
+
+        assertThat(datapath.access()).isEqualTo(new ContainerPorts.Direct(ImmutableSet.of(VportNumber.LOCAL)));
+    }
+
+    @Test
+    void aKernelWithoutVxlanUsesSleeve(@TempDir Path empty) throws IOException {
+        try (UnloadedKernelModule hidden = UnloadedKernelModule.hide(empty, "vport_vxlan", "vxlan")) {
+            BridgeState state = ensure(PLAN);
+
+            assertThat(state.type()).as("%s", hidden).isEqualTo(BridgeType.BRIDGE);
+            assertThat(SkipReason.describe(state.skipped())).contains("load the module vxlan");
+            assertThat(state.skipped())
+                    .map(SkipReason::code)
+                    .containsExactly(Code.OPENVSWITCH_LACKS_VXLAN, Code.VXLAN_MISSING);
+            assertThat(links()).containsExactlyInAnyOrder("lo", "weave", DeviceNames.ROUTER_PORT, DeviceNames.CAPTURE);
         }
     }
 
     @Test
     void tunnelsThatCouldNotRelayAreMadeOnlyOnRequest(@TempDir Path empty) throws IOException {
-        try (UnloadedKernelModule hidden = UnloadedKernelModule.hide(empty, "vport_vxlan", "act_mirred")) {
+        try (UnloadedKernelModule hidden =
+                UnloadedKernelModule.hide(empty, "vport_vxlan", "openvswitch", "act_mirred")) {
             BridgeState chosen = ensure(PLAN);
 
             assertThat(chosen.type()).as("%s", hidden).isEqualTo(BridgeType.BRIDGE);
             assertThat(chosen.skipped())
                     .map(SkipReason::code)
-                    .containsExactly(Code.OPENVSWITCH_LACKS_VXLAN, Code.TC_REDIRECT_MISSING);
+                    .containsExactly(Code.OPENVSWITCH_MISSING, Code.TC_REDIRECT_MISSING);
             assertThat(SkipReason.describe(chosen.skipped())).contains("VXLAN devices could not relay");
             assertThat(ensure(plan(BridgeType.VXLAN, 1376)).type()).isEqualTo(BridgeType.VXLAN);
         }
@@ -503,7 +542,7 @@ class BridgeSetupIT {
     }
 
     /** Processes in network namespaces of their own. */
-    private static final class Pods implements AutoCloseable {
+    static final class Pods implements AutoCloseable {
         private final List<Process> processes = new java.util.ArrayList<>();
 
         long start() throws IOException {

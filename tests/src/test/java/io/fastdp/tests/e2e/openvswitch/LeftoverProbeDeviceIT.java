@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeState;
+import io.fastdp.controller.datapath.openvswitch.TunnelVports;
 import io.fastdp.controller.datapath.selection.DataPathSelector;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.DeviceNames;
@@ -52,7 +53,7 @@ class LeftoverProbeDeviceIT {
                     node.call(() -> DataPathSelector.of(NetlinkKernel.host()).select(plan));
 
             assertThat(state.type()).isEqualTo(type);
-            assertThat(route.links().get(PROBE)).isEmpty();
+            assertThat(route.links().list()).extracting(Link::name).doesNotContain(PROBE);
         }
     }
 
@@ -79,7 +80,8 @@ class LeftoverProbeDeviceIT {
         }
         try (OdpClient odp = OdpClient.open(node.kernel())) {
             DatapathIndex probe = odp.datapaths().create(PROBE, Set.of()).index();
-            odp.vports().create(probe, new VportSpec.Vxlan(DeviceNames.vxlan(PORT), PORT), List.of(0));
+            node.call(() -> new TunnelVports(route, odp)
+                    .create(probe, new VportSpec.Vxlan(DeviceNames.vxlan(PORT), PORT), List.of(0)));
         }
     }
 }

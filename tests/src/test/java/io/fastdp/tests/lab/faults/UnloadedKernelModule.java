@@ -16,10 +16,10 @@ public final class UnloadedKernelModule implements AutoCloseable {
     private static final String LOADER = "/proc/sys/kernel/modprobe";
     private static final String MODULES = "/lib/modules";
 
-    private final String loader;
+    private final String restore;
 
-    private UnloadedKernelModule(String loader) {
-        this.loader = loader;
+    private UnloadedKernelModule(String restore) {
+        this.restore = restore;
     }
 
     public static UnloadedKernelModule hide(Path empty) {
@@ -31,8 +31,24 @@ public final class UnloadedKernelModule implements AutoCloseable {
         Environment.requireOwnKernel();
         SharedPair.Network.close();
         Lab.shell("modprobe -a vxlan sch_ingress cls_u32 act_mirred xfrm_user"); // none can be loaded later
-        UnloadedKernelModule hidden =
-                new UnloadedKernelModule(Lab.shell("cat " + LOADER).output().strip());
+        String loader = Lab.shell("cat " + LOADER).output().strip();
+        unload(modules);
+        Lab.shell("echo /bin/false >" + LOADER + "; mount --bind " + empty + " " + MODULES);
+        return new UnloadedKernelModule("umount " + MODULES + "; echo " + loader + " >" + LOADER);
+    }
+
+    /** Blocks only these modules, by a rule for {@code modprobe}. All others can still be loaded. */
+    public static UnloadedKernelModule block(String... modules) {
+        Environment.requireOwnKernel();
+        SharedPair.Network.close();
+        unload(modules);
+        String rules = "/etc/modprobe.d/fastdp-test-" + String.join("-", modules) + ".conf";
+        Lab.shell("printf 'install %s /bin/false\\n' " + String.join(" ", modules) + " >" + rules)
+                .orFail();
+        return new UnloadedKernelModule("rm " + rules);
+    }
+
+    private static void unload(String... modules) {
         // Namespaces of earlier tests hold it for a moment longer than they can be seen.
         Await.until(
                 "modules to be unused",
@@ -41,13 +57,10 @@ public final class UnloadedKernelModule implements AutoCloseable {
                 () -> Stream.of(modules)
                         .allMatch(module -> Lab.shell("! grep -q '^" + module + " ' /proc/modules || rmmod " + module)
                                 .succeeded()));
-        Lab.shell("echo /bin/false >" + LOADER + "; mount --bind " + empty + " " + MODULES);
-        return hidden;
     }
 
     @Override
     public void close() {
-        Lab.shell("umount " + MODULES + "; echo " + loader + " >" + LOADER
-                + "; modprobe openvswitch && modprobe vport-vxlan");
+        Lab.shell(restore + "; modprobe -a openvswitch vxlan vport-vxlan");
     }
 }

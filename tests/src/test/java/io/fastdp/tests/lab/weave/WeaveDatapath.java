@@ -13,6 +13,7 @@ import io.fastdp.odp.Upcall;
 import io.fastdp.odp.UpcallSocket;
 import io.fastdp.odp.VportNumber;
 import io.fastdp.odp.VportSpec;
+import io.fastdp.tests.lab.StaticFlowDatapath;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
@@ -42,7 +43,9 @@ final class WeaveDatapath implements AutoCloseable {
         misses = UpcallSocket.open(namespace.kernel());
         datapath = client.datapaths().create("datapath", Set.of()).index();
         this.pod = create(new VportSpec.Netdev(pod));
-        vxlan = create(new VportSpec.Vxlan("vxlan-6784", 6784));
+        vxlan = StaticFlowDatapath.createVxlanVport(
+                        namespace, datapath, new VportSpec.Vxlan("vxlan-6784", 6784), misses.portId())
+                .number();
     }
 
     private VportNumber create(VportSpec spec) throws IOException {

@@ -14,6 +14,7 @@ import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportSpec;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.StaticFlowDatapath;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -80,7 +81,8 @@ public final class WeaveLeftovers {
                     client.datapaths().create("datapath", Set.of()).index();
             // The process that read the misses is gone.
             Vport bridge = client.vports().create(datapath, new VportSpec.Netdev("vethwe-datapath"), List.of(0));
-            Vport vxlan = client.vports().create(datapath, new VportSpec.Vxlan("vxlan-6784", 6784), List.of(0));
+            Vport vxlan = StaticFlowDatapath.createVxlanVport(
+                    namespace, datapath, new VportSpec.Vxlan("vxlan-6784", 6784), 0);
             client.flows().put(datapath, List.of(flow(bridge, vxlan)));
         }
         node.run("ip", "link", "set", "datapath", "mtu", "1376", "up").orFail();
