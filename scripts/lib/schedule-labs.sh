@@ -6,6 +6,10 @@
 slowest="TraceIT RealKubernetesIT RealKubernetesIpv6IT RealKubernetesQuickStartIT PolicyTruthTableIT KubernetesPeersIT PolicyEnforcementIT DockerRestartIT"
 slowest="$slowest HostRepairIT DoctorIT BootstrapIT"
 
+cpus=$(sed -n 's/^Cpus_allowed_list:[[:space:]]*//p' /proc/self/status)
+first_cpu=${cpus%%[,-]*}
+last_cpu=${cpus##*[,-]}
+
 slowest_first() {
     for class in $slowest; do
         case " $* " in *" $class "*) echo "$class" ;; esac
@@ -26,6 +30,18 @@ in_lab() (
             --results "$reports" -- "$root/scripts/lib/run-e2e" "$@" 2>&1 || echo "$part" >>"$reports/broken"
     } | tee "$reports/$part.log" | sed -un '/^ *[0-9]* of [0-9]* classes: /p'
 )
+
+# Provides what these classes need on any kernel.
+provide_tools() {
+    case " $* " in *" DoctorHostIT "*) need hosts ;; esac
+    case " $* " in *" MulticastProgramsIT "*) need groups ;; esac
+    case " $* " in *" Docker"* | *" DnsServerIT "*) need docker ;; esac
+    if [ -n "$(with '.*previousProgram' "$@")" ]; then
+        export FASTDP_PREVIOUS_BUILD
+        FASTDP_PREVIOUS_BUILD=$("$root/scripts/lib/released-build" --program 290da586 2>"$reports/previous-build.log") ||
+            echo previous-build >>"$reports/broken"
+    fi
+}
 
 # Provides the programs that these classes need on the host kernel, and exports their locations.
 fetch_programs() {
@@ -99,17 +115,7 @@ on_host() {
 # run_in_labs CLASS...
 # shellcheck disable=SC2046,SC2086 # lists of class names
 run_in_labs() {
-    cpus=$(sed -n 's/^Cpus_allowed_list:[[:space:]]*//p' /proc/self/status)
-    first_cpu=${cpus%%[,-]*}
-    last_cpu=${cpus##*[,-]}
-    case " $* " in *" DoctorHostIT "*) need hosts ;; esac
-    case " $* " in *" MulticastProgramsIT "*) need groups ;; esac
-    case " $* " in *" Docker"* | *" DnsServerIT "*) need docker ;; esac
-    if [ -n "$(with '.*previousProgram' "$@")" ]; then
-        export FASTDP_PREVIOUS_BUILD
-        FASTDP_PREVIOUS_BUILD=$("$root/scripts/lib/released-build" --program 290da586 2>"$reports/previous-build.log") ||
-            echo previous-build >>"$reports/broken"
-    fi
+    provide_tools "$@"
 
     qemu_classes=$(with @FullKernel "$@")
     set -- $(without @FullKernel "$@")
@@ -143,4 +149,20 @@ run_in_labs() {
     on_host 0 &
     on_host 1 &
     wait
+}
+
+# run_on_newest NAME CLASS...: one lab on Debian's newest kernel. Its reports get a directory of their own, because the same classes
+# may have run before.
+run_on_newest() {
+    all_reports=$reports reports=$reports/newest-$1
+    shift
+    mkdir "$reports"
+    provide_tools "$@"
+    fetch_programs "$@"
+    build_artifacts "$@"
+    FASTDP_E2E_BEGUN=$(date +%s)
+    export FASTDP_E2E_CLASSES=$# FASTDP_E2E_BEGUN
+    in_lab newest 0 "$cpus" "$@"
+    [ ! -e "$reports/broken" ] || echo "${reports##*/}" >>"$all_reports/broken"
+    reports=$all_reports
 }

@@ -51,7 +51,7 @@ public final class Environment {
 
     /** Requires a kernel that only this lab uses, so that a test may unload modules. */
     public static void requireOwnKernel() {
-        boolean isOwn = List.of("uml", "qemu").contains(kernel());
+        boolean isOwn = kernel().equals("uml") || isEmulated();
         Assumptions.assumeTrue(isOwn, "needs a kernel of its own");
     }
 
@@ -62,7 +62,7 @@ public final class Environment {
 
     /** Whether programs take five to ten times as long as on the machine's own kernel. */
     public static boolean isEmulated() {
-        return "qemu".equals(kernel());
+        return List.of("qemu", "newest").contains(kernel());
     }
 
     /** The program under test, as scripts/build leaves it. */
