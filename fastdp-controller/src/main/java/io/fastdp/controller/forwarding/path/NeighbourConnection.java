@@ -345,8 +345,7 @@ public record NeighbourConnection(
 
     /** Handles the other end's report of how many of our heartbeats have arrived since our last request. */
     public NeighbourConnection answered(int count, Duration now) {
-        // A request that followed no heartbeat proves nothing about the path.
-        int good = size.isHeard() ? Math.max(count, 1) : count;
+        int good = size.expectsEmptyReport() ? Math.max(count, 1) : count;
         HeartbeatState beats = heartbeats.answer(good, now);
         PathMtuDiscovery known = size.heard(count, encapsulation(), now);
         boolean slowed = idle && beats.areVerified() && known.isSettled();

@@ -26,13 +26,32 @@ import java.util.Optional;
  * @param fits the size that the kernel's route allows; 0 until it is known
  * @param verified the size of our heartbeats, which is also the limit for containers; 0 until it is known
  * @param next when larger sizes are tried again, if the route allows more than {@code verified}
- * @param outstanding the number of requested reports that have not arrived yet
+ * @param outstanding the requested reports that have not arrived yet
  * @param survey the current survey
  * @param lossySurveys how many surveys after a missed heartbeat have shown that the path loses a part of its packets. A
  *     single miss does not show that, because the request for a report may overtake the heartbeat
  */
 public record PathMtuDiscovery(
-        int fits, int verified, Duration next, int outstanding, Survey survey, int lossySurveys) {
+        int fits, int verified, Duration next, Outstanding outstanding, Survey survey, int lossySurveys) {
+    /**
+     * Reports that were requested and have not arrived. There are several if either agent is short of CPU time.
+     *
+     * @param covered how many of them may be empty, because an earlier report has counted their heartbeats already
+     */
+    record Outstanding(int count, int covered) {
+        static final Outstanding NONE = new Outstanding(0, 0);
+
+        Outstanding requested() {
+            return new Outstanding(count + 1, covered);
+        }
+
+        /** One of the heartbeats belongs to this report, and the others may belong to later ones. */
+        Outstanding answered(int heartbeats) {
+            int left = Math.max(0, count - 1);
+            return new Outstanding(left, Math.max(0, Math.min(left, covered + heartbeats - 1)));
+        }
+    }
+
     /** The purpose of a survey. */
     enum Purpose {
         /** Finds a smaller size that passes. */
@@ -93,7 +112,7 @@ public record PathMtuDiscovery(
     public static final int WEAVE_NET_SIZE = 0;
 
     /** The kernel has not been asked yet. */
-    static final PathMtuDiscovery UNKNOWN = new PathMtuDiscovery(0, 0, Duration.ZERO, 0, Survey.NONE, 0);
+    static final PathMtuDiscovery UNKNOWN = new PathMtuDiscovery(0, 0, Duration.ZERO, Outstanding.NONE, Survey.NONE, 0);
 
     /** Time until a larger size is tried after a smaller one was chosen, as frames may have been lost by chance. */
     static final Duration SOON = Duration.ofSeconds(3);
@@ -119,7 +138,7 @@ public record PathMtuDiscovery(
     /** A survey is lossy if it loses one in so many heartbeats, but not all. */
     private static final int LOSSY_ONE_IN = 8;
 
-    private PathMtuDiscovery with(Survey nextSurvey, int nextOutstanding) {
+    private PathMtuDiscovery with(Survey nextSurvey, Outstanding nextOutstanding) {
         return new PathMtuDiscovery(fits, verified, next, nextOutstanding, nextSurvey, lossySurveys);
     }
 
@@ -145,13 +164,15 @@ public record PathMtuDiscovery(
      */
     PathMtuDiscovery sending(HeartbeatState beats, Duration now) {
         if (survey.isRunning()) {
-            return with(survey.asked(outstanding + 1), outstanding + 1);
+            return with(survey.asked(outstanding.count() + 1), outstanding.requested());
         }
         boolean due = next.compareTo(now) <= 0;
         if (fits > 0 && (!survey.earlier().isEmpty() || (beats.healthy() ? beats.isMissed() : due))) {
-            return with(Survey.begin(Purpose.SMALLER, survey.earlier()), outstanding + 1);
+            return with(Survey.begin(Purpose.SMALLER, survey.earlier()), outstanding.requested());
         }
-        return with(due && verified < fits ? Survey.begin(Purpose.LARGER, List.of()) : Survey.NONE, outstanding + 1);
+        return with(
+                due && verified < fits ? Survey.begin(Purpose.LARGER, List.of()) : Survey.NONE,
+                outstanding.requested());
     }
 
     /** The sizes of the heartbeats to send after {@link #sending}; none if only the request is due. */
@@ -185,16 +206,21 @@ public record PathMtuDiscovery(
 
     /** The other end reports how many heartbeats it has received. */
     PathMtuDiscovery heard(int count, EncapsulationOverhead encapsulation, Duration now) {
-        int left = Math.max(0, outstanding - 1);
+        Outstanding left = outstanding.answered(count);
         if (!survey.isRunning()) {
             return with(survey, left);
         }
         Survey after = survey.answered(count);
+        if (after.heard() > 0) {
+            // No heartbeats are sent while a survey waits for its reports.
+            left = new Outstanding(left.count(), left.count());
+        }
         boolean isLast = survey.until() == 1;
         return isLast ? concluded(after, left, encapsulation, now) : with(after, left);
     }
 
-    private PathMtuDiscovery concluded(Survey after, int left, EncapsulationOverhead encapsulation, Duration now) {
+    private PathMtuDiscovery concluded(
+            Survey after, Outstanding left, EncapsulationOverhead encapsulation, Duration now) {
         List<Integer> probeSizes = probeSizes(encapsulation);
         int passed = Math.min(after.heard() / PROBES_PER_SIZE, probeSizes.size());
         // If none passes, the size is not the cause.
@@ -215,13 +241,13 @@ public record PathMtuDiscovery(
                 lossyNow);
     }
 
-    /** Whether heartbeats of the current survey have been received. */
-    boolean isHeard() {
-        return survey.heard() > 0;
+    /** Whether the next report may count no heartbeat although none was lost. */
+    boolean expectsEmptyReport() {
+        return survey.heard() > 0 || outstanding.covered() > 0;
     }
 
     /** Whether no survey is running or awaits confirmation, and no report is outstanding. */
     boolean isSettled() {
-        return outstanding == 0 && survey.equals(Survey.NONE);
+        return outstanding.count() == 0 && survey.equals(Survey.NONE);
     }
 }

@@ -156,6 +156,79 @@ class PathMtuDiscoveryTest {
         }
     }
 
+    @Test
+    void reportsThatAreEmptyBecauseALateOneCountedTheirHeartbeatsKeepThePath() {
+        connectVerified();
+
+        int sent = sendUnanswered(5);
+        reportSlowly(sent, 0, 0, 0, 0);
+
+        assertThat(neighbour().healthy()).isTrue();
+        assertThat(round()).as("no survey").containsExactly(1450);
+    }
+
+    @Test
+    void requestsWithoutHeartbeatsDuringASlowSurveyKeepThePath() {
+        connectVerified();
+        sendUnanswered(1);
+        reportSlowly(0);
+
+        reportSlowly(sendUnanswered(2));
+        assertThat(sendUnanswered(3)).isZero();
+        reportSlowly(0, 0, 0, 0);
+
+        assertThat(neighbour().healthy()).isTrue();
+    }
+
+    @Test
+    void lateReportsOfThreeLostHeartbeatsEndThePath() {
+        connectVerified();
+
+        int sent = sendUnanswered(5);
+        reportSlowly(sent - 3, 0, 0, 0, 0);
+
+        assertThat(neighbour().healthy()).isFalse();
+    }
+
+    @Test
+    void pathThatBreaksAfterLateReportsIsLeftWithinThreeHeartbeats() {
+        connectVerified();
+        reportSlowly(sendUnanswered(3), 0, 0);
+
+        carries = 0;
+        rounds(HeartbeatState.ANSWERED.multipliedBy(3));
+
+        assertThat(neighbour().healthy()).isFalse();
+    }
+
+    private void connectVerified() {
+        connect();
+        measure(1450);
+        rounds(HeartbeatState.START);
+    }
+
+    /** Lets so many requests become due, and returns the number of heartbeats that were sent with them. */
+    private int sendUnanswered(int requests) {
+        int sent = 0;
+        for (int i = 0; i < requests; i++) {
+            scene.now = scene.now.plus(HeartbeatState.ANSWERED);
+            for (Effect effect : scene.on(new AgentEvent.Tick())) {
+                if (effect instanceof Effect.SendHeartbeat heartbeat) {
+                    sent += heartbeat.neighbour().heartbeatSizes().size();
+                }
+            }
+        }
+        return sent;
+    }
+
+    /** Delivers reports so far apart that each counts. */
+    private void reportSlowly(int... counts) {
+        for (int count : counts) {
+            scene.now = scene.now.plus(HeartbeatState.ANSWERED);
+            scene.on(new AgentEvent.HeartbeatCountReported(2, count));
+        }
+    }
+
     private void connect() {
         scene.connect(2);
         scene.on(new AgentEvent.HeartbeatCountReported(2, 1));
