@@ -188,6 +188,9 @@ final class FlowKeyCodec {
     }
 
     static boolean isZero(FlowKey key) {
+        if (key instanceof FlowKey.Ethernet ethernet) {
+            return ethernet.src().isZero() && ethernet.dst().isZero();
+        }
         if (key instanceof FlowKey.Tunnel tunnel) {
             return tunnel.tunnel().isZero();
         }

@@ -221,6 +221,15 @@ public record FlowMatch(List<Field> fields) {
         return key(FlowKey.Ethernet.class);
     }
 
+    /** The same match with another Ethernet destination under the same mask. It shares all other fields with this one. */
+    public FlowMatch withEthernetDestination(MacAddress destination) {
+        List<Field> changed = new ArrayList<>(fields);
+        changed.replaceAll(field -> field.key() instanceof FlowKey.Ethernet key
+                ? new Field(new FlowKey.Ethernet(key.src(), destination), field.mask())
+                : field);
+        return new FlowMatch(changed);
+    }
+
     void writeKey(AttributeWriter writer) {
         for (Field field : fields) {
             if (!FlowKey.EtherType.ABSENT.equals(field.key())) {
@@ -247,7 +256,10 @@ public record FlowMatch(List<Field> fields) {
     /** Collects a {@link FlowMatch}. Bits of keys that the mask leaves out are zeroed, since they are part of its identity. */
     public static final class Builder {
         private static final Inet4Address NO_IPV4 = (Inet4Address) InetAddresses.of(new byte[4]);
-        private static final VportNumber ALL = VportNumber.EXACT;
+        private static final FlowKey.InPort ALL_PORT = new FlowKey.InPort(VportNumber.EXACT);
+        private static final TunnelKey IPV4_TUNNEL_MASK = TunnelKey.exactIdAndAddresses();
+        private static final TunnelKey IPV6_TUNNEL_MASK =
+                exactAddresses(InetAddresses.of(new byte[16])).id(-1).build();
         private static final FlowKey.EtherType ALL_TYPE = new FlowKey.EtherType(0xffff);
 
         private final List<Field> fields = new ArrayList<>();
@@ -256,7 +268,7 @@ public record FlowMatch(List<Field> fields) {
 
         /** Matches frames that arrived on this vport. */
         public Builder inPort(VportNumber port) {
-            return add(new FlowKey.InPort(port), new FlowKey.InPort(ALL));
+            return add(new FlowKey.InPort(port), ALL_PORT);
         }
 
         /** Frames from and to these addresses, as far as the masks go; zero masks match any. */
@@ -291,7 +303,7 @@ public record FlowMatch(List<Field> fields) {
         public Builder tunnel(long id, InetAddress src, InetAddress dst) {
             return tunnel(
                     TunnelKey.builder().id(id).src(src).dst(dst).build(),
-                    exactAddresses(dst).id(-1).build());
+                    dst instanceof Inet4Address ? IPV4_TUNNEL_MASK : IPV6_TUNNEL_MASK);
         }
 
         /** Frames received through any tunnel with this outer source and outer destination. */

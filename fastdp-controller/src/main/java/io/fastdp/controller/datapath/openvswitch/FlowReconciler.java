@@ -216,6 +216,7 @@ final class FlowReconciler implements DataPathReconciler {
     @Override
     public void endAdoption() throws NetlinkException {
         table.endAdoption();
+        released.clear();
         converge();
     }
 

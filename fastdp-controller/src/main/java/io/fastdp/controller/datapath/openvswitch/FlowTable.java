@@ -1,8 +1,12 @@
 package io.fastdp.controller.datapath.openvswitch;
 
+import com.google.common.collect.Table;
+import com.google.common.collect.Tables;
 import io.fastdp.controller.forwarding.plan.FlowPlan;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.Flow;
+import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowMatch;
 import io.fastdp.odp.FlowPut;
 import io.fastdp.odp.Ufid;
@@ -12,13 +16,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The agent's in-memory record of the flows in the openvswitch datapath. It computes which flows must be added, changed
@@ -29,12 +32,41 @@ import java.util.function.Supplier;
  */
 final class FlowTable {
     private final Supplier<Ufid> nextUfid;
-    private final Map<FlowMatch, Installed> installed = new HashMap<>();
 
-    /** Adopted matches that no plan has contained yet. */
-    private final Set<FlowMatch> adopted = new LinkedHashSet<>();
+    /** By the two parts of their {@link Key}. Most rows have one flow, and one has those to all remote containers. */
+    private final Table<FlowMatch, MacAddress, Installed> installed =
+            Tables.newCustomTable(new HashMap<>(), () -> new HashMap<>(2));
 
-    private record Installed(Ufid ufid, List<Action> actions) {}
+    /** Adopted flows that no plan has contained yet. */
+    private final Set<Ufid> adopted = new HashSet<>();
+
+    /**
+     * A normalised match in two parts, so that flows which differ only in their destination share the larger part.
+     *
+     * @param pattern the match, with zero in place of an exact Ethernet destination
+     * @param destination that destination; zero if the match has none
+     */
+    private record Key(FlowMatch pattern, MacAddress destination) {
+        static Key of(FlowMatch match) {
+            FlowMatch normal = match.normalised();
+            return normal.mask(FlowKey.Ethernet.class)
+                    .filter(mask -> mask.dst().equals(MacAddress.BROADCAST))
+                    .flatMap(mask -> normal.ethernet())
+                    .map(key -> new Key(normal.withEthernetDestination(MacAddress.ZERO), key.dst()))
+                    .orElseGet(() -> new Key(normal, MacAddress.ZERO));
+        }
+
+        FlowMatch match() {
+            return destination.isZero() ? pattern : pattern.withEthernetDestination(destination);
+        }
+    }
+
+    /** Holds the halves of the UFID itself, which saves an object for each flow. */
+    private record Installed(long ufidHigh, long ufidLow, List<Action> actions) {
+        Ufid ufid() {
+            return new Ufid(ufidHigh, ufidLow);
+        }
+    }
 
     /**
      * Requests that change the kernel's flows to a plan.
@@ -59,9 +91,8 @@ final class FlowTable {
     void adopt(Collection<Flow> flows) {
         for (Flow flow : flows) {
             flow.ufid().ifPresent(ufid -> {
-                FlowMatch match = flow.match().normalised();
-                installed.put(match, new Installed(ufid, flow.actions()));
-                adopted.add(match);
+                store(flow.match(), ufid, flow.actions());
+                adopted.add(ufid);
             });
         }
     }
@@ -73,10 +104,7 @@ final class FlowTable {
 
     /** The same for these flows only. */
     void endAdoption(Set<Ufid> which) {
-        adopted.removeIf(match -> {
-            Installed there = installed.get(match);
-            return there == null || which.contains(there.ufid());
-        });
+        adopted.removeAll(which);
     }
 
     /** Computes the requests that lead to a plan. */
@@ -86,8 +114,8 @@ final class FlowTable {
         Set<Installed> kept = Collections.newSetFromMap(new IdentityHashMap<>());
         plan.forEach((match, planned) -> compare(match, planned.actions(), puts, kept));
         List<Ufid> deletes = new ArrayList<>();
-        installed.forEach((match, there) -> {
-            if (!kept.contains(there) && !adopted.contains(match)) {
+        installed.values().forEach(there -> {
+            if (!kept.contains(there) && !adopted.contains(there.ufid())) {
                 deletes.add(there.ufid());
             }
         });
@@ -104,7 +132,7 @@ final class FlowTable {
                     .ifPresentOrElse(planned -> compare(match, planned.actions(), puts, kept), () -> gone.add(match));
         }
         List<Ufid> deletes = gone.stream()
-                .map(match -> installed.get(match.normalised()))
+                .map(this::find)
                 .filter(there -> there != null && !kept.contains(there))
                 .map(Installed::ufid)
                 .toList();
@@ -113,35 +141,38 @@ final class FlowTable {
 
     /** Adds a request to {@code puts} unless the kernel has this flow, and its flow of that match to {@code kept}. */
     private void compare(FlowMatch match, List<Action> actions, List<FlowPut> puts, Set<Installed> kept) {
-        FlowMatch normal = match.normalised();
-        if (!adopted.isEmpty() && adopted.remove(normal)) {
-            // The planned match replaces the equal one from the dump, so that only one of them stays in memory.
-            Installed dumped = installed.remove(normal);
-            if (dumped != null) {
-                installed.put(normal, dumped);
-            }
-        }
-        Installed there = installed.get(normal);
+        Installed there = find(match);
         if (there == null) {
             puts.add(FlowPut.of(nextUfid.get(), match, actions));
             return;
         }
         kept.add(there);
+        adopted.remove(there.ufid());
         if (!there.actions().equals(actions)) {
             puts.add(FlowPut.of(there.ufid(), match, actions));
         }
     }
 
+    private @Nullable Installed find(FlowMatch match) {
+        Key key = Key.of(match);
+        return installed.get(key.pattern(), key.destination());
+    }
+
+    private void store(FlowMatch match, Ufid ufid, List<Action> actions) {
+        Key key = Key.of(match);
+        installed.put(key.pattern(), key.destination(), new Installed(ufid.high(), ufid.low(), actions));
+    }
+
     /** Whether the flow is known to be in the kernel, with this UFID. */
     boolean holds(FlowPut put) {
-        Installed there = installed.get(put.match().normalised());
+        Installed there = find(put.match());
         return there != null && put.ufid().filter(there.ufid()::equals).isPresent();
     }
 
     /** Records flows that the kernel has accepted. */
     void put(Collection<FlowPut> puts) {
         for (FlowPut put : puts) {
-            put.ufid().ifPresent(ufid -> installed.put(put.match().normalised(), new Installed(ufid, put.actions())));
+            put.ufid().ifPresent(ufid -> store(put.match(), ufid, put.actions()));
         }
     }
 
@@ -191,11 +222,13 @@ final class FlowTable {
         if (ufids.isEmpty()) {
             return;
         }
-        installed.forEach((match, there) -> {
-            if (ufids.contains(there.ufid())) {
-                visit.accept(match, there.actions());
-            }
-        });
+        installed
+                .rowMap()
+                .forEach((pattern, row) -> row.forEach((destination, there) -> {
+                    if (ufids.contains(there.ufid())) {
+                        visit.accept(new Key(pattern, destination).match(), there.actions());
+                    }
+                }));
     }
 
     int size() {

@@ -5,31 +5,31 @@ import io.fastdp.controller.forwarding.learning.MacRange;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowMatch;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds the matches for frames from local containers to one MAC address, row 1 of {@link FlowPlanner}. A node has one
- * such match for every container in the network, so they share all objects except the Ethernet key. Immutable.
+ * Converts between a MAC address and the match for frames from local containers to it, row 1 of {@link FlowPlanner}. A
+ * node has one such flow for every container in the network, so plans keep only the addresses. Immutable.
+ *
+ * @param template the match for the address zero
  */
-final class EndpointMatches {
-    private final FlowMatch template;
+record EndpointMatches(FlowMatch template) {
+    /** For a plan without endpoints. */
+    static final EndpointMatches NONE = new EndpointMatches(new FlowMatch(List.of()));
 
     EndpointMatches(ContainerPorts access) {
-        template = MacRange.ethernet(access.fromContainers(), MacRange.ANY, MacRange.exactly(MacAddress.ZERO))
-                .build();
+        this(MacRange.ethernet(access.fromContainers(), MacRange.ANY, MacRange.exactly(MacAddress.ZERO))
+                .build());
     }
 
     /** Empty for an address that no endpoint can have. */
     Optional<FlowMatch> to(MacAddress mac) {
-        if (mac.isGroup() || mac.isZero()) {
-            return Optional.empty();
-        }
-        List<FlowMatch.Field> fields = new ArrayList<>(template.fields());
-        fields.replaceAll(field -> field.key() instanceof FlowKey.Ethernet
-                ? new FlowMatch.Field(new FlowKey.Ethernet(MacAddress.ZERO, mac), field.mask())
-                : field);
-        return Optional.of(new FlowMatch(fields));
+        return mac.isGroup() || mac.isZero() ? Optional.empty() : Optional.of(template.withEthernetDestination(mac));
+    }
+
+    /** The inverse of {@link #to}; empty for a match of another kind. */
+    Optional<MacAddress> addressOf(FlowMatch match) {
+        return match.ethernet().map(FlowKey.Ethernet::dst).filter(mac -> to(mac).equals(Optional.of(match)));
     }
 }

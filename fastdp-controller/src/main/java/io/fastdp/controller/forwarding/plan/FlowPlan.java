@@ -2,13 +2,13 @@ package io.fastdp.controller.forwarding.plan;
 
 import com.google.common.collect.ImmutableMap;
 import io.fastdp.controller.forwarding.PersistentMap;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.FlowMatch;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -27,32 +27,36 @@ public final class FlowPlan {
     public static final FlowPlan EMPTY = new FlowPlan(ImmutableMap.of());
 
     private final ImmutableMap<FlowMatch, Planned> ofPaths;
-    private final PersistentMap<FlowMatch, Planned> ofEndpoints;
+    private final EndpointMatches endpoints;
+    private final PersistentMap<MacAddress, Planned> ofEndpoints;
     private final ImmutableMap<FlowMatch, Planned> ofMisses;
 
     /** A plan of these flows. */
     public FlowPlan(ImmutableMap<FlowMatch, Planned> flows) {
-        this(flows, PersistentMap.empty(), ImmutableMap.of());
+        this(flows, EndpointMatches.NONE, PersistentMap.empty(), ImmutableMap.of());
     }
 
     /**
      * A plan of parts that have no match in common.
      *
      * @param ofPaths flows for peers, paths and local containers
+     * @param endpoints gives the matches for the keys of {@code ofEndpoints}
      * @param ofEndpoints flows to the endpoints that peers announce
      * @param ofMisses flows for what was learnt from missed frames
      */
     FlowPlan(
             ImmutableMap<FlowMatch, Planned> ofPaths,
-            PersistentMap<FlowMatch, Planned> ofEndpoints,
+            EndpointMatches endpoints,
+            PersistentMap<MacAddress, Planned> ofEndpoints,
             ImmutableMap<FlowMatch, Planned> ofMisses) {
         this.ofPaths = ofPaths;
+        this.endpoints = endpoints;
         this.ofEndpoints = ofEndpoints;
         this.ofMisses = ofMisses;
     }
 
-    private List<Map<FlowMatch, Planned>> parts() {
-        return List.of(ofPaths, ofEndpoints, ofMisses);
+    private FlowMatch matchOf(MacAddress endpoint) {
+        return endpoints.to(endpoint).orElseThrow();
     }
 
     /** How many flows there are. */
@@ -62,15 +66,16 @@ public final class FlowPlan {
 
     /** The flow of a match, if one is planned. */
     public Optional<Planned> flow(FlowMatch match) {
-        return parts().stream()
-                .map(part -> part.get(match))
-                .filter(Objects::nonNull)
-                .findFirst();
+        return Optional.ofNullable(ofPaths.get(match))
+                .or(() -> endpoints.addressOf(match).map(ofEndpoints::get))
+                .or(() -> Optional.ofNullable(ofMisses.get(match)));
     }
 
     /** Visits all flows, those of paths first. */
     public void forEach(BiConsumer<FlowMatch, Planned> visit) {
-        parts().forEach(part -> part.forEach(visit));
+        ofPaths.forEach(visit);
+        ofEndpoints.forEach((mac, planned) -> visit.accept(matchOf(mac), planned));
+        ofMisses.forEach(visit);
     }
 
     /** A copy of all flows. */
@@ -84,7 +89,12 @@ public final class FlowPlan {
     public Set<FlowMatch> changedSince(FlowPlan before) {
         Set<FlowMatch> changed = new LinkedHashSet<>();
         PersistentMap.addChanged(before.ofPaths, ofPaths, changed);
-        changed.addAll(ofEndpoints.changedSince(before.ofEndpoints));
+        if (endpoints.equals(before.endpoints)) {
+            ofEndpoints.changedSince(before.ofEndpoints).forEach(mac -> changed.add(matchOf(mac)));
+        } else {
+            ofEndpoints.keySet().forEach(mac -> changed.add(matchOf(mac)));
+            before.ofEndpoints.keySet().forEach(mac -> changed.add(before.matchOf(mac)));
+        }
         PersistentMap.addChanged(before.ofMisses, ofMisses, changed);
         return changed;
     }

@@ -8,10 +8,8 @@ import io.fastdp.controller.forwarding.plan.FlowPlan.Planned;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.FlowMatch;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +22,8 @@ public final class IncrementalFlowPlanner {
     private @Nullable ForwardingState last;
     private ImmutableMap<FlowMatch, Planned> ofPaths = ImmutableMap.of();
     private Map<PeerName, Planned> towards = Map.of();
-    private PersistentMap<FlowMatch, Planned> ofEndpoints = PersistentMap.empty();
+    private EndpointMatches endpoints = EndpointMatches.NONE;
+    private PersistentMap<MacAddress, Planned> ofEndpoints = PersistentMap.empty();
 
     /** The flows for a state. */
     public FlowPlan next(ForwardingState state) {
@@ -32,6 +31,7 @@ public final class IncrementalFlowPlanner {
         // Remains null if planning fails, which forces a full plan next time.
         last = null;
         if (before == null || !before.ports().access().equals(state.ports().access())) {
+            endpoints = new EndpointMatches(state.ports().access());
             ofEndpoints = PersistentMap.empty();
             planPaths(state);
             planEndpoints(state, state.endpoints().remote().keySet());
@@ -45,28 +45,41 @@ public final class IncrementalFlowPlanner {
         }
         last = state;
         Map<FlowMatch, Planned> ofMisses = Maps.filterKeys(
-                FlowPlanner.ofMisses(state), match -> !ofPaths.containsKey(match) && !ofEndpoints.containsKey(match));
-        return new FlowPlan(ofPaths, ofEndpoints, ImmutableMap.copyOf(ofMisses));
+                FlowPlanner.ofMisses(state),
+                match -> !ofPaths.containsKey(match)
+                        && endpoints.addressOf(match).map(ofEndpoints::get).isEmpty());
+        return new FlowPlan(ofPaths, endpoints, ofEndpoints, ImmutableMap.copyOf(ofMisses));
     }
 
     /** Replans the path flows and returns the peers whose path has changed. */
     private Set<PeerName> planPaths(ForwardingState state) {
         Map<PeerName, Planned> earlier = towards;
-        ofPaths = FlowPlanner.ofPaths(state);
+        ofPaths = reusing(ofPaths, FlowPlanner.ofPaths(state));
         towards = FlowPlanner.towardsPeers(state);
         Set<PeerName> changed = new HashSet<>();
         PersistentMap.addChanged(earlier, towards, changed);
         return changed;
     }
 
+    /** Keeps the objects of unchanged flows. The record of the installed flows holds them, so new ones would be copies. */
+    private static ImmutableMap<FlowMatch, Planned> reusing(
+            ImmutableMap<FlowMatch, Planned> before, ImmutableMap<FlowMatch, Planned> next) {
+        Map<FlowMatch, Map.Entry<FlowMatch, Planned>> known = Maps.uniqueIndex(before.entrySet(), Map.Entry::getKey);
+        ImmutableMap.Builder<FlowMatch, Planned> flows = ImmutableMap.builderWithExpectedSize(next.size());
+        for (Map.Entry<FlowMatch, Planned> flow : next.entrySet()) {
+            Map.Entry<FlowMatch, Planned> earlier = known.getOrDefault(flow.getKey(), flow);
+            flows.put(earlier.getValue().equals(flow.getValue()) ? earlier : flow);
+        }
+        return flows.buildOrThrow();
+    }
+
     private void planEndpoints(ForwardingState state, Set<MacAddress> macs) {
-        EndpointMatches endpoints = new EndpointMatches(state.ports().access());
-        Map<FlowMatch, MacAddress> matches = new HashMap<>();
-        macs.forEach(mac -> endpoints.to(mac).ifPresent(match -> matches.put(match, mac)));
         ofEndpoints = ofEndpoints.with(
-                matches.keySet(),
-                match -> Optional.ofNullable(state.endpoints().remote().get(matches.get(match)))
-                        .filter(endpoint -> !ofPaths.containsKey(match))
+                macs,
+                mac -> endpoints
+                        .to(mac)
+                        .filter(match -> !ofPaths.containsKey(match))
+                        .map(match -> state.endpoints().remote().get(mac))
                         .map(endpoint -> towards.get(endpoint.peer())));
     }
 }

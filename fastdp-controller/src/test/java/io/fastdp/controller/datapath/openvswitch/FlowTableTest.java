@@ -140,6 +140,25 @@ class FlowTableTest {
         }
     }
 
+    @Test
+    void flowsThatDifferOnlyInTheirDestinationOrItsMaskStayApart() {
+        FlowMatch masked = FlowMatch.builder()
+                .inPort(new VportNumber(1))
+                .ethernet(MacAddress.ZERO, MacAddress.ZERO, MacAddress.of(1), MacAddress.of(0xff))
+                .build();
+        List<FlowMatch> matches = List.of(match(0), match(1), match(2), masked);
+
+        for (int i = 0; i < matches.size(); i++) {
+            table.put(List.of(FlowPut.of(new Ufid(1, i), matches.get(i), out(1))));
+        }
+
+        for (int i = 0; i < matches.size(); i++) {
+            List<FlowMatch> visited = new ArrayList<>();
+            table.forEach(Set.of(new Ufid(1, i)), (match, actions) -> visited.add(match));
+            assertThat(visited).containsExactly(matches.get(i));
+        }
+    }
+
     private static Map<Integer, Integer> random(Random random) {
         Map<Integer, Integer> wanted = new LinkedHashMap<>();
         for (int i = random.nextInt(8); i > 0; i--) {
