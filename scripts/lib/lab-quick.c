@@ -1,12 +1,14 @@
 // An LD_PRELOAD library that speeds up programs in user-mode Linux. There a page fault costs 170 us and reading the clock 45 us,
 // a hundred times as much as on hardware. That is half of an agent's start time and most of its idle CPU time. This library
 // prefaults memory when it is mapped, and interpolates the clock from the CPU's time stamp counter.
+// FASTDP_LAB_NO_PREFAULT turns the prefaulting off, for programs whose resident memory is measured.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <link.h>
 #include <pthread.h>
 #include <stdarg.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
@@ -16,9 +18,12 @@
 
 #define LARGEST (32L << 20)
 
+static int no_prefault;
+
 // Enters the pages of a mapping that is not in use yet. That alone makes them known to the guest's kernel only: it tells the
 // machine's one page at a time, at the next faults, or all at once when their protection changes.
 static void enter(uintptr_t start, size_t length, int protection) {
+    if (no_prefault) return;
     if (length > LARGEST) length = LARGEST;
     if (syscall(SYS_madvise, start, length, protection & PROT_WRITE ? MADV_POPULATE_WRITE : MADV_POPULATE_READ) != 0) return;
     syscall(SYS_mprotect, start, length, protection ^ PROT_EXEC);
@@ -51,7 +56,7 @@ void *dlopen(const char *name, int flags) {
     static void *(*next)(const char *, int);
     if (next == NULL) next = (void *(*)(const char *, int))dlsym(RTLD_NEXT, "dlopen");
     void *library = next(name, flags);
-    if (library != NULL && name != NULL) dl_iterate_phdr(enter_segments, (void *)name);
+    if (library != NULL && name != NULL && !no_prefault) dl_iterate_phdr(enter_segments, (void *)name);
     return library;
 }
 
@@ -60,7 +65,10 @@ static __thread long thread_number;
 
 static void forget_number(void) { thread_number = 0; }
 
-__attribute__((constructor)) static void start(void) { pthread_atfork(NULL, NULL, forget_number); }
+__attribute__((constructor)) static void start(void) {
+    no_prefault = getenv("FASTDP_LAB_NO_PREFAULT") != NULL;
+    pthread_atfork(NULL, NULL, forget_number);
+}
 
 long syscall(long number, ...) {
     static long (*next)(long, ...);

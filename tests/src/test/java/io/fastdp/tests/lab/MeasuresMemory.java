@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Marks a class that measures the memory of processes. They start without {@code scripts/lib/lab-quick.c}, which speeds
- * up user-mode Linux by prefaulting memory.
+ * Marks a class that measures the memory of processes. In user-mode Linux, {@code scripts/lib/lab-quick.c} then does
+ * not prefault their memory.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

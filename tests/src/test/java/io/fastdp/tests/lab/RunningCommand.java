@@ -34,7 +34,7 @@ public final class RunningCommand implements AutoCloseable {
                     .redirectOutput(output.toFile())
                     .redirectError(errors.toFile());
             if (MeasuresMemory.Switch.on()) {
-                builder.environment().remove("LD_PRELOAD");
+                builder.environment().put("FASTDP_LAB_NO_PREFAULT", "yes");
             }
             return new RunningCommand(command, builder.start(), output, errors);
         } catch (IOException e) {

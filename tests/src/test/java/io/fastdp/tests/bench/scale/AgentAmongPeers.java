@@ -41,7 +41,7 @@ record AgentAmongPeers(Variant variant, int nodes) {
     private static final int NEW_PODS = 100;
 
     /** The size for which the project has set goals. */
-    private static final int LARGE = 500;
+    static final int LARGE = 500;
 
     /** The agent's data path, and the pods' address families. */
     enum Variant {
@@ -73,7 +73,8 @@ record AgentAmongPeers(Variant variant, int nodes) {
         return new AgentAmongPeers(Variant.valueOf(parts[0].toUpperCase(Locale.ROOT)), Integer.parseInt(parts[1]));
     }
 
-    void measure() {
+    /** Records all figures, and returns the share of one CPU that the idle agent uses. */
+    double measure() {
         Optional<Ipv6Range> ipv6 = variant == Variant.DUALSTACK
                 ? Optional.of(new Ipv6Range(IpPrefix.parse(Lab.IPV6_RANGE), false, true))
                 : Optional.empty();
@@ -85,7 +86,8 @@ record AgentAmongPeers(Variant variant, int nodes) {
                 record("CPU time until all pods are known", cpuSeconds(agent), "s");
                 Await.pause(SETTLING);
 
-                measureNewPods(agent, others, measureIdle(agent, others));
+                double idleShare = measureIdle(agent, others);
+                measureNewPods(agent, others, idleShare);
                 record("memory", agent.resourceUsage().residentMebibytes(), "MiB", 180);
                 record("threads", agent.resourceUsage().threads(), "");
                 assertAllEstablished(agent, "before the requests");
@@ -95,6 +97,7 @@ record AgentAmongPeers(Variant variant, int nodes) {
 
                 assertAllEstablished(agent, "after the requests");
                 assertThat(neighbours(node)).isEqualTo((nodes - 1) * PODS + NEW_PODS);
+                return idleShare;
             }
         }
     }

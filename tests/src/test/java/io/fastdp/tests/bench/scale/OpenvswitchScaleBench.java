@@ -1,5 +1,8 @@
 package io.fastdp.tests.bench.scale;
 
+import io.fastdp.tests.bench.Figures;
+import io.fastdp.tests.bench.Goal;
+import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.bench.scale.AgentAmongPeers.Variant;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.MeasuresMemory;
@@ -7,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Measures one real agent with openvswitch among hundreds of simulated peers. */
+/** Measures one real agent among simulated peers with openvswitch, and then with VXLAN devices in the same kernel. */
 @MeasuresMemory
 class OpenvswitchScaleBench {
 
@@ -20,6 +23,14 @@ class OpenvswitchScaleBench {
     @MethodSource("clusters")
     void oneAgentAmongSimulatedPeers(AgentAmongPeers cluster) {
         Environment.requireKernel();
-        cluster.measure();
+        double openvswitch = cluster.measure();
+        double devices = new AgentAmongPeers(Variant.VXLAN, cluster.nodes()).measure();
+
+        String what = cluster + ": CPU use when idle, relative to VXLAN devices";
+        if (cluster.nodes() == AgentAmongPeers.LARGE) {
+            Figures.record(Subject.NODES, what, openvswitch / devices, "times", Goal.atMost(1.5));
+        } else {
+            Figures.record(Subject.NODES, what, openvswitch / devices, "times");
+        }
     }
 }

@@ -44,6 +44,10 @@ import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedSelectorException;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoField;
@@ -81,6 +85,7 @@ final class SimulatedPeers implements AutoCloseable {
     private static final int HEARTBEATS_HEARD = 3;
 
     private static final int ETHERNET_HEADER = 14;
+    private static final int VXLAN_PORT = MeshConfig.DEFAULT_PORT + 1;
     private static final int VXLAN_HEADER = 8;
     private static final int HAS_VNI = 0x0800_0000;
     private static final int SHORT_ID_BITS = 12;
@@ -92,7 +97,9 @@ final class SimulatedPeers implements AutoCloseable {
     private final NettyTransport transport = NettyTransport.open();
     private final MeshScheduler loop = transport.scheduler();
     private final DatagramSocket socket = new DatagramSocket();
-    private final DatagramSocket vxlan = new DatagramSocket(MeshConfig.DEFAULT_PORT + 1);
+    private final DatagramChannel vxlan = DatagramChannel.open().bind(new InetSocketAddress(VXLAN_PORT));
+    private final Selector vxlanSelector = Selector.open();
+    private final ByteBuffer vxlanPacket = ByteBuffer.allocateDirect(1 << 16);
     private final RandomGenerator random = new SplittableRandom(1);
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
 
@@ -133,7 +140,8 @@ final class SimulatedPeers implements AutoCloseable {
             loop.schedule(APART.multipliedBy(number), peer::dial);
         }
         socket.setReceiveBufferSize(1 << 22);
-        vxlan.setReceiveBufferSize(1 << 22);
+        vxlan.socket().setReceiveBufferSize(1 << 23);
+        vxlan.configureBlocking(false).register(vxlanSelector, SelectionKey.OP_READ);
         Threads.start("simulated-sleeve", this::answerProbes);
         Threads.start("simulated-vxlan", this::answerHeartbeats);
     }
@@ -161,8 +169,7 @@ final class SimulatedPeers implements AutoCloseable {
         loop.execute(() -> peer.announce(peer.pods + 1));
     }
 
-    private void receive(DatagramSocket from, DatagramPacket packet) throws IOException {
-        from.receive(packet);
+    private void countArrival() {
         alignedPackets.add(loop.now().get(ChronoField.MILLI_OF_SECOND) < ALIGNED.toMillis());
     }
 
@@ -171,7 +178,8 @@ final class SimulatedPeers implements AutoCloseable {
         PacketReader reader = new PacketReader();
         try {
             while (true) {
-                receive(socket, packet);
+                socket.receive(packet);
+                countArrival();
                 ByteBuffer octets = ByteBuffer.wrap(packet.getData());
                 reader.read(octets, PacketFormat.headerLength(false), packet.getLength());
                 while (reader.next()) {
@@ -188,20 +196,29 @@ final class SimulatedPeers implements AutoCloseable {
     }
 
     private void answerHeartbeats() {
-        DatagramPacket packet = new DatagramPacket(new byte[1 << 16], 1 << 16);
-        ByteBuffer octets = ByteBuffer.wrap(packet.getData());
         try {
             while (true) {
-                receive(vxlan, packet);
-                int shortId = octets.getInt(Integer.BYTES) >>> (Byte.SIZE + SHORT_ID_BITS);
+                vxlanSelector.select(ready -> readHeartbeats());
+            }
+        } catch (IOException | ClosedSelectorException e) {
+            assertThat(vxlanSelector.isOpen()).as(e.toString()).isFalse();
+        }
+    }
+
+    /** On return, every heartbeat that has arrived is queued on the loop. */
+    private synchronized void readHeartbeats() {
+        try {
+            while (vxlan.receive(vxlanPacket.clear()) != null) {
+                countArrival();
+                int shortId = vxlanPacket.getInt(Integer.BYTES) >>> (Byte.SIZE + SHORT_ID_BITS);
                 Peer peer = peers.get((long) avoidingAgent(shortId));
-                if (peer != null && octets.getLong(VXLAN_HEADER) == 0) {
-                    long uid = octets.getLong(VXLAN_HEADER + ETHERNET_HEADER);
+                if (peer != null && vxlanPacket.getLong(VXLAN_HEADER) == 0) {
+                    long uid = vxlanPacket.getLong(VXLAN_HEADER + ETHERNET_HEADER);
                     loop.execute(() -> peer.acknowledge(uid));
                 }
             }
         } catch (IOException e) {
-            assertThat(vxlan.isClosed()).as(e.toString()).isTrue();
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -213,8 +230,12 @@ final class SimulatedPeers implements AutoCloseable {
     @Override
     public void close() {
         socket.close();
-        vxlan.close();
         transport.close();
+        try (vxlan) {
+            vxlanSelector.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private final class Peer implements MeshTransport.DialListener, PeerConnection.Owner, GossipChannel {
@@ -295,7 +316,7 @@ final class SimulatedPeers implements AutoCloseable {
                 return;
             }
             try {
-                vxlan.send(new DatagramPacket(heartbeat, heartbeat.length, agent.getAddress(), vxlan.getLocalPort()));
+                vxlan.send(ByteBuffer.wrap(heartbeat), new InetSocketAddress(agent.getAddress(), VXLAN_PORT));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -383,8 +404,11 @@ final class SimulatedPeers implements AutoCloseable {
             } else if (control.tag() == HEARTBEATS_HEARD) {
                 emptyReports.add(control.body().toArray()[0] == 0);
             } else if (control.tag() == HEARTBEAT_SENT) {
-                // The request may have overtaken its heartbeat, which another thread reads.
-                loop.schedule(unreported > 0 ? Duration.ZERO : APART, this::report);
+                if (unreported == 0) {
+                    // Unlike at a real peer, the heartbeat may be waiting behind those for hundreds of other peers.
+                    readHeartbeats();
+                }
+                loop.execute(this::report);
             }
         }
 
