@@ -23,6 +23,7 @@
     <module>fastdp-controller</module>
     <module>dns</module>
     <module>direct-routing</module>
+    <module>source-guard</module>
     <module>multicast</module>
     <module>cni</module>
     <module>docker</module>
@@ -125,6 +126,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>direct-routing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>source-guard</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

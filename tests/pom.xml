@@ -73,6 +73,11 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>source-guard</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>multicast</artifactId>
       <scope>test</scope>
     </dependency>

@@ -55,6 +55,7 @@ import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
+import io.fastdp.guard.table.GuardTable;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.ipam.service.AllocatorService;
@@ -120,6 +121,7 @@ final class AgentAssembly {
     private final ServiceRangeReconciler services = new ServiceRangeReconciler(containers.writeLock(), problems);
     private final AlignedClock clock = AlignedClock.start();
     private Optional<HostIsolation> isolation = Optional.empty();
+    private GuardAssembly guard = GuardAssembly.NONE;
 
     AgentAssembly(LaunchConfig config, NetlinkKernel kernel, Closer parts, Consumer<AgentLifecycle.Outcome> onEnd) {
         this.config = config;
@@ -174,6 +176,7 @@ final class AgentAssembly {
         NetworkTeardown.rollBack(kernel, plan, reason);
         try {
             DirectRouting.remove(kernel);
+            GuardTable.remove(kernel);
         } catch (IOException e) {
             reason.addSuppressed(e);
         }
@@ -184,6 +187,7 @@ final class AgentAssembly {
             throws IOException {
         StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + "state.json"));
         DataPath dataPath = node.selector().open(bridge, context(node));
+        guard = GuardAssembly.open(config, self, kernel, bridge, problems, parts);
         Attacher attacher = attacher(dataPath, node.route());
         AdoptedState adopted =
                 AdoptedState.read(self, file, store, dataPath, encryption.read(parts, dataPath.ports()), attacher);
@@ -227,6 +231,7 @@ final class AgentAssembly {
         RunningAgent running = running(forwarder, host, api, () -> {
             LOG.info("Leaving the network");
             gossip.leave(channel);
+            guard.leave();
             writer.delete();
             programmer.later(LEAVE_DELAY, "leaving the network", () -> onEnd.accept(AgentLifecycle.Outcome.REQUESTED));
         });
@@ -297,7 +302,8 @@ final class AgentAssembly {
                 config.ipam().ipv6(),
                 problems,
                 host.directRouting()::status,
-                multicast::status);
+                multicast::status,
+                guard::status);
     }
 
     private CounterCollector counters(ForwardingComponents forwarder) {
@@ -312,7 +318,7 @@ final class AgentAssembly {
     }
 
     private AttachedContainers attached(DataPath dataPath) throws NetlinkException {
-        AttachedContainers attached = new AttachedContainers(queue);
+        AttachedContainers attached = new AttachedContainers(queue, guard.ownership());
         attached.follow(parts.add(HairpinBroadcastFilter.open(kernel))::update);
         if (dataPath.devices().routerPort().isPresent()) {
             attached.follow(parts.add(ProbeReplyFilter.open(kernel, MacAddress.of(self.value())))::update);
@@ -336,7 +342,8 @@ final class AgentAssembly {
     }
 
     private Attacher attacher(DataPath dataPath, RouteNetlink route) {
-        return new Attacher(route, config.datapath().bridge(), dataPath.portAttacher(route), services::ranges);
+        return new Attacher(
+                route, config.datapath().bridge(), dataPath.portAttacher(route), services::ranges, guard.ownership());
     }
 
     private HostComponents host(
@@ -351,7 +358,8 @@ final class AgentAssembly {
         DeviceReconciler devices = new DeviceReconciler(
                 node.selector(), node.route(), node::plan, bridge, new RepairBackoff(clock), restart(forwarder.mesh()));
         AttachedContainers attached = attached(forwarder.dataPath());
-        attached.adopt(adopted.attached());
+        HostGateway gateway = HostGateway.open(config, attacher);
+        guard.start(forwarder, attached, gateway, adopted.attached());
         DirectRoutingAssembly direct = new DirectRoutingAssembly(
                 config,
                 bridge.type(),
@@ -360,10 +368,9 @@ final class AgentAssembly {
                 services::ranges,
                 forwarder.programmer(),
                 clock);
-        direct.onContainers(adopted.attached());
+        direct.onContainers(attached.lastPublished());
         attached.follow(direct::onContainers);
         direct.start(kernel, forwarder.mesh(), parts);
-        HostGateway gateway = HostGateway.open(config, attacher);
         Optional<HostRulesReconciler> firewall = FirewallAssembly.start(
                         config, self, kernel, gateway, addresses.map(IpamIntegration::host), services, direct, api)
                 .map(parts::add);
@@ -407,7 +414,12 @@ final class AgentAssembly {
         adopted.kernel().takeover().run();
         forwarder.programmer().start(adopted.ipsec());
         if (host.addresses().isPresent()) {
-            host.addresses().get().begin(targets.size(), host.attacher().bridgeAddresses(), adopted.attached());
+            host.addresses()
+                    .get()
+                    .begin(
+                            targets.size(),
+                            host.attacher().bridgeAddresses(),
+                            host.attached().lastPublished());
         }
         host.directRouting().allowAllocation();
         BridgeState bridge = host.bridge();

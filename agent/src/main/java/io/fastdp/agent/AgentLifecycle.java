@@ -41,6 +41,7 @@ import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.docker.DockerIntegration;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.firewall.RulesRemoval;
+import io.fastdp.guard.table.GuardTable;
 import io.fastdp.ipam.journal.WeaveNetExport;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.mesh.Mesh;
@@ -464,6 +465,7 @@ public final class AgentLifecycle {
                 List<String> all = new ArrayList<>(removed);
                 all.addAll(NetworkTeardown.handBack(kernel, bridge, datapath));
                 DirectRouting.remove(kernel);
+                all.addAll(GuardTable.remove(kernel));
                 return all;
             });
             back.done().forEach(line -> LOG.info("{}", line));

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Confined to one thread.
  *
  * <p>Addresses are reused, so the API server may briefly list two pods with the same one. It then belongs to the pod
- * that is not terminating, or else to the one that got it last. Containers attached to this node own their addresses
- * whatever the API server lists.
+ * that is not terminating, or else to the one that got it last. Containers attached to this node own their allocated
+ * addresses whatever the API server lists, and their floating addresses unless it lists them only for other pods.
  */
 final class PolicyObjectCache {
     /** A pod before and after a change. A side is null if the pod does not exist or owns no addresses. */
@@ -40,6 +40,9 @@ final class PolicyObjectCache {
     private final Map<Integer, AttachedContainer> attachments = new TreeMap<>();
     private final Map<InetAddress, AttachedContainer> attached = new HashMap<>();
     private final Map<NamespacedName, List<AttachedContainer>> attachmentsOfPods = new HashMap<>();
+    /** The containers that have floating addresses, as they were reported. */
+    private final Map<Integer, AttachedContainer> withFloating = new HashMap<>();
+
     /** The active pods that list each address, with the one that got it last at the end. */
     private final Map<InetAddress, List<NamespacedName>> claims = new HashMap<>();
 
@@ -136,10 +139,24 @@ final class PolicyObjectCache {
         } else {
             claims.put(address, List.copyOf(names));
         }
+        for (AttachedContainer each : List.copyOf(withFloating.values())) {
+            if (each.floating().contains(address)) {
+                attach(each);
+            }
+        }
     }
 
-    void attach(AttachedContainer attachment) {
-        detach(attachment.link());
+    private boolean isOfAnotherPod(InetAddress address, AttachedContainer holder) {
+        List<NamespacedName> listed = claims.getOrDefault(address, List.of());
+        return !listed.isEmpty() && holder.pod().filter(listed::contains).isEmpty();
+    }
+
+    void attach(AttachedContainer reported) {
+        detach(reported.link());
+        if (!reported.floating().isEmpty()) {
+            withFloating.put(reported.link(), reported);
+        }
+        AttachedContainer attachment = reported.withoutFloating(address -> isOfAnotherPod(address, reported));
         attachments.put(attachment.link(), attachment);
         attachment.addresses().forEach(address -> attached.put(address, attachment));
         attachment
@@ -151,6 +168,7 @@ final class PolicyObjectCache {
     }
 
     void detach(int link) {
+        withFloating.remove(link);
         AttachedContainer old = attachments.remove(link);
         if (old != null) {
             old.addresses().forEach(address -> attached.remove(address, old));

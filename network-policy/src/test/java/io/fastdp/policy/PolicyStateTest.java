@@ -133,6 +133,25 @@ class PolicyStateTest {
     }
 
     @Test
+    void floatingAddressHasItsHoldersPoliciesUnlessAnotherPodHasIt() {
+        addShop();
+        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        InetAddress outside = address("192.0.2.1");
+        state.attach(new AttachedContainer(
+                7, Optional.of(new NamespacedName("shop", "web")), "1", List.of(WEB, OTHER), Set.of(OTHER)));
+        assertThat(refusal(state.compile(), outside, OTHER)).isPresent();
+
+        state.changed(Kind.POD, pod("other", "3", "there", "{'app': 'client'}", OTHER));
+
+        assertThat(refusal(state.compile(), outside, OTHER)).isEmpty();
+        assertThat(refusal(state.compile(), OTHER, WEB)).isEmpty();
+
+        state.changed(Kind.POD, pod("other", "3", "there", "{'app': 'client'}", address("10.2.0.3")));
+
+        assertThat(refusal(state.compile(), outside, OTHER)).isPresent();
+    }
+
+    @Test
     void containerWithoutPodIsNotIsolated() {
         addShop();
         state.own(List.of(Range.of(AddressParser.prefix("10.2.0.0/16").orElseThrow())));

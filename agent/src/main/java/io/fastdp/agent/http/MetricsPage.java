@@ -64,6 +64,7 @@ final class MetricsPage {
                 .ifPresent(pod -> page.gauge("fastdp_pod_mtu_bytes", "MTU that new containers get.", pod.mtu()));
         status.directRouting().map(DirectRoutingMetrics::of).ifPresent(page.metrics::addAll);
         status.multicast().map(MulticastMetrics::of).ifPresent(page.metrics::addAll);
+        status.guard().map(SourceGuardMetrics::of).ifPresent(page.metrics::addAll);
         status.policies().ifPresent(page::policies);
         status.names().ifPresent(names -> page.gauge("weave_dns_entries", "Number of DNS entries.", names.own()));
         page.process(process);

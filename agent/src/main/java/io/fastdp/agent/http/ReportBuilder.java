@@ -94,6 +94,8 @@ final class ReportBuilder {
         status.multicast()
                 .ifPresent(
                         multicast -> report.with("Multicast", MulticastFormatter.report(multicast, status.router())));
+        status.guard()
+                .ifPresent(guard -> report.with("SourceGuard", guard.state().code()));
         status.names().ifPresent(names -> report.with("DNS", DnsHandler.report(names, tables)));
         status.parts()
                 .ifPresent(parts -> report.with(

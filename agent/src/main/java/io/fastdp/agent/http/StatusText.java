@@ -81,6 +81,8 @@ final class StatusText {
         status.directRouting()
                 .ifPresent(routing -> line(page, "DirectRouting", DirectRoutingFormatter.summary(routing)));
         status.multicast().ifPresent(multicast -> line(page, "Multicast", MulticastFormatter.summary(multicast)));
+        status.guard()
+                .ifPresent(guard -> line(page, "SourceGuard", guard.state().text()));
         status.rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         status.ipam().ifPresent(ipam -> {
             page.append('\n');

@@ -1,5 +1,6 @@
 package io.fastdp.agent.policy;
 
+import com.google.common.collect.Sets;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.attach.AttachedContainers;
@@ -73,18 +74,19 @@ public record AgentPolicyHost(
 
     @Override
     public CompletionStage<Boolean> subscribe(Consumer<List<ContainerBridgePort>> listener) {
-        attached.follow(
-                all -> listener.accept(all.stream().map(AgentPolicyHost::port).toList()));
+        attached.follow(all -> listener.accept(all.stream().map(this::port).toList()));
         CompletableFuture<Boolean> listed = new CompletableFuture<>();
         search.accept(() -> listed.complete(true));
         // The listener is subscribed, so a late list of containers is not a failure.
         return listed.completeOnTimeout(true, 10, TimeUnit.SECONDS);
     }
 
-    private static ContainerBridgePort port(Attachment container) {
+    private ContainerBridgePort port(Attachment container) {
+        Set<InetAddress> allocated = attached.ownership().allocatedTo(container);
         return new ContainerBridgePort(
                 container.hostIndex().value(),
-                Set.copyOf(container.addresses()),
+                Sets.union(allocated, container.addresses()),
+                Sets.difference(container.addresses(), allocated),
                 container.pod().map(pod -> new ContainerBridgePort.PodId(pod.namespace(), pod.name(), pod.uid())),
                 container.identifier().isPresent() && container.network().isEmpty());
     }

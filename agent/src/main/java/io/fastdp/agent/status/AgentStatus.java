@@ -7,6 +7,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
+import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.netlink.route.IpPrefix;
@@ -34,6 +35,7 @@ import java.util.function.Consumer;
  * @param ipv6 the IPv6 addresses of containers
  * @param directRouting the state of direct routing, if it is on
  * @param multicast the state of multicast snooping, if it is on
+ * @param guard the state of the source guard; empty on a secondary network
  * @param hang present if the agent's main loop is stuck
  */
 public record AgentStatus(
@@ -52,6 +54,7 @@ public record AgentStatus(
         Ipv6 ipv6,
         Optional<DirectRoutingStatus> directRouting,
         Optional<MulticastStatus> multicast,
+        Optional<GuardStatus> guard,
         Optional<Problem> hang) {
 
     /**
@@ -88,6 +91,7 @@ public record AgentStatus(
                 Ipv6.NONE,
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -104,6 +108,7 @@ public record AgentStatus(
         private Ipv6 ipv6;
         private Optional<DirectRoutingStatus> directRouting;
         private Optional<MulticastStatus> multicast;
+        private Optional<GuardStatus> guard;
         private Optional<Problem> hang;
 
         Copy(AgentStatus of) {
@@ -118,6 +123,7 @@ public record AgentStatus(
             ipv6 = of.ipv6;
             directRouting = of.directRouting;
             multicast = of.multicast;
+            guard = of.guard;
             hang = of.hang;
         }
     }
@@ -141,6 +147,7 @@ public record AgentStatus(
                 copy.ipv6,
                 copy.directRouting,
                 copy.multicast,
+                copy.guard,
                 copy.hang);
     }
 
@@ -195,6 +202,11 @@ public record AgentStatus(
     /** Returns a copy with the status of multicast snooping. */
     public AgentStatus with(MulticastStatus status) {
         return with(copy -> copy.multicast = Optional.of(status));
+    }
+
+    /** Returns a copy with the status of the source guard. */
+    public AgentStatus with(GuardStatus status) {
+        return with(copy -> copy.guard = Optional.of(status));
     }
 
     /** Returns a copy with the result of {@link AgentControl#hang}. */

@@ -19,6 +19,7 @@ import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.firewall.HostRulesReconciler;
+import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshStatus;
@@ -55,6 +56,7 @@ import org.slf4j.LoggerFactory;
  * @param open the problems that were logged and are not resolved yet
  * @param directRouting supplies the status of direct routing, or empty if it is turned off
  * @param multicast supplies the status of multicast snooping, or empty if it is turned off
+ * @param guard supplies the status of the source guard, or empty on a secondary network
  */
 public record StatusCollector(
         Mesh peers,
@@ -70,7 +72,8 @@ public record StatusCollector(
         Optional<Ipv6Range> ipv6,
         OpenProblems open,
         Supplier<Optional<DirectRoutingStatus>> directRouting,
-        Supplier<Optional<MulticastStatus>> multicast) {
+        Supplier<Optional<MulticastStatus>> multicast,
+        Supplier<Optional<GuardStatus>> guard) {
 
     /** Limits the nodes listed with another IPv6 prefix: during a prefix change that may be all of them. */
     private static final int MAX_LISTED = 3;
@@ -89,7 +92,8 @@ public record StatusCollector(
                 firewall.map(HostRulesReconciler::status).map(plain::with).orElse(plain);
         AgentStatus routed = directRouting.get().map(status::with).orElse(status);
         AgentStatus snooped = multicast.get().map(routed::with).orElse(routed);
-        return addresses.map(host -> snooped.with(host.status())).orElse(snooped);
+        AgentStatus guarded = guard.get().map(snooped::with).orElse(snooped);
+        return addresses.map(host -> guarded.with(host.status())).orElse(guarded);
     }
 
     /** The problem that makes this node unusable, if any. */

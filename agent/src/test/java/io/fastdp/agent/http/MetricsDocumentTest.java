@@ -8,10 +8,12 @@ import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.agent.status.VersionCheck;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.dns.DnsStatus;
+import io.fastdp.guard.GuardStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -80,7 +82,9 @@ class MetricsDocumentTest {
         DnsStatus names = new DnsStatus("weave.local.", Optional.empty(), List.of(), 1, 0, 0, List::of, List.of());
         return metrics
                 + MetricsPage.text(
-                        new AgentStatus("1", true, VersionCheck.DISABLED, RouterStatus.EMPTY, tunnels).with(names),
+                        new AgentStatus("1", true, VersionCheck.DISABLED, RouterStatus.EMPTY, tunnels)
+                                .with(names)
+                                .with(new GuardStatus(GuardStatus.State.ON, Map.of())),
                         MetricsPageTest.counters(),
                         MetricsPageTest.PROCESS);
     }

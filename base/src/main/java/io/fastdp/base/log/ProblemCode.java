@@ -33,6 +33,10 @@ public enum ProblemCode {
     VXLAN_UNFILTERED,
     /** The local bridge emits frames with the MAC address of a remote container. */
     DUPLICATE_MAC,
+    /** A local container claims an address that another container or a bridge owns. */
+    ADDRESS_CLAIM_REFUSED,
+    /** The kernel refuses the source guard's table. */
+    SOURCE_GUARD_UNAVAILABLE,
     /** The allocator is broken, or cannot allocate yet. */
     IPAM_UNAVAILABLE,
     /** Addresses in use here are also in use at another peer. */

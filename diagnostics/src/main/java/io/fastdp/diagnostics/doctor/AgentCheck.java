@@ -31,6 +31,12 @@ final class AgentCheck implements Check {
     private static final Set<ProblemCode> ABOUT_SERVICES =
             Set.of(ProblemCode.SERVICE_ADDRESS_IN_USE, ProblemCode.SERVICE_RANGE_COVERS_PODS);
 
+    private static final Map<ProblemCode, String> GUARD_ADVICE = Map.of(
+            ProblemCode.ADDRESS_CLAIM_REFUSED,
+            "the source guard refuses the claim; correct or remove that container, or see docs/security.md#the-source-guard",
+            ProblemCode.SOURCE_GUARD_UNAVAILABLE,
+            "use a kernel with nftables for bridges (CONFIG_NF_TABLES_BRIDGE), or accept the risk with --source-guard=false");
+
     private static final String RESTART_ADVICE =
             "log a thread dump with 'kill -QUIT', then restart the agent; VXLAN traffic is not interrupted";
 
@@ -184,6 +190,8 @@ final class AgentCheck implements Check {
             } else if (ABOUT_SERVICES.contains(problem.code())) {
                 findings.add(Finding.of(
                         Severity.ERROR, problem.text(), "see docs/kubernetes.md#services-inside-the-address-range"));
+            } else if (GUARD_ADVICE.containsKey(problem.code())) {
+                findings.add(Finding.of(Severity.WARNING, problem.text(), GUARD_ADVICE.get(problem.code())));
             } else if (!DIAGNOSED_ELSEWHERE.contains(problem.code())) {
                 boolean devices = problem.code() == ProblemCode.DEVICES_CHANGED;
                 findings.add(Finding.of(

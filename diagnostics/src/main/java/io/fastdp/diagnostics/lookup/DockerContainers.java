@@ -35,7 +35,7 @@ public final class DockerContainers {
     }
 
     /** The container that has an interface. */
-    Optional<Listed> of(LocalInterface local) {
+    public Optional<Listed> of(LocalInterface local) {
         return local.pod().isEmpty() && local.isAnonymous()
                 ? running().stream()
                         .filter(each -> each.ports().contains(local.port())

@@ -10,8 +10,6 @@ import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -56,12 +54,6 @@ final class HostTable {
     private static final int DNAT = 32;
 
     private static final PacketField SOURCE_MAC = PacketField.link(MacAddress.BYTES, MacAddress.BYTES);
-
-    /** {@code ARPHRD_ETHER}. */
-    private static final FieldValue ETHERNET = FieldValue.of(ByteBuffer.allocate(Short.BYTES)
-            .order(ByteOrder.nativeOrder())
-            .putShort((short) 1)
-            .array());
 
     private HostTable() {}
 
@@ -135,7 +127,7 @@ final class HostTable {
 
     /** Without this comparison, the nft program prints MAC addresses in a form that it cannot load again. */
     private static NftRule.Builder fromEthernet() {
-        return NftRule.builder().equal(PacketField.INCOMING_TYPE, ETHERNET, true);
+        return NftRule.builder().equal(PacketField.INCOMING_TYPE, PacketField.ETHERNET, true);
     }
 
     private static NftRule receive(NftRule.Builder rule, NodeSettings.Network network) {

@@ -18,12 +18,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The list of container interfaces that are attached to the bridge. Listeners receive the whole list after each change.
  * Attach and detach calls update it directly, since a scan of all containers takes longer the more there are; a
- * periodic scan reconciles it with the kernel. Thread-safe.
+ * periodic scan reconciles it with the kernel. The published list lacks the addresses that a container has taken from
+ * their {@linkplain AddressOwnership owners}. Thread-safe.
  */
 public final class AttachedContainers {
     private static final Logger LOG = LoggerFactory.getLogger(AttachedContainers.class);
 
     private final EventSink events;
+    private final AddressOwnership ownership;
     private final List<Listener> listeners = new ArrayList<>();
     /** The attachments by the name of their host end. Guarded by {@code this}, like the next field. */
     private final Map<String, Attachment> known = new HashMap<>();
@@ -44,7 +46,8 @@ public final class AttachedContainers {
     }
 
     /** @param events is notified of each change before the listeners */
-    public AttachedContainers(EventSink events) {
+    public AttachedContainers(EventSink events, AddressOwnership ownership) {
+        this.ownership = ownership;
         this.events = events;
     }
 
@@ -54,12 +57,17 @@ public final class AttachedContainers {
      */
     public synchronized void adopt(Collection<Attachment> found) {
         found.forEach(each -> known.put(each.hostLink(), each));
-        published = List.copyOf(known.values());
+        published = ownership.screen(List.copyOf(known.values()));
     }
 
     /** The current list. Unlike the other methods, it never waits for a listener. */
     public List<Attachment> lastPublished() {
         return published;
+    }
+
+    /** Decides which addresses the containers own. */
+    public AddressOwnership ownership() {
+        return ownership;
     }
 
     /** Subscribes a listener to all further changes. */
@@ -70,13 +78,13 @@ public final class AttachedContainers {
     synchronized void attached(Attachment one) {
         known.put(one.hostLink(), one);
         changed.add(one.hostLink());
-        publishOrLog();
+        republish();
     }
 
     synchronized void detached(String hostLink) {
         known.remove(hostLink);
         changed.add(hostLink);
-        publishOrLog();
+        republish();
     }
 
     /** Replaces the list with the result of a scan. Only one thread at a time may call this. */
@@ -94,7 +102,8 @@ public final class AttachedContainers {
         }
     }
 
-    private void publishOrLog() {
+    /** Publishes the list again, because the owner of an address has changed. */
+    public synchronized void republish() {
         try {
             publish();
         } catch (IOException e) {
@@ -103,9 +112,10 @@ public final class AttachedContainers {
     }
 
     private void publish() throws IOException {
-        List<Attachment> all = List.copyOf(known.values());
+        List<Attachment> all = ownership.screen(List.copyOf(known.values()));
         published = all;
         events.post(new AgentEvent.AttachedListed(all.stream()
+                .filter(each -> !each.mac().isZero())
                 .collect(ImmutableMap.toImmutableMap(
                         Attachment::mac, each -> ImmutableSet.copyOf(each.addresses()), (one, other) -> one))));
         for (Listener each : listeners) {

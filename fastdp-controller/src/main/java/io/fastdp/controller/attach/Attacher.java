@@ -1,5 +1,10 @@
 package io.fastdp.controller.attach;
 
+import static io.fastdp.controller.attach.NamespaceWork.in;
+import static io.fastdp.controller.attach.NamespaceWork.inside;
+import static io.fastdp.controller.attach.NamespaceWork.withErrorContext;
+
+import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.BridgePorts.AttachResult;
 import io.fastdp.controller.config.Ipv6Range;
@@ -11,7 +16,6 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -37,14 +41,21 @@ public final class Attacher {
     private final String bridge;
     private final PortAttacher plug;
     private final Supplier<List<IpPrefix>> services;
+    private final AddressOwnership ownership;
 
     /** An attacher for any data path; the caller owns {@code route}. */
     public Attacher(RouteNetlink route, String bridge, PortAttacher plug) {
-        this(route, bridge, plug, List::of);
+        this(route, bridge, plug, List::of, AddressOwnership.UNGUARDED);
     }
 
     /** @param services the current Service ranges, to which containers get {@link ServiceRoutes} */
-    public Attacher(RouteNetlink route, String bridge, PortAttacher plug, Supplier<List<IpPrefix>> services) {
+    public Attacher(
+            RouteNetlink route,
+            String bridge,
+            PortAttacher plug,
+            Supplier<List<IpPrefix>> services,
+            AddressOwnership ownership) {
+        this.ownership = ownership;
         this.services = services;
         this.route = route;
         this.search = new AttachmentSearch(route);
@@ -80,7 +91,7 @@ public final class Attacher {
             Host host = hostEnd(wanted, master, namespace);
             List<Cidr> added = new ArrayList<>();
             try {
-                Attachment made = complete(wanted, LinkSettings.present(route, host.name()), master, namespace, added);
+                Attachment made = complete(wanted, host, master, namespace, added);
                 if (!awaited.getAsBoolean()) {
                     throw new BridgeException(
                             host.name() + " was ready too late: the caller has cancelled the request");
@@ -118,52 +129,6 @@ public final class Attacher {
 
     private boolean undo(String hostLink, boolean isNew, InterfaceRequest added) throws BridgeException {
         return isNew ? removeInterface(hostLink) : !added.addresses().isEmpty() && detach(added);
-    }
-
-    /** Work in a container's namespace. */
-    private interface Visit<T> {
-        T run(NetworkNamespace namespace) throws IOException;
-    }
-
-    private static <T> T in(String what, NamespaceRef reference, Visit<T> visit) throws BridgeException {
-        return withErrorContext(what + " " + reference, () -> {
-            try (NetworkNamespace namespace = open(reference)) {
-                refuseHost(namespace);
-                return visit.run(namespace);
-            }
-        });
-    }
-
-    /** Work on an interface of a container, on a thread inside its namespace. */
-    private interface InsideVisit<T> {
-        T run(RouteNetlink inside, Link inner) throws IOException;
-    }
-
-    /** Runs the work; empty if there is no interface of that name. */
-    private static <T> Optional<T> inside(NetworkNamespace namespace, String interfaceName, InsideVisit<T> visit)
-            throws IOException {
-        return namespace.call(() -> {
-            try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
-                Optional<Link> inner = inside.links().get(interfaceName);
-                return inner.isPresent() ? Optional.of(visit.run(inside, inner.get())) : Optional.empty();
-            }
-        });
-    }
-
-    /** Work that may fail. */
-    private interface Work<T> {
-        T run() throws IOException;
-    }
-
-    /** Runs the work, and describes its failure for the operator, unless the exception already does. */
-    private static <T> T withErrorContext(String what, Work<T> work) throws BridgeException {
-        try {
-            return work.run();
-        } catch (BridgeException e) {
-            throw e;
-        } catch (IOException e) {
-            throw new BridgeException("unable to " + what + ": " + e.getMessage(), e);
-        }
     }
 
     /** The host's end of an interface. */
@@ -215,8 +180,9 @@ public final class Attacher {
 
     /** @param added gets the addresses that are new */
     private Attachment complete(
-            InterfaceRequest wanted, Link hostEnd, Link master, NetworkNamespace namespace, List<Cidr> added)
+            InterfaceRequest wanted, Host host, Link master, NetworkNamespace namespace, List<Cidr> added)
             throws IOException {
+        Link hostEnd = LinkSettings.present(route, host.name());
         LinkSettings.refuseRouterAdvertisements(hostEnd.name());
         boolean hairpin = wanted.options().hairpin();
         plug.attach(hostEnd, master, hairpin);
@@ -230,9 +196,7 @@ public final class Attacher {
         List<IpPrefix> ranges = services.get();
         Set<IpPrefix> gateways = ranges.isEmpty() ? Set.of() : ContainerEndConfigurer.addresses(route, master);
         return inside(namespace, wanted.interfaceName(), (inside, inner) -> {
-                    plug.pinMac(hostEnd, inner.mac());
-                    new ContainerEndConfigurer(inside, inner)
-                            .configure(wanted, () -> plug.isForwarding(hostEnd), added);
+                    configure(wanted, hostEnd, host.isNew(), new ContainerEndConfigurer(inside, inner), added);
                     if (!ranges.isEmpty()) {
                         ServiceRoutes.inContainer(inside, inner, ranges, gateways);
                     }
@@ -249,6 +213,30 @@ public final class Attacher {
                             wanted.pod());
                 })
                 .orElseThrow(() -> new BridgeException(wanted.interfaceName() + " vanished while being set up"));
+    }
+
+    /** Gives the container its addresses. It owns them first, because the kernel announces each one at once. */
+    private void configure(
+            InterfaceRequest wanted, Link hostEnd, boolean isNew, ContainerEndConfigurer end, List<Cidr> added)
+            throws IOException {
+        Set<InetAddress> present = isNew ? Set.of() : end.addresses();
+        Set<InetAddress> missing = Sets.difference(wanted.ipAddresses(), present);
+        // The container may have changed the MAC address of an existing interface.
+        boolean choseMac = isNew || (!missing.isEmpty() && wanted.mac().equals(Optional.of(end.mac())));
+        ownership.grant(
+                hostEnd,
+                Optional.of(end.mac()).filter(any -> choseMac),
+                missing,
+                Sets.intersection(wanted.ipAddresses(), present));
+        try {
+            if (ownership.mayUse(hostEnd.index(), end.mac())) {
+                plug.pinMac(hostEnd, end.mac());
+            }
+            end.configure(wanted, () -> plug.isForwarding(hostEnd), added);
+        } catch (IOException | RuntimeException e) {
+            ownership.revoke(hostEnd.index(), missing::contains);
+            throw e;
+        }
     }
 
     /**
@@ -279,6 +267,10 @@ public final class Attacher {
             removed |= ContainerEndConfigurer.removeAddress(inside, inner, each);
         }
         Set<IpPrefix> left = ContainerEndConfigurer.addresses(inside, inner);
+        ownership.revoke(
+                hostEnd.get().index(),
+                address -> request.covers(address)
+                        && left.stream().noneMatch(each -> each.address().equals(address)));
         if (removed && (hadIpv4 ? Cidr.ipv4(left) : Ipv6Range.assigned(left)).isEmpty()) {
             route.links().delete(hostEnd.get().index());
         }
@@ -353,7 +345,7 @@ public final class Attacher {
     }
 
     DockerVethPairs offered() throws IOException {
-        return new DockerVethPairs(route, bridge(), plug);
+        return new DockerVethPairs(route, bridge(), plug, ownership);
     }
 
     private BridgeAddresses own() throws IOException {
@@ -467,28 +459,5 @@ public final class Attacher {
                 .get(bridge)
                 .filter(link -> link.isOfKind("bridge") || link.isOfKind("openvswitch"))
                 .orElseThrow(() -> new BridgeException("bridge \"" + bridge + "\" not present; did you launch weave?"));
-    }
-
-    private static void refuseHost(NetworkNamespace namespace) throws IOException {
-        try (NetworkNamespace own = NetworkNamespace.current()) {
-            if (own.isSameAs(namespace)) {
-                throw new BridgeException.NoNamespace(
-                        "can not specify host network namespace as network namespace to which container should be"
-                                + " added");
-            }
-        }
-    }
-
-    private static NetworkNamespace open(NamespaceRef reference) throws BridgeException {
-        try {
-            return reference.open();
-        } catch (NetlinkException e) {
-            String others = e.errno().equals(Errno.ENOENT)
-                    ? "; 'ip netns list' names those that there are, and a container of Docker is named by its process,"
-                            + " which 'docker inspect -f {{.State.Pid}} CONTAINER' tells"
-                    : "";
-            throw new BridgeException.NoNamespace(
-                    "error accessing namespace \"" + reference + "\": " + e.getMessage() + others, e);
-        }
     }
 }

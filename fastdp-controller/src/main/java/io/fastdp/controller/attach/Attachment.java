@@ -1,6 +1,8 @@
 package io.fastdp.controller.attach;
 
+import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.PortAlias.Word;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
@@ -12,6 +14,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -54,7 +57,8 @@ public record Attachment(
         return of(hostEnd, mac, prefixes, Optional.empty());
     }
 
-    static Attachment remembered(Link hostEnd, MacAddress mac) {
+    /** Recovers an interface from its host end and its MAC address, without entering the container. */
+    public static Attachment remembered(Link hostEnd, MacAddress mac) {
         return of(
                 hostEnd,
                 mac,
@@ -115,6 +119,19 @@ public record Attachment(
         return owner.isPresent() && identifier.isPresent() && !owner.equals(identifier);
     }
 
+    /** Returns a copy with this MAC address, and with only the matching IP addresses. */
+    public Attachment restrictedTo(MacAddress other, Predicate<InetAddress> kept) {
+        return new Attachment(
+                hostLink,
+                hostIndex,
+                other,
+                Sets.filter(prefixes, each -> kept.test(each.address())),
+                remembered.filter(kept),
+                identifier,
+                network,
+                pod);
+    }
+
     /** The addresses without prefix lengths. */
     public Set<InetAddress> addresses() {
         return Stream.concat(prefixes.stream().map(IpPrefix::address), remembered.stream())
@@ -128,6 +145,11 @@ public record Attachment(
     public static MacAddress macOf(Inet4Address address) {
         return MacAddress.of(MAC_PREFIX
                 | Integer.toUnsignedLong(ByteBuffer.wrap(address.getAddress()).getInt()));
+    }
+
+    /** Whether a MAC address is derived from this IPv4 address, or from the one at the end of this IPv6 address. */
+    public static boolean isDerived(MacAddress mac, InetAddress from) {
+        return macOf(Ipv6Range.ipv4Of(from)).equals(mac);
     }
 
     /** The address from which the MAC was derived; empty if the MAC has another origin. */

@@ -86,7 +86,9 @@ public final class AttachmentSearch {
         List<Attachment> found = new ArrayList<>();
         for (Link port : Iterables.concat(hidden)) {
             MacAddress known = hiddenMacs.get(port.index());
-            Optional<MacAddress> mac = known != null ? Optional.of(known) : pinnedMac(bridge, port);
+            Optional<MacAddress> mac = known != null
+                    ? Optional.of(known)
+                    : pinnedMacs(bridge.index(), port.index()).stream().findFirst();
             if (mac.isPresent()) {
                 macs.put(port.index(), mac.get());
                 found.add(Attachment.remembered(port, mac.get()));
@@ -96,12 +98,13 @@ public final class AttachmentSearch {
         return found;
     }
 
-    private Optional<MacAddress> pinnedMac(Link bridge, Link port) throws NetlinkException {
-        return route.fdb().ofPort(bridge.index(), port.index()).stream()
+    /** The MAC addresses of a port's static forwarding entries. */
+    public List<MacAddress> pinnedMacs(LinkIndex bridge, LinkIndex port) throws NetlinkException {
+        return route.fdb().ofPort(bridge, port).stream()
                 .filter(entry ->
                         entry.isStatic() && !entry.isLocal() && entry.vlan().isEmpty())
                 .map(FdbEntry::mac)
-                .findFirst();
+                .toList();
     }
 
     /**

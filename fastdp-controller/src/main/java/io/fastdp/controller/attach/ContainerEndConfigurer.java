@@ -4,6 +4,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.InterfaceAddress;
@@ -39,6 +40,15 @@ public final class ContainerEndConfigurer {
     ContainerEndConfigurer(RouteNetlink inside, Link link) {
         this.inside = inside;
         this.link = link;
+    }
+
+    MacAddress mac() {
+        return link.mac();
+    }
+
+    /** The IP addresses that the interface has now. */
+    Set<InetAddress> addresses() throws NetlinkException {
+        return addresses(inside, link).stream().map(IpPrefix::address).collect(Collectors.toSet());
     }
 
     /** Whether the bridge's port forwards frames from the container. */

@@ -11,6 +11,7 @@ import io.fastdp.netlink.route.LinkSpec;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -18,7 +19,7 @@ import java.util.stream.Collectors;
  * Creates the veth pairs for Docker's network plugin. Docker itself moves the inner end into the container and
  * configures it. Confined to one thread; blocks on the kernel.
  */
-record DockerVethPairs(RouteNetlink route, Link bridge, PortAttacher plug) {
+record DockerVethPairs(RouteNetlink route, Link bridge, PortAttacher plug, AddressOwnership ownership) {
     /**
      * Creates a pair whose outer end is attached and whose inner end stays on the host. A failure leaves nothing
      * behind.
@@ -36,6 +37,11 @@ record DockerVethPairs(RouteNetlink route, Link bridge, PortAttacher plug) {
             route.links().setAlias(hostEnd.index(), PortAlias.of(identifier, addresses, mac));
             LinkSettings.refuseRouterAdvertisements(name);
             plug.attach(hostEnd, bridge, true);
+            ownership.grant(
+                    hostEnd,
+                    Optional.of(mac),
+                    addresses.stream().map(IpPrefix::address).collect(Collectors.toSet()),
+                    Set.of());
             plug.pinMac(hostEnd, mac);
             return Attachment.seen(LinkSettings.present(route, name), mac, Set.copyOf(addresses));
         } catch (IOException | RuntimeException e) {

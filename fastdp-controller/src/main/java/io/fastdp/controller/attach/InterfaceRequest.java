@@ -3,10 +3,15 @@ package io.fastdp.controller.attach;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Describes a container interface to attach to the network or detach from it. Immutable.
@@ -77,6 +82,19 @@ public record InterfaceRequest(
     /** The MAC address of a new interface; empty if it has no IP address and none is requested, so the kernel chooses. */
     Optional<MacAddress> mac() {
         return options.mac().or(() -> addresses.stream().findFirst().map(first -> Attachment.macOf(first.address())));
+    }
+
+    /** The IPv4 and IPv6 addresses that the interface gets. */
+    Set<InetAddress> ipAddresses() {
+        return Stream.concat(
+                        addresses.stream().filter(any -> options.ipv4()).map(Cidr::prefix), options.ipv6().stream())
+                .map(IpPrefix::address)
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether an address is one of the requested IPv4 addresses, or derived from one under any prefix. */
+    boolean covers(InetAddress address) {
+        return addresses.stream().anyMatch(each -> each.address().equals(Ipv6Range.ipv4Of(address)));
     }
 
     /** Whether the text is a valid interface name. */

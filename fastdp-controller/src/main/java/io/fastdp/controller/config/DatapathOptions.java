@@ -24,6 +24,7 @@ import java.util.OptionalInt;
  * @param directRouting whether packets to nodes on the same segment may bypass the tunnel, {@code --direct-routing}
  * @param multicastSnooping whether a group's frames are sent only towards its subscribers, {@code
  *     --multicast-snooping}
+ * @param sourceGuard whether containers are kept from claiming others' addresses, off by {@code --source-guard=false}
  * @param role whether this is the containers' main network or an additional one, {@code --secondary}
  */
 public record DatapathOptions(
@@ -39,6 +40,7 @@ public record DatapathOptions(
         FirewallMode rules,
         boolean directRouting,
         boolean multicastSnooping,
+        boolean sourceGuard,
         NetworkRole role) {
 
     /** The datapath's name, or the default if none was given. */
@@ -60,6 +62,7 @@ public record DatapathOptions(
                 rules,
                 directRouting,
                 multicastSnooping,
+                sourceGuard,
                 role);
     }
 }

@@ -122,7 +122,7 @@ public final class EndpointClaims {
     }
 
     /** The claims of one peer, which must not be modified. The same object is returned until they change. */
-    Map<MacAddress, EndpointClaim> of(PeerName peer) {
+    public Map<MacAddress, EndpointClaim> of(PeerName peer) {
         return byPeer.getOrDefault(peer, Map.of());
     }
 

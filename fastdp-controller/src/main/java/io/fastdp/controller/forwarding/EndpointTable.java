@@ -170,9 +170,7 @@ public record EndpointTable(
         attached.forEach((mac, addresses) -> {
             LocalEndpoint known = all.get(mac);
             if (!yielded.contains(mac) && (known == null || known.origin() != Origin.BRIDGE)) {
-                // After a restart the namespace may be unreachable; then the known addresses still hold.
-                ImmutableSet<InetAddress> best = addresses.isEmpty() && known != null ? known.addresses() : addresses;
-                all.put(mac, new LocalEndpoint(best, Origin.ATTACHED));
+                all.put(mac, new LocalEndpoint(addresses, Origin.ATTACHED));
             }
         });
         Set<MacAddress> stillYielded = new LinkedHashSet<>(yielded);

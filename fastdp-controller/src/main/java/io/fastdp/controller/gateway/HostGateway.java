@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -48,6 +49,7 @@ public final class HostGateway implements HostAttachment {
     private final GatewayIpv6Addresses ipv6;
     private boolean joined;
     private Supplier<CompletionStage<?>> listener = () -> CompletableFuture.completedFuture(true);
+    private Consumer<List<IpPrefix>> addressListener = addresses -> {};
     private volatile Optional<AddressConflict> clash = Optional.empty();
 
     private HostGateway(ExposedAddressStore exposures, String bridge, Optional<Ipv6Range> range, NetworkRole role) {
@@ -77,6 +79,12 @@ public final class HostGateway implements HostAttachment {
      */
     public synchronized void onChange(Supplier<CompletionStage<?>> listener) {
         this.listener = listener;
+    }
+
+    /** Passes the bridge's exposed IPv4 and IPv6 addresses to a listener, now and after each change. */
+    public synchronized void followAddresses(Consumer<List<IpPrefix>> follower) {
+        addressListener = follower;
+        follower.accept(addresses());
     }
 
     /**
@@ -122,11 +130,7 @@ public final class HostGateway implements HostAttachment {
     public synchronized boolean repair(Attacher attacher, RepairBackoff backoff) throws IOException {
         List<String> missing = new ArrayList<>();
         try {
-            List<IpPrefix> all = exposures.all().stream()
-                    .flatMap(
-                            each -> Stream.concat(Stream.of(each.address().prefix()), ipv6.of(each.address()).stream()))
-                    .toList();
-            BestEffort.run(all, each -> {
+            BestEffort.run(addresses(), each -> {
                 String what = each + " of " + bridge;
                 if (backoff.isDue(what) && attacher.restore(each)) {
                     missing.add(what);
@@ -239,7 +243,14 @@ public final class HostGateway implements HostAttachment {
         }
     }
 
+    private List<IpPrefix> addresses() {
+        return exposures.all().stream()
+                .flatMap(each -> Stream.concat(Stream.of(each.address().prefix()), ipv6.of(each.address()).stream()))
+                .toList();
+    }
+
     private CompletionStage<Boolean> changed(boolean result) {
+        addressListener.accept(addresses());
         return listener.get().thenApply(done -> result);
     }
 }

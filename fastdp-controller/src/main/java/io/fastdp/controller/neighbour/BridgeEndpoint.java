@@ -2,7 +2,6 @@ package io.fastdp.controller.neighbour;
 
 import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
@@ -42,8 +41,7 @@ public record BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkInd
      * endpoint's addresses except its only one and those from which its MAC address is derived.
      */
     boolean mayFloat(InetAddress address) {
-        return addresses.size() > 1
-                && !Attachment.macOf(Ipv6Range.ipv4Of(address)).equals(mac);
+        return addresses.size() > 1 && !Attachment.isDerived(mac, address);
     }
 
     /** Returns this endpoint with only the addresses that {@linkplain #mayFloat may float}. */

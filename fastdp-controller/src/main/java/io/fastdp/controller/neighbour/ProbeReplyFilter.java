@@ -171,15 +171,7 @@ public final class ProbeReplyFilter implements Closeable {
 
     /** Removes the table; returns what was removed, for the operator. */
     public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
-        try (NftNetlink nft = NftNetlink.open(kernel)) {
-            nft.commit(List.of(TABLE.deleteTable()));
-            return List.of("table " + NAME);
-        } catch (NetlinkException e) {
-            if (NftErrors.isAbsent(e)) {
-                return List.of();
-            }
-            throw e;
-        }
+        return NftNetlink.deleteIfPresent(kernel, NAME) ? List.of("table " + NAME) : List.of();
     }
 
     @Override

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * @param savedTargets the peers to connect to, from the IP address allocator's journal; absent if allocation is off
  * @param kernel the data path's flows or devices
  * @param ipsec the installed security associations and policies; absent if the kernel has no IPsec
- * @param attached the attached containers, whose addresses are in use; empty if allocation is off
+ * @param attached the attached containers, whose addresses are in use
  */
 public record AdoptedState(
         Optional<SavedState> saved,
@@ -63,7 +63,7 @@ public record AdoptedState(
                 journal.map(it -> it.loaded().content().targets()),
                 dataPath.readInherited(ipsec.isPresent()),
                 ipsec,
-                journal.isPresent() ? attacher.list() : List.of());
+                attacher.list());
     }
 
     private static Optional<SavedState> saved(PeerName self, StateFile file) {

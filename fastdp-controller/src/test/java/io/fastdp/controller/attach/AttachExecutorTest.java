@@ -20,7 +20,7 @@ class AttachExecutorTest {
     private final AttachExecutor plugging = new AttachExecutor(
             NetlinkKernel.host(),
             route -> new Attacher(route, "weave"),
-            new AttachExecutor.Host(new AttachedContainers(event -> {}), new NoHost()),
+            new AttachExecutor.Host(new AttachedContainers(event -> {}, AddressOwnership.UNGUARDED), new NoHost()),
             containers,
             outOfPatience::complete);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class AttachedContainersTest {
     private final List<String> told = new ArrayList<>();
-    private final AttachedContainers list = new AttachedContainers(event -> {});
+    private final AttachedContainers list = new AttachedContainers(event -> {}, AddressOwnership.UNGUARDED);
 
     @BeforeEach
     void listen() {

@@ -99,11 +99,11 @@ class EndpointTableTest {
     }
 
     @Test
-    void addressesThatCannotBeReadNowAreKeptAsTheyWere() {
+    void anInterfaceThatLosesItsLastAddressIsAnnouncedWithoutIt() {
         attached(POD, POD_IP);
 
-        assertThat(attached(POD, NONE)).isEmpty();
-        assertThat(locals()).isEqualTo("02:00:00:00:01:01 ATTACHED [10.32.1.1]");
+        assertThat(attached(POD, NONE)).isNotEmpty();
+        assertThat(locals()).isEqualTo("02:00:00:00:01:01 ATTACHED []");
     }
 
     @Test

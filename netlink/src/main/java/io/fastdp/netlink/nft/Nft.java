@@ -48,6 +48,7 @@ final class Nft {
     static final int NFTA_HOOK_HOOKNUM = 1;
     static final int NFTA_HOOK_PRIORITY = 2;
     static final int NFTA_HOOK_DEV = 3;
+    static final int NF_NETDEV_INGRESS = 0;
     static final int NF_NETDEV_EGRESS = 1;
 
     static final int NFTA_RULE_TABLE = 1;

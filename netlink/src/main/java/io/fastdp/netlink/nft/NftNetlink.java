@@ -273,6 +273,23 @@ public final class NftNetlink implements Closeable {
         }
     }
 
+    /**
+     * Deletes a table of any family, through a socket of its own.
+     *
+     * @return false if there is no such table, or the kernel cannot have one
+     */
+    public static boolean deleteIfPresent(NetlinkKernel kernel, TableName table) throws NetlinkException {
+        try (NftNetlink nft = open(kernel)) {
+            nft.commit(List.of(new TableChanges(table).deleteTable()));
+            return true;
+        } catch (NetlinkException e) {
+            if (NftErrors.isAbsent(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
     /** Reads a table with the elements of these sets; empty if there is no such table. */
     public InstalledTable read(String table, List<String> sets) throws NetlinkException {
         return read(Nft.NFPROTO_IPV4, table, sets);

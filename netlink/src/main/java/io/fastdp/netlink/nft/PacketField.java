@@ -1,5 +1,7 @@
 package io.fastdp.netlink.nft;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -36,6 +38,11 @@ public final class PacketField {
 
     /** Two octets in host order, {@code ARPHRD_} of linux/if_arp.h: 1 = Ethernet. */
     public static final PacketField INCOMING_TYPE = meta(Nft.NFT_META_IIFTYPE, 2);
+
+    public static final FieldValue ETHERNET = FieldValue.of(ByteBuffer.allocate(Short.BYTES)
+            .order(ByteOrder.nativeOrder())
+            .putShort((short) 1)
+            .array());
 
     public static final PacketField OUTGOING_INDEX = meta(Nft.NFT_META_OIF, 4);
     public static final PacketField INCOMING_NAME = meta(Nft.NFT_META_IIFNAME, 16);

@@ -20,7 +20,9 @@ final class SetKeyCodec {
     /** The program's own numbers for a byte order and for kinds of expressions. */
     private static final int BIG_ENDIAN = 2;
 
+    private static final int HOST_ENDIAN = 1;
     private static final int PAYLOAD = 7;
+    private static final int META = 9;
     private static final int CONCATENATION = 13;
 
     /** The program's numbers of a protocol, and of a field in its header. Other fields are printed as raw bits. */
@@ -42,7 +44,15 @@ final class SetKeyCodec {
         return concat(number(KEY_BYTE_ORDER, 0), item(KEY_TYPEOF, expression(CONCATENATION, fields)));
     }
 
+    /** Without these data, the program prints a key that is in host order with its octets swapped. */
+    static byte[] hostOrder() {
+        return number(KEY_BYTE_ORDER, HOST_ENDIAN);
+    }
+
     private static byte[] payload(PacketField field) {
+        if (field.equals(PacketField.INCOMING_INDEX)) {
+            return expression(META, number(0, Nft.NFT_META_IIF));
+        }
         List<Integer> named = NAMED.get(field);
         if (named != null) {
             return expression(PAYLOAD, number(0, named.get(0)), number(1, named.get(1)));

@@ -90,6 +90,15 @@ public final class TableChanges {
      * Linux 5.16 refuse it.
      */
     public NftChange addEgressChain(String name, String device) {
+        return addDeviceChain(name, device, Nft.NF_NETDEV_EGRESS);
+    }
+
+    /** Adds a base chain for the frames that a device receives, to a table of the family {@code netdev}. */
+    public NftChange addIngressChain(String name, String device) {
+        return addDeviceChain(name, device, Nft.NF_NETDEV_INGRESS);
+    }
+
+    private NftChange addDeviceChain(String name, String device, int hook) {
         return change(
                 "add chain " + name + " to",
                 Nft.NFT_MSG_NEWCHAIN,
@@ -97,7 +106,7 @@ public final class TableChanges {
                         .string(Nft.NFTA_CHAIN_NAME, name)
                         .nestFlagged(
                                 Nft.NFTA_CHAIN_HOOK,
-                                at -> at.be32(Nft.NFTA_HOOK_HOOKNUM, Nft.NF_NETDEV_EGRESS)
+                                at -> at.be32(Nft.NFTA_HOOK_HOOKNUM, hook)
                                         .be32(Nft.NFTA_HOOK_PRIORITY, 0)
                                         .string(Nft.NFTA_HOOK_DEV, device))
                         .string(Nft.NFTA_CHAIN_TYPE, "filter"));
@@ -205,10 +214,12 @@ public final class TableChanges {
      * @param size the largest number of elements
      */
     public NftChange addFixedSet(NftSet set, int size) {
-        return addSet(
-                set,
-                0,
-                to -> to.nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size)));
+        return addSet(set, 0, to -> {
+            to.nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size));
+            if (set.key().equals(List.of(FieldType.INTERFACE_INDEX))) {
+                to.bytes(Nft.NFTA_SET_USERDATA, SetKeyCodec.hostOrder());
+            }
+        });
     }
 
     /**
@@ -218,11 +229,18 @@ public final class TableChanges {
      * @param size the largest number of elements
      */
     public NftChange addExpiringSet(NftSet set, Duration timeout, int size) {
-        return addSet(
-                set,
-                Nft.NFT_SET_TIMEOUT | Nft.NFT_SET_EVAL,
-                to -> to.be64(Nft.NFTA_SET_TIMEOUT, timeout.toMillis())
-                        .nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size)));
+        return addExpiringSet(set, timeout, size, new PacketField[0]);
+    }
+
+    /** Adds an expiring set whose key consists of raw header fields, as with {@link #addSetOfFields}. */
+    public NftChange addExpiringSet(NftSet set, Duration timeout, int size, PacketField... key) {
+        return addSet(set, Nft.NFT_SET_TIMEOUT | Nft.NFT_SET_EVAL, to -> {
+            to.be64(Nft.NFTA_SET_TIMEOUT, timeout.toMillis())
+                    .nestFlagged(Nft.NFTA_SET_DESC, description -> description.be32(Nft.NFTA_SET_DESC_SIZE, size));
+            if (key.length > 0) {
+                to.bytes(Nft.NFTA_SET_USERDATA, SetKeyCodec.typeOf(List.of(key)));
+            }
+        });
     }
 
     /** Adds a map from single keys to counters of the table, for {@link NftRule.Builder#countIn}. */

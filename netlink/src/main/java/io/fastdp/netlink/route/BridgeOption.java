@@ -3,9 +3,11 @@ package io.fastdp.netlink.route;
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** An on/off option of a Linux bridge ({@code IFLA_BR_*} of {@code linux/if_link.h}). */
 public enum BridgeOption {
@@ -15,6 +17,12 @@ public enum BridgeOption {
     VLAN_FILTERING(7, Byte.BYTES),
     /** While an IGMP or MLD querier is present, multicast goes only to ports with known members. On in a new bridge. */
     MULTICAST_SNOOPING(23, Byte.BYTES);
+
+    /** Holds {@code struct br_boolopt_multi}: the values of further options, and a mask of those to change. */
+    private static final int IFLA_BR_MULTI_BOOLOPT = 46;
+
+    /** The bit of {@code BR_BOOLOPT_NO_LL_LEARN}. */
+    private static final int NO_LINK_LOCAL_LEARNING = 1;
 
     private final int attribute;
     private final int bytes;
@@ -26,13 +34,38 @@ public enum BridgeOption {
 
     /** Encodes a request that changes these options. */
     static AttributeWriter write(LinkIndex bridge, Map<BridgeOption, Boolean> options) {
+        return request(bridge, data -> options.forEach((option, on) -> option.write(data, on ? 1 : 0)));
+    }
+
+    static AttributeWriter writeNoLinkLocalLearning(LinkIndex bridge) {
+        byte[] option = ByteBuffer.allocate(8)
+                .order(ByteOrder.nativeOrder())
+                .putInt(NO_LINK_LOCAL_LEARNING)
+                .putInt(NO_LINK_LOCAL_LEARNING)
+                .array();
+        return request(bridge, data -> data.bytes(IFLA_BR_MULTI_BOOLOPT, option));
+    }
+
+    /** Decodes a link message; false if the link is not a bridge, or the kernel lacks the option. */
+    static boolean readLinkLocalLearning(ByteBuffer payload) {
+        Optional<AttributeReader> data = LinkReader.kindData(payload, "bridge");
+        while (data.isPresent() && data.get().next()) {
+            if (data.get().type() == IFLA_BR_MULTI_BOOLOPT) {
+                int values = ByteBuffer.allocate(8)
+                        .order(ByteOrder.nativeOrder())
+                        .putLong(data.get().u64())
+                        .getInt(0);
+                return (values & NO_LINK_LOCAL_LEARNING) == 0;
+            }
+        }
+        return false;
+    }
+
+    private static AttributeWriter request(LinkIndex bridge, Consumer<AttributeWriter> data) {
         return LinkWriter.byIndex(bridge)
                 .nest(
                         Rtnetlink.IFLA_LINKINFO,
-                        info -> info.string(Rtnetlink.IFLA_INFO_KIND, "bridge")
-                                .nest(
-                                        Rtnetlink.IFLA_INFO_DATA,
-                                        data -> options.forEach((option, on) -> option.write(data, on ? 1 : 0))));
+                        info -> info.string(Rtnetlink.IFLA_INFO_KIND, "bridge").nest(Rtnetlink.IFLA_INFO_DATA, data));
     }
 
     private void write(AttributeWriter data, int value) {

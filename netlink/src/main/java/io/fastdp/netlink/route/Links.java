@@ -167,6 +167,17 @@ public final class Links {
         return get(query, LinkWriter.byIndex(bridge)).orElse(Map.of());
     }
 
+    /** Whether a link has any traffic control filter for the frames that it receives. */
+    public boolean hasIngressFilter(LinkIndex link) throws NetlinkException {
+        return !TrafficControl.filters(
+                        socket,
+                        "list the filters of link " + link,
+                        link,
+                        TrafficControl.INGRESS,
+                        any -> Optional.of(true))
+                .isEmpty();
+    }
+
     /** The mode of a bond, {@code BOND_MODE_*} of {@code linux/if_bonding.h}; empty for other links. */
     public Optional<Integer> bondMode(LinkIndex bond) throws NetlinkException {
         var query = new TableSocket.Query<>(
@@ -182,6 +193,25 @@ public final class Links {
     /** Changes a Linux bridge; options that are not named keep their value. */
     public void setBridgeOptions(LinkIndex bridge, Map<BridgeOption, Boolean> options) throws NetlinkException {
         socket.execute("set " + options + " on bridge " + bridge, RTM_NEWLINK, 0, BridgeOption.write(bridge, options));
+    }
+
+    /**
+     * Keeps a bridge from learning the sources of frames to the reserved addresses 01:80:c2:00:00:0x ({@code
+     * no_linklocal_learn}). It changes nothing if that is so already, or if the kernel is older than Linux 5.0.
+     */
+    public void disableLinkLocalLearning(LinkIndex bridge) throws NetlinkException {
+        var query = new TableSocket.Query<>(
+                "get no_linklocal_learn of bridge " + bridge,
+                RTM_GETLINK,
+                RTM_NEWLINK,
+                payload -> Optional.of(BridgeOption.readLinkLocalLearning(payload)));
+        if (get(query, LinkWriter.byIndex(bridge)).orElse(false)) {
+            socket.execute(
+                    "set no_linklocal_learn on bridge " + bridge,
+                    RTM_NEWLINK,
+                    0,
+                    BridgeOption.writeNoLinkLocalLearning(bridge));
+        }
     }
 
     /** Makes a Linux bridge forget the addresses that it has learnt on a port; static ones stay. */

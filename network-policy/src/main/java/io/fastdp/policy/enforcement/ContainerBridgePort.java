@@ -8,12 +8,15 @@ import java.util.Set;
  * A bridge port with an attached container, as the agent reports it to policy enforcement. Immutable.
  *
  * @param index the interface index of the port
+ * @param floating those of the addresses that were not allocated to the container, but found on its interface
  * @param pod the pod that the container runtime named, if any
  * @param manual whether it was attached with {@code fastdp attach}, so that it belongs to no pod
  */
-public record ContainerBridgePort(int index, Set<InetAddress> addresses, Optional<PodId> pod, boolean manual) {
+public record ContainerBridgePort(
+        int index, Set<InetAddress> addresses, Set<InetAddress> floating, Optional<PodId> pod, boolean manual) {
     public ContainerBridgePort {
         addresses = Set.copyOf(addresses);
+        floating = Set.copyOf(floating);
     }
 
     /**

@@ -104,15 +104,17 @@ final class PodPortMapper {
         List<InetAddress> addresses = addresses(container);
         PodId pod = podIds.get(port);
         if (pod != null) {
-            return Optional.of(new AttachedContainer(port, Optional.of(name(pod)), pod.uid(), addresses));
+            return Optional.of(
+                    new AttachedContainer(port, Optional.of(name(pod)), pod.uid(), addresses, container.floating()));
         }
         if (container.manual()) {
-            return Optional.of(new AttachedContainer(port, Optional.empty(), "", addresses));
+            return Optional.of(new AttachedContainer(port, Optional.empty(), "", addresses, container.floating()));
         }
         return pods.values().stream()
                 .filter(each -> !each.terminating() && each.addresses().stream().anyMatch(addresses::contains))
                 .findFirst()
-                .map(each -> new AttachedContainer(port, Optional.of(each.name()), each.uid(), addresses));
+                .map(each -> new AttachedContainer(
+                        port, Optional.of(each.name()), each.uid(), addresses, container.floating()));
     }
 
     /** If only the pod's uid is known, it has no name until the API server has listed it. */

@@ -54,7 +54,7 @@ final class FakeHost implements PolicyHost {
 
     /** A container of a pod, or without one. */
     static ContainerBridgePort container(int port, String address, Optional<PodId> pod) {
-        return new ContainerBridgePort(port, Set.of(Cidr.parseAddress(address)), pod, pod.isEmpty());
+        return new ContainerBridgePort(port, Set.of(Cidr.parseAddress(address)), Set.of(), pod, pod.isEmpty());
     }
 
     synchronized void plug(ContainerBridgePort container) {

@@ -134,6 +134,7 @@ class ArchitectureTest {
                 "io.fastdp.kubernetes.peers..",
                 "io.fastdp.policy",
                 "io.fastdp.direct.path..",
+                "io.fastdp.guard.owner..",
                 "io.fastdp.multicast.group..",
                 "io.fastdp.multicast.membership..",
                 "io.fastdp.multicast.plan..",

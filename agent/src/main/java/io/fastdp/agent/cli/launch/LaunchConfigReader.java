@@ -237,6 +237,7 @@ public final class LaunchConfigReader {
                 ruleTables(),
                 values.on(LaunchFlag.DIRECT_ROUTING),
                 values.on(LaunchFlag.MULTICAST_SNOOPING),
+                values.on(LaunchFlag.SOURCE_GUARD),
                 role());
     }
 

@@ -81,6 +81,7 @@ public enum LaunchFlag {
     RESUME("resume", Kind.SWITCH, "false", Support.ACTIVE),
     REWRITE_INSPECT("rewrite-inspect", Kind.SWITCH, "false", Support.PROXY),
     SECONDARY("secondary", Kind.SWITCH, "false", Support.ACTIVE),
+    SOURCE_GUARD("source-guard", Kind.SWITCH, "true", Support.ACTIVE),
     STATUS_ADDR("status-addr", Kind.TEXT, "", Support.ACTIVE),
     STRICT_POLICIES("strict-policies", Kind.SWITCH, "false", Support.ACTIVE),
     TLS("tls", Kind.SWITCH, "false", Support.PROXY),

@@ -154,6 +154,10 @@ public final class LaunchUsage {
                         "Be an additional network beside another CNI plugin. The host has no address in this network,"
                                 + " and neither accepts nor routes its packets. The default address range becomes "
                                 + NetworkRole.SECONDARY_RANGE + ". All nodes need this flag.")
+                .flag(
+                        LaunchFlag.SOURCE_GUARD,
+                        "Keep this node's containers from claiming the IP and MAC addresses of other containers and"
+                                + " of the nodes' bridges. Turn it off with `--source-guard=false`.")
                 .flag(LaunchFlag.WEAVE_BRIDGE, "NAME", "The name of the bridge to which containers are attached.")
                 .flag(
                         LaunchFlag.DATAPATH,

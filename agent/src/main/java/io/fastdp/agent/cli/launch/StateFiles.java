@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.controller.state.StateJournal;
+import io.fastdp.guard.SourceGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,9 @@ public record StateFiles(String prefix) {
             EXPOSED,
             EXPOSED + ".old",
             EXPOSED + ".damaged",
+            SourceGuard.FILE,
+            SourceGuard.FILE + ".old",
+            SourceGuard.FILE + ".damaged",
             "names",
             "names.old",
             "names.damaged",

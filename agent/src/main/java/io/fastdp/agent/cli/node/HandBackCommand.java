@@ -16,6 +16,7 @@ import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.firewall.RulesRemoval;
+import io.fastdp.guard.table.GuardTable;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.netlink.NetlinkKernel;
@@ -67,6 +68,7 @@ public final class HandBackCommand {
             NetlinkKernel kernel = NetlinkKernel.host();
             List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
             DirectRouting.remove(kernel);
+            removed.addAll(GuardTable.remove(kernel));
             removed.addAll(VxlanFilter.remove(kernel));
             removed.addAll(RulesRemoval.removeAll(kernel, bridge));
             removed.addAll(PolicyRemoval.removeAll(kernel));

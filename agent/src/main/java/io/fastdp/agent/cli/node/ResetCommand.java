@@ -13,6 +13,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.direct.DirectRouting;
 import io.fastdp.firewall.RulesRemoval;
+import io.fastdp.guard.table.GuardTable;
 import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.policy.enforcement.PolicyRemoval;
@@ -48,6 +49,7 @@ public final class ResetCommand {
         NetlinkKernel kernel = NetlinkKernel.host();
         List<String> removed = new ArrayList<>(NetworkTeardown.removeAll(kernel, bridge, datapath));
         DirectRouting.remove(kernel);
+        removed.addAll(GuardTable.remove(kernel));
         removed.addAll(VxlanFilter.remove(kernel));
         removed.addAll(RulesRemoval.removeAll(kernel, bridge));
         removed.addAll(PolicyRemoval.removeAll(kernel));

@@ -80,6 +80,7 @@ class LaunchFlagTest {
             resume SWITCH "false"
             rewrite-inspect SWITCH "false"
             secondary SWITCH "false"
+            source-guard SWITCH "true"
             status-addr TEXT ""
             strict-policies SWITCH "false"
             tls SWITCH "false"
@@ -125,6 +126,7 @@ class LaunchFlagTest {
                         "DIRECT_ROUTING direct-routing",
                         "MULTICAST_SNOOPING multicast-snooping",
                         "SECONDARY_NETWORK secondary",
+                        "SOURCE_GUARD source-guard",
                         "DOCKER_HOST docker-api",
                         "IPTABLES_BACKEND host-rules");
     }

@@ -1,11 +1,13 @@
 package io.fastdp.tests.bench.comparison;
 
 import io.fastdp.tests.bench.comparison.BarChart.Style;
+import java.util.EnumSet;
 
 /** The paths that are compared, in the chart's order. */
 enum Candidate {
     DIRECT("fastdp, direct routing", Style.PRODUCT, Network.DIRECT_ROUTING),
     VXLAN("fastdp, VXLAN devices", Style.PRODUCT, Network.VXLAN_DEVICES),
+    UNGUARDED("fastdp, VXLAN devices, without the source guard", Style.PRODUCT, Network.UNGUARDED),
     ISOLATED("fastdp, VXLAN devices, pods that a policy selects", Style.PRODUCT, Network.ISOLATED_PODS),
     UNSELECTED("fastdp, VXLAN devices, pods that no policy selects", Style.PRODUCT, Network.UNSELECTED_PODS),
     SLEEVE("fastdp, sleeve", Style.PRODUCT, Network.SLEEVE),
@@ -42,7 +44,10 @@ enum Candidate {
 
     /** The other candidates matter only in a {@link Ratio}. */
     boolean isInChart() {
-        return this == NODES || (!isBetweenNodes() && this != TUNNEL_COPY && this != ISOLATED && this != UNSELECTED);
+        return this == NODES
+                || (!isBetweenNodes()
+                        && !EnumSet.of(TUNNEL_COPY, UNGUARDED, ISOLATED, UNSELECTED)
+                                .contains(this));
     }
 
     /** Whether the traffic is the nodes' own, and not that of their pods. */

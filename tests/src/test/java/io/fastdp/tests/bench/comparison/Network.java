@@ -8,6 +8,7 @@ import java.util.function.BiFunction;
 @SuppressWarnings("ImmutableEnumChecker") // The functions have no state.
 enum Network {
     VXLAN_DEVICES(AgentNetworks::kernel),
+    UNGUARDED((one, two) -> AgentNetworks.kernel(one, two, "--source-guard=false")),
     ISOLATED_PODS(PolicyNetworks::isolated),
     UNSELECTED_PODS(PolicyNetworks::unselected),
     DIRECT_ROUTING(AgentNetworks::direct),

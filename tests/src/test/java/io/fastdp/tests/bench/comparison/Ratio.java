@@ -13,6 +13,10 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
     private static final List<Ratio> ALL = List.of(
             new Ratio(Candidate.VXLAN, Candidate.TUNNEL, goals(Goal.atLeast(97), Measure.UDP, Goal.atLeast(97))),
             new Ratio(Candidate.VXLAN, Candidate.ROUTES, Map.of()),
+            new Ratio(
+                    Candidate.VXLAN,
+                    Candidate.UNGUARDED,
+                    Map.of(Measure.UDP, Goal.atLeast(98), Measure.ROUND_TRIP, Goal.atMost(102))),
             new Ratio(Candidate.ISOLATED, Candidate.VXLAN, Map.of()),
             new Ratio(Candidate.UNSELECTED, Candidate.VXLAN, Map.of()),
             new Ratio(

@@ -78,6 +78,30 @@ class DockerPluginIT {
     }
 
     @Test
+    void aContainerCannotTakeTheAddressOfAnother() {
+        two.run("owner", "--network lab");
+        one.run("impostor", "--network lab --cap-add NET_ADMIN");
+        String address = two.address("owner");
+        one.await("nft list set bridge fastdp-sources owned-ipv4 | tr , ' '", address + " ");
+        one.await("docker exec client wget -qO- http://" + address, "hello");
+
+        one.docker("exec impostor busybox ip address add " + address + "/32 dev ethwe0");
+        one.shell("docker exec impostor busybox arping -U -c 2 -I ethwe0 " + address);
+
+        assertThat(one.docker("exec client busybox ip neigh show " + address))
+                .contains(two.docker("exec owner busybox cat /sys/class/net/ethwe0/address")
+                        .strip());
+        Await.until(
+                "a refused claim",
+                Lab.COMMAND_LIMIT,
+                one::logs,
+                () -> one.agent().metric("fastdp_source_guard_refused_total{claim=\"arp\"}") >= 2);
+        one.await("fastdp doctor || true", "container impostor (port vethwepl");
+        one.docker("rm -f impostor");
+        two.docker("rm -f owner");
+    }
+
+    @Test
     void replicasOfAServiceAreAllAnswered() {
         String service = "--network lab --label com.docker.compose.service=db --network-alias db";
         one.run("db-1", service);

@@ -1,0 +1,50 @@
+package io.fastdp.controller.attach;
+
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Records which addresses the agent gives to each container, and decides which ones a container may use. The default
+ * methods record nothing and allow everything. Thread-safe; methods may block on the kernel.
+ */
+public interface AddressOwnership {
+    /** Lets every container use every address. */
+    AddressOwnership UNGUARDED = new AddressOwnership() {};
+
+    /**
+     * Makes a container the owner of addresses, before it first sends from them.
+     *
+     * @param port the host end of the container's interface
+     * @param mac the interface's MAC address, if the agent has chosen it
+     * @param added the addresses that the interface is about to get
+     * @param kept the requested addresses that it has already. A repeated attachment does not take them back from a later one
+     */
+    default void grant(Link port, Optional<MacAddress> mac, Set<InetAddress> added, Set<InetAddress> kept) {}
+
+    /** Ends a container's ownership of the matching IP addresses. */
+    default void revoke(LinkIndex port, Predicate<InetAddress> which) {}
+
+    /** Whether the container behind a port may send from a MAC address. */
+    default boolean mayUse(LinkIndex port, MacAddress mac) {
+        return true;
+    }
+
+    /** The IP addresses that a container owns by allocation, even if it has passed them on to a guest. */
+    default Set<InetAddress> allocatedTo(Attachment container) {
+        return container.addresses();
+    }
+
+    /**
+     * Returns all attached containers without the addresses that others own. A MAC address that another owns is replaced
+     * by {@link MacAddress#ZERO}.
+     */
+    default List<Attachment> screen(List<Attachment> found) {
+        return found;
+    }
+}

@@ -1,0 +1,54 @@
+package io.fastdp.guard.owner;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Sets;
+import io.fastdp.mesh.peer.PeerName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+
+/** The addresses that each node holds. Immutable. */
+public record ClusterAddresses(ImmutableMap<PeerName, RankedAddresses> byNode) {
+    public static final ClusterAddresses EMPTY = new ClusterAddresses(ImmutableMap.of());
+
+    /** Returns a copy in which a node holds these addresses. */
+    public ClusterAddresses with(PeerName node, RankedAddresses addresses) {
+        return new ClusterAddresses(ImmutableMap.<PeerName, RankedAddresses>builder()
+                .putAll(byNode)
+                .put(node, addresses)
+                .buildKeepingLast());
+    }
+
+    /** Returns the rank of an address's owner, or {@link RankedAddresses#ABSENT}. It searches the table of each node. */
+    public long rankOf(Address address) {
+        long highest = RankedAddresses.ABSENT;
+        for (RankedAddresses each : byNode.values()) {
+            highest = Math.max(highest, each.rankOf(address));
+        }
+        return highest;
+    }
+
+    /** Passes on each address whose rank at a node has changed, with its new rank there. */
+    public void forEachChangeSince(ClusterAddresses before, BiConsumer<Address, Long> action) {
+        for (PeerName node : Sets.union(byNode.keySet(), before.byNode.keySet())) {
+            at(node).changesSince(before.at(node)).forEach(action);
+        }
+    }
+
+    /** Returns the addresses that were found on the interfaces to which this address was allocated. */
+    List<Address> foundBeside(Address allocated) {
+        List<Address> found = new ArrayList<>();
+        for (RankedAddresses each : byNode.values()) {
+            long attached = each.rankOf(allocated);
+            if (attached > 0) {
+                found.addAll(each.filter((address, rank) -> rank == -attached).addresses());
+            }
+        }
+        return found;
+    }
+
+    private RankedAddresses at(PeerName node) {
+        return Objects.requireNonNullElse(byNode.get(node), RankedAddresses.EMPTY);
+    }
+}

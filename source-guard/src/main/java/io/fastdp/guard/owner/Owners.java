@@ -1,0 +1,200 @@
+package io.fastdp.guard.owner;
+
+import static io.fastdp.guard.owner.RankedAddresses.ABSENT;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.fastdp.netlink.route.LinkIndex;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the addresses of this node's containers and bridge, and decides which of them each container owns.
+ * A container keeps an allocation that another one outranks, and owns the address again when that one is detached. Not
+ * thread-safe.
+ */
+public final class Owners {
+    /** Containers choose the addresses that are looked up, so the cache needs a limit. */
+    private static final int MAX_CACHED_RANKS = 16_384;
+
+    private final Map<LinkIndex, PortAllocation> allocations = new HashMap<>();
+
+    /** The ports to guard, each with the id of its container's network namespace. They need not have an allocation. */
+    private final Map<LinkIndex, OptionalInt> ports = new HashMap<>();
+
+    /** Caches the results of {@link ClusterAddresses#rankOf}, whose cost grows with the number of nodes. */
+    private final Map<Address, Long> remoteRanks = new HashMap<>();
+
+    private RankedAddresses bridge = RankedAddresses.EMPTY;
+    private ClusterAddresses remote = ClusterAddresses.EMPTY;
+    private long lastRank;
+
+    /** The result of {@link #local()}; null after a change. */
+    private @Nullable RankedAddresses local;
+
+    /** Starts with the allocations that an earlier agent has saved. */
+    public Owners(Collection<PortAllocation> saved) {
+        saved.forEach(this::put);
+    }
+
+    public List<PortAllocation> allocations() {
+        return List.copyOf(allocations.values());
+    }
+
+    public boolean isRecorded(LinkIndex port) {
+        return allocations.containsKey(port);
+    }
+
+    public Set<LinkIndex> ports() {
+        return Set.copyOf(ports.keySet());
+    }
+
+    /** The addresses of the other nodes. */
+    public ClusterAddresses remote() {
+        return remote;
+    }
+
+    /** The addresses of this node, for the other nodes. */
+    public RankedAddresses local() {
+        if (local == null) {
+            Map<Address, Long> all = bridge.toMap();
+            for (PortAllocation each : allocations.values()) {
+                each.addresses().forEach((address, rank) -> all.merge(address, rank, Math::max));
+            }
+            local = RankedAddresses.EMPTY.with(all);
+        }
+        return local;
+    }
+
+    public void setRemote(ClusterAddresses next) {
+        next.forEachChangeSince(remote, (address, rank) -> remoteRanks.remove(address));
+        remote = next;
+    }
+
+    public void setBridge(Collection<Address> addresses) {
+        bridge = RankedAddresses.of(addresses, RankedAddresses.UNDATED);
+        local = null;
+    }
+
+    /** Guards a port. An allocation under another name is that of an earlier device with the same index. */
+    public void putPort(LinkIndex port, String name, OptionalInt namespace) {
+        PortAllocation known = allocations.get(port);
+        if (known != null && !known.name().equals(name)) {
+            removePort(port);
+        }
+        ports.put(port, namespace);
+    }
+
+    /** Forgets a port whose device was deleted. */
+    public void removePort(LinkIndex port) {
+        ports.remove(port);
+        allocations.remove(port);
+        local = null;
+    }
+
+    /** Whether an address was allocated to a port, even if another container owns it now. */
+    public boolean wasAllocated(LinkIndex port, Address address) {
+        return held(port).rankOf(address) > 0;
+    }
+
+    /**
+     * Makes a port the owner of these addresses. If they move here from another node, so does the MAC address that their
+     * interface was given after its attachment, because that node may be dead and unable to release it.
+     */
+    public void allocate(LinkIndex port, String name, Collection<Address> addresses, long epochMillis) {
+        List<Address> all = new ArrayList<>(addresses);
+        long rank = Math.max(epochMillis, lastRank + 1);
+        for (Address each : addresses) {
+            rank = Math.max(rank, rankOf(each) + 1);
+            remote.foundBeside(each).stream().filter(found -> rankOf(found) < 0).forEach(all::add);
+        }
+        PortAllocation known =
+                allocations.getOrDefault(port, new PortAllocation(port, name, rank, RankedAddresses.EMPTY));
+        put(known.with(known.addresses().with(RankedAddresses.of(all, rank).toMap())));
+    }
+
+    /** Takes the matching addresses from a port. */
+    public void release(LinkIndex port, Predicate<Address> which) {
+        PortAllocation known = allocations.get(port);
+        if (known != null) {
+            put(known.with(known.addresses().filter((address, rank) -> !which.test(address))));
+        }
+    }
+
+    /**
+     * Updates the addresses that a recorded port owns without an allocation. It keeps each for as long as its interface
+     * has it and nothing outranks it.
+     *
+     * @param onInterface all addresses of the container's interface
+     * @param wanted those of them that the port is to own if they have no owner
+     */
+    public void observe(LinkIndex port, Set<Address> onInterface, Collection<Address> wanted) {
+        PortAllocation known = allocations.get(port);
+        if (known != null) {
+            List<Address> free =
+                    wanted.stream().filter(each -> rankOf(each) == ABSENT).toList();
+            put(known.with(known.addresses()
+                    .filter((address, rank) -> rank > 0 || (onInterface.contains(address) && rank >= rankOf(address)))
+                    .with(Maps.toMap(free, each -> -known.rank()))));
+        }
+    }
+
+    /** The addresses that a port owns. */
+    public RankedAddresses ownedBy(LinkIndex port) {
+        return held(port).filter((address, rank) -> rank >= rankOf(address));
+    }
+
+    /** Whether an address has no owner, or belongs to the container behind this port. */
+    public boolean mayUse(LinkIndex port, Address address) {
+        return held(port).rankOf(address) >= rankOf(address) || permitted(port).contains(address);
+    }
+
+    /**
+     * The owned addresses that a port may use. They include the IP addresses of its container's other interfaces, because
+     * Linux sends and answers ARP for any of its addresses on any interface.
+     */
+    public Set<Address> permitted(LinkIndex port) {
+        Set<Address> all = new HashSet<>();
+        ownedBy(port).forEach((address, rank) -> all.addAll(address.withLinkLocal()));
+        OptionalInt namespace = ports.getOrDefault(port, OptionalInt.empty());
+        ports.forEach((other, its) -> {
+            if (its.isPresent() && its.equals(namespace) && !other.equals(port)) {
+                all.addAll(Sets.filter(ownedBy(other).addresses(), address -> !address.isMac()));
+            }
+        });
+        return all;
+    }
+
+    /** Whether a container or bridge on another node owns an address. */
+    public boolean isOwnedElsewhere(Address address) {
+        return rankOf(address) > local().rankOf(address);
+    }
+
+    private RankedAddresses held(LinkIndex port) {
+        PortAllocation known = allocations.get(port);
+        return known == null ? RankedAddresses.EMPTY : known.addresses();
+    }
+
+    private long rankOf(Address address) {
+        if (remoteRanks.size() >= MAX_CACHED_RANKS) {
+            remoteRanks.clear();
+        }
+        return Math.max(local().rankOf(address), remoteRanks.computeIfAbsent(address, remote::rankOf));
+    }
+
+    private void put(PortAllocation allocation) {
+        ports.putIfAbsent(allocation.port(), OptionalInt.empty());
+        lastRank = Math.max(lastRank, allocation.rank());
+        if (!allocation.equals(allocations.put(allocation.port(), allocation))) {
+            local = null;
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.fastdp.guard.owner;
+
+import com.google.common.collect.Maps;
+import java.nio.LongBuffer;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+
+/**
+ * The addresses of one container or one node, each with a rank. Of several holders of an address, the one with the
+ * highest rank owns it. Immutable.
+ *
+ * <p>The rank of an allocated address is the time of its attachment, in milliseconds since 1970. An address that was only
+ * <i>found</i> on an interface has the negated rank of that interface, so it loses to every allocation.
+ *
+ * <p>Every agent has the addresses of all nodes, so they are packed into one sorted array.
+ */
+public final class RankedAddresses {
+    /** The rank of an address that is absent. */
+    public static final long ABSENT = Long.MIN_VALUE;
+
+    /** The rank of an allocation whose time is not recorded, such as a bridge's. It loses to every attachment. */
+    public static final long UNDATED = 1;
+
+    public static final RankedAddresses EMPTY = new RankedAddresses(new long[0]);
+
+    /** Each entry consists of the two halves of the address, and the rank. */
+    private static final int STRIDE = 3;
+
+    private final long[] entries;
+
+    private RankedAddresses(long[] entries) {
+        this.entries = entries;
+    }
+
+    /** Returns these addresses, all with the same rank. */
+    public static RankedAddresses of(Collection<Address> addresses, long rank) {
+        return EMPTY.with(Maps.toMap(addresses, address -> rank));
+    }
+
+    /** Returns a copy with these ranks. {@link #ABSENT} removes an address. */
+    public RankedAddresses with(Map<Address, Long> changes) {
+        if (changes.isEmpty()) {
+            return this;
+        }
+        NavigableMap<Address, Long> all = toMap();
+        all.putAll(changes);
+        all.values().removeIf(rank -> rank == ABSENT);
+        LongBuffer packed = LongBuffer.allocate(STRIDE * all.size());
+        all.forEach(
+                (address, rank) -> packed.put(address.high()).put(address.low()).put(rank));
+        return new RankedAddresses(packed.array());
+    }
+
+    /** Returns the entries that match. */
+    public RankedAddresses filter(BiPredicate<Address, Long> kept) {
+        Map<Address, Long> removed = new HashMap<>();
+        forEach((address, rank) -> {
+            if (!kept.test(address, rank)) {
+                removed.put(address, ABSENT);
+            }
+        });
+        return with(removed);
+    }
+
+    /** Returns the entries without those that were only found on an interface. */
+    public RankedAddresses allocated() {
+        return filter((address, rank) -> rank > 0);
+    }
+
+    /** Returns the changes that {@link #with} needs to turn {@code before} into these entries. */
+    public Map<Address, Long> changesSince(RankedAddresses before) {
+        if (equals(before)) {
+            return Map.of();
+        }
+        Map<Address, Long> changes = new HashMap<>();
+        forEach((address, rank) -> {
+            if (before.rankOf(address) != rank) {
+                changes.put(address, rank);
+            }
+        });
+        before.forEach((address, rank) -> {
+            if (!contains(address)) {
+                changes.put(address, ABSENT);
+            }
+        });
+        return changes;
+    }
+
+    /** Returns the rank of an address, or {@link #ABSENT}. */
+    public long rankOf(Address address) {
+        int first = 0;
+        int last = size() - 1;
+        while (first <= last) {
+            int middle = (first + last) >>> 1;
+            int order = address.compareTo(entries[STRIDE * middle], entries[STRIDE * middle + 1]);
+            if (order == 0) {
+                return entries[STRIDE * middle + 2];
+            }
+            if (order < 0) {
+                last = middle - 1;
+            } else {
+                first = middle + 1;
+            }
+        }
+        return ABSENT;
+    }
+
+    public boolean contains(Address address) {
+        return rankOf(address) != ABSENT;
+    }
+
+    public int size() {
+        return entries.length / STRIDE;
+    }
+
+    public void forEach(BiConsumer<Address, Long> action) {
+        for (int at = 0; at < entries.length; at += STRIDE) {
+            action.accept(new Address(entries[at], entries[at + 1]), entries[at + 2]);
+        }
+    }
+
+    /** Returns a mutable copy. */
+    public NavigableMap<Address, Long> toMap() {
+        NavigableMap<Address, Long> all = new TreeMap<>();
+        forEach(all::put);
+        return all;
+    }
+
+    public Set<Address> addresses() {
+        return toMap().keySet();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof RankedAddresses that && Arrays.equals(entries, that.entries);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(entries);
+    }
+
+    @Override
+    public String toString() {
+        return toMap().toString();
+    }
+}

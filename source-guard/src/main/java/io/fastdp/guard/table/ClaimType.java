@@ -1,0 +1,18 @@
+package io.fastdp.guard.table;
+
+import java.util.Locale;
+
+/** The ways in which a container can claim an address. */
+public enum ClaimType {
+    /** The source MAC address of any frame. */
+    MAC,
+    /** The sender's addresses in an ARP message. */
+    ARP,
+    /** The source or the advertised target of an IPv6 neighbour discovery message. */
+    NDP;
+
+    /** The name in metrics and in the report. */
+    public String code() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

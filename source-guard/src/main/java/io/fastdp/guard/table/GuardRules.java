@@ -1,0 +1,239 @@
+package io.fastdp.guard.table;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ObjectArrays;
+import io.fastdp.guard.owner.Address;
+import io.fastdp.guard.owner.Address.Kind;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.nft.TableChanges;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The sets and rules of the guard's tables. The sets say who owns what. Stateless.
+ *
+ * <p>Only the ports in the set {@code ports} are checked. The kernel does not reuse an interface index, so a table that
+ * an earlier release inherits does not affect the containers which that release attaches.
+ */
+final class GuardRules {
+    static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX);
+
+    /** How long a refused claim stays in its set after the last frame. */
+    private static final Duration REFUSAL_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final int MAX_REFUSALS = 1024;
+
+    /** Every frame is looked up in two sets, which are faster with a fixed size. A bridge has at most 1024 ports. */
+    private static final int FIXED_SIZE = 8192;
+
+    private static final String CHECK = "check";
+    private static final String DISCOVERY = "discovery";
+
+    private static final int IPV4 = 0x0800;
+    private static final int ARP = 0x0806;
+    private static final int IPV6 = 0x86dd;
+    private static final int VLAN = 0x8100;
+    private static final int SERVICE_VLAN = 0x88a8;
+    private static final int ICMPV6 = 58;
+    private static final int ROUTER_SOLICITATION = 133;
+    private static final int NEIGHBOUR_ADVERTISEMENT = 136;
+    private static final int REDIRECT = 137;
+
+    private static final PacketField PORT = PacketField.INCOMING_INDEX;
+    private static final PacketField SOURCE_MAC = PacketField.link(6, 6);
+    private static final PacketField SOURCE_MAC_AND_TYPE = PacketField.link(6, 8);
+    private static final PacketField VLAN_TAG = PacketField.link(14, 2);
+    private static final PacketField ARP_SENDER_MAC = PacketField.network(8, 6);
+    private static final PacketField ARP_SENDER_IP = PacketField.network(14, 4);
+    private static final PacketField ICMP_TYPE = PacketField.transport(0, 1);
+
+    /**
+     * IPv6 addresses are read as two raw halves. Older versions of the program {@code nft} have no name for the target, and
+     * could not load a saved ruleset in which a raw field meets a set of addresses.
+     */
+    private static final PacketField[] TARGET = {PacketField.transport(8, 8), PacketField.transport(16, 8)};
+
+    private static final PacketField[] SOURCE_IPV6 = {PacketField.network(8, 8), PacketField.network(16, 8)};
+
+    private GuardRules() {}
+
+    /** The addresses that have an owner on any node. */
+    static NftSet owned(Kind kind) {
+        return NftSet.of(name("owned", kind), type(kind));
+    }
+
+    /** The pairs of a port and an owned address that it may use. */
+    static NftSet permitted(Kind kind) {
+        return NftSet.of(name("permitted", kind), FieldType.INTERFACE_INDEX, type(kind));
+    }
+
+    /** The pairs of a port and an address that it was recently refused. The rules fill this set. */
+    static NftSet refused(Kind kind) {
+        return NftSet.of(name("refused", kind), FieldType.INTERFACE_INDEX, type(kind));
+    }
+
+    static String counter(ClaimType type) {
+        return "claims-" + type.code();
+    }
+
+    private static String name(String prefix, Kind kind) {
+        return prefix + "-" + kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static FieldType type(Kind kind) {
+        return switch (kind) {
+            case MAC -> FieldType.MAC_ADDRESS;
+            case IPV4 -> FieldType.IPV4_ADDRESS;
+            case IPV6 -> FieldType.IPV6_ADDRESS;
+        };
+    }
+
+    /** Creates a table without hooks, or rewrites its rules. Existing sets keep their elements, and counters their values. */
+    static List<NftChange> install(TableChanges table) {
+        List<NftChange> changes = new ArrayList<>(List.of(table.addTable(), table.addFixedSet(PORTS, FIXED_SIZE)));
+        for (Kind kind : List.of(Kind.MAC, Kind.IPV4)) {
+            changes.add(table.addSet(owned(kind)));
+            changes.add(
+                    kind == Kind.MAC ? table.addFixedSet(permitted(kind), FIXED_SIZE) : table.addSet(permitted(kind)));
+            changes.add(table.addExpiringSet(refused(kind), REFUSAL_TIMEOUT, MAX_REFUSALS));
+        }
+        changes.add(table.addSetOfFields(owned(Kind.IPV6), TARGET));
+        changes.add(table.addSetOfFields(permitted(Kind.IPV6), withPort(TARGET)));
+        changes.add(table.addExpiringSet(refused(Kind.IPV6), REFUSAL_TIMEOUT, MAX_REFUSALS, withPort(TARGET)));
+        for (ClaimType type : ClaimType.values()) {
+            changes.add(table.addCounter(counter(type)));
+        }
+        chains().forEach((name, rules) -> {
+            changes.add(table.addChain(NftChain.of(name)));
+            changes.addAll(replaceRules(table, name, rules));
+        });
+        return changes;
+    }
+
+    /** The chains that all hooks share. Each comes before those that lead to it. */
+    static ImmutableMap<String, List<NftRule>> chains() {
+        return ImmutableMap.of(DISCOVERY, discovery(), CHECK, check());
+    }
+
+    static List<NftChange> replaceRules(TableChanges table, String chain, List<NftRule> rules) {
+        return Stream.concat(
+                        Stream.of(table.flushChain(chain)), rules.stream().map(rule -> table.appendRule(chain, rule)))
+                .toList();
+    }
+
+    /** The last rule checks the index, because newer kernels apply the chain to a later device of the same name. */
+    static List<NftRule> ingress(List<Address> macs) {
+        List<NftRule> rules = new ArrayList<>();
+        macs.forEach(mac -> rules.add(from(mac, IPV4).accept()));
+        macs.forEach(mac -> rules.add(from(mac, IPV6)
+                .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), false)
+                .accept()));
+        rules.add(NftRule.builder().in(PORTS.name(), true, PORT).goTo(CHECK));
+        return rules;
+    }
+
+    private static NftRule.Builder from(Address mac, int etherType) {
+        return NftRule.builder()
+                .equal(
+                        SOURCE_MAC_AND_TYPE,
+                        FieldValue.adjacent(FieldValue.of(mac.octets()), FieldValue.be16(etherType)),
+                        true);
+    }
+
+    static List<NftRule> prerouting() {
+        return List.of(
+                NftRule.builder().in(PORTS.name(), false, PORT).accept(),
+                ofType(IPV4)
+                        .in(permitted(Kind.MAC).name(), true, PORT, SOURCE_MAC)
+                        .accept(),
+                ofType(IPV6)
+                        .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), false)
+                        .in(permitted(Kind.MAC).name(), true, PORT, SOURCE_MAC)
+                        .accept(),
+                NftRule.builder().goTo(CHECK));
+    }
+
+    /**
+     * Frames to the reserved addresses 01:80:c2:00:00:0x skip the prerouting hook. Before Linux 5.0, a bridge has no option
+     * that keeps it from learning their sources.
+     */
+    static List<NftRule> input() {
+        return List.of(NftRule.builder()
+                .equal(PacketField.link(0, 4), FieldValue.of((byte) 0x01, (byte) 0x80, (byte) 0xc2, (byte) 0), true)
+                .in(PORTS.name(), true, PORT)
+                .goTo(CHECK));
+    }
+
+    private static List<NftRule> check() {
+        List<NftRule> rules = new ArrayList<>(refuse(GuardRules::ethernet, ClaimType.MAC, Kind.MAC, SOURCE_MAC));
+        rules.addAll(refuse(() -> ofType(ARP), ClaimType.ARP, Kind.IPV4, ARP_SENDER_IP));
+        rules.addAll(refuse(() -> ofType(ARP), ClaimType.ARP, Kind.MAC, ARP_SENDER_MAC));
+        rules.add(icmpv6().between(ICMP_TYPE, FieldValue.u8(ROUTER_SOLICITATION), FieldValue.u8(REDIRECT), true)
+                .goTo(DISCOVERY));
+        // The rules see through one VLAN tag, but a receiver strips any number of tags with the VLAN id 0.
+        for (int inner : List.of(VLAN, SERVICE_VLAN)) {
+            rules.add(ofType(inner)
+                    .anyBit(VLAN_TAG, FieldValue.be16(0x0fff), false)
+                    .drop());
+        }
+        return rules;
+    }
+
+    private static List<NftRule> discovery() {
+        List<NftRule> rules = new ArrayList<>(refuse(NftRule::builder, ClaimType.NDP, Kind.IPV6, SOURCE_IPV6));
+        rules.addAll(refuse(() -> message(NEIGHBOUR_ADVERTISEMENT), ClaimType.NDP, Kind.IPV6, TARGET));
+        // A redirect can state its target's MAC address. Containers that route send honest ones, so they are not
+        // counted.
+        rules.add(foreign(message(REDIRECT), Kind.IPV6, TARGET).drop());
+        // A later fragment could hide the target. RFC 6980 forbids fragmented neighbour discovery.
+        rules.add(ofType(IPV6)
+                .anyBit(PacketField.IPV6_FRAGMENT, FieldValue.be16(1), true)
+                .drop());
+        return rules;
+    }
+
+    /** The claim is recorded by a rule of its own, because a rule ends when its set is full. */
+    private static List<NftRule> refuse(
+            Supplier<NftRule.Builder> frames, ClaimType type, Kind kind, PacketField... claimed) {
+        return List.of(
+                foreign(frames.get(), kind, claimed)
+                        .renew(refused(kind).name(), withPort(claimed))
+                        .goOn(),
+                foreign(frames.get(), kind, claimed).count(counter(type)).drop());
+    }
+
+    private static NftRule.Builder foreign(NftRule.Builder frames, Kind kind, PacketField... claimed) {
+        return frames.in(owned(kind).name(), true, claimed).in(permitted(kind).name(), false, withPort(claimed));
+    }
+
+    private static PacketField[] withPort(PacketField... fields) {
+        return ObjectArrays.concat(PORT, fields);
+    }
+
+    private static NftRule.Builder message(int type) {
+        return NftRule.builder().equal(ICMP_TYPE, FieldValue.u8(type), true);
+    }
+
+    private static NftRule.Builder icmpv6() {
+        return ofType(IPV6).equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), true);
+    }
+
+    /** Every port matches. In the family {@code netdev}, the program {@code nft} needs this to recognise a MAC address. */
+    private static NftRule.Builder ethernet() {
+        return NftRule.builder().equal(PacketField.INCOMING_TYPE, PacketField.ETHERNET, true);
+    }
+
+    private static NftRule.Builder ofType(int etherType) {
+        return NftRule.builder().equal(PacketField.ETHER_TYPE, FieldValue.be16(etherType), true);
+    }
+}

@@ -1,0 +1,68 @@
+package io.fastdp.guard.table;
+
+import io.fastdp.guard.owner.Address;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.route.LinkIndex;
+import java.util.List;
+import java.util.Locale;
+
+/** A base chain, through which frames enter the guard's table. Immutable. */
+public sealed interface Hook {
+    /** The name of the chain. */
+    String chain();
+
+    NftChange addTo(TableChanges table);
+
+    List<NftRule> rules();
+
+    /** The hooks of the family {@code bridge}, which see the frames of all ports. */
+    enum Bridge implements Hook {
+        PREROUTING,
+        INPUT;
+
+        /** Before the tables of network policies and direct routing. The bridge learns a source address after all of them. */
+        private static final int PRIORITY = -400;
+
+        @Override
+        public String chain() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        @Override
+        public NftChange addTo(TableChanges table) {
+            return table.addChain(
+                    NftChain.at(this == INPUT ? NftHook.INPUT : NftHook.PREROUTING, PRIORITY, false, chain()));
+        }
+
+        @Override
+        public List<NftRule> rules() {
+            return this == INPUT ? GuardRules.input() : GuardRules.prerouting();
+        }
+    }
+
+    /**
+     * The ingress hook of one port, in the family {@code netdev}. It passes ordinary frames without a set lookup.
+     *
+     * @param macs the MAC addresses that the port owns
+     */
+    record Ingress(LinkIndex port, String device, List<Address> macs) implements Hook {
+        @Override
+        public String chain() {
+            return device + "-" + port.value();
+        }
+
+        @Override
+        public NftChange addTo(TableChanges table) {
+            return table.addIngressChain(chain(), device);
+        }
+
+        @Override
+        public List<NftRule> rules() {
+            return GuardRules.ingress(macs);
+        }
+    }
+}

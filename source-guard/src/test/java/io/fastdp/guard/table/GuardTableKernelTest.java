@@ -1,0 +1,117 @@
+package io.fastdp.guard.table;
+
+import static io.fastdp.guard.owner.TestAddresses.address;
+import static io.fastdp.guard.owner.TestAddresses.ranked;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.net.InetAddresses;
+import io.fastdp.guard.owner.Address;
+import io.fastdp.guard.owner.ClusterAddresses;
+import io.fastdp.guard.owner.RankedAddresses;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.nft.TableName;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Writes the table on the real kernel. The end-to-end tests send frames through it. */
+class GuardTableKernelTest {
+    private static final TableName NAME = new TableName(NftFamily.BRIDGE, "fastdp-sources");
+    private static final TableChanges TABLE = new TableChanges(NAME);
+    private static final NftSet OWNED = GuardRules.owned(Address.Kind.IPV4);
+
+    private NetworkNamespace namespace;
+    private NftNetlink nft;
+    private GuardTable table;
+
+    @BeforeEach
+    void open() throws IOException {
+        KernelAccess.requireRoot();
+        namespace = NetworkNamespace.create();
+        nft = NftNetlink.open(namespace.kernel());
+        table = new GuardTable(namespace.kernel(), NftFamily.BRIDGE);
+    }
+
+    @AfterEach
+    void close() {
+        if (table != null) {
+            table.close();
+            nft.close();
+            namespace.close();
+        }
+    }
+
+    @Test
+    void anAddressStaysOwnedWhileAnyNodeHoldsIt() throws IOException {
+        table.write(
+                content(ranked(1, "10.32.0.1", "10.32.0.2"), ranked(2, "10.32.0.1")), Set.of(Hook.Bridge.PREROUTING));
+
+        table.write(content(RankedAddresses.EMPTY, ranked(2, "10.32.0.1")), Set.of(Hook.Bridge.PREROUTING));
+
+        assertThat(owned()).containsExactly(address("10.32.0.1"));
+        assertThat(table.repair()).isFalse();
+    }
+
+    @Test
+    void theNextAgentReconcilesALargeTable() throws IOException {
+        table.write(content(range(0, 5000), RankedAddresses.EMPTY), Set.of(Hook.Bridge.PREROUTING));
+
+        try (GuardTable next = new GuardTable(namespace.kernel(), NftFamily.BRIDGE)) {
+            next.write(content(range(2500, 7500), RankedAddresses.EMPTY), Set.of(Hook.Bridge.PREROUTING));
+        }
+
+        assertThat(RankedAddresses.of(owned(), 1)).isEqualTo(range(2500, 7500));
+    }
+
+    @Test
+    void aTableWithSetsOfOtherTypesIsReplaced() throws IOException {
+        nft.commit(List.of(TABLE.addTable(), TABLE.addSet(NftSet.of(OWNED.name(), FieldType.IPV6_ADDRESS))));
+
+        table.write(content(ranked(1, "10.32.0.1"), RankedAddresses.EMPTY), Set.of(Hook.Bridge.PREROUTING));
+
+        assertThat(owned()).containsExactly(address("10.32.0.1"));
+    }
+
+    @Test
+    void aFlushedChainIsRestored() throws IOException {
+        table.write(content(RankedAddresses.EMPTY, RankedAddresses.EMPTY), Set.of(Hook.Bridge.PREROUTING));
+        Object rules = nft.rules(NAME);
+        nft.commit(List.of(TABLE.flushChain("check")));
+
+        assertThat(table.repair()).isTrue();
+
+        assertThat(nft.rules(NAME)).isEqualTo(rules);
+    }
+
+    private List<Address> owned() throws IOException {
+        return nft.elements(NAME, OWNED).stream()
+                .map(each -> Address.of(each.first().octets()))
+                .toList();
+    }
+
+    private static RankedAddresses range(int first, int end) {
+        return RankedAddresses.of(
+                IntStream.range(first, end)
+                        .mapToObj(i -> Address.of(InetAddresses.fromInteger(0x0a200000 + i)))
+                        .toList(),
+                1);
+    }
+
+    private static GuardTable.Content content(RankedAddresses one, RankedAddresses other) {
+        return new GuardTable.Content(
+                Set.of(),
+                Set.of(),
+                ClusterAddresses.EMPTY.with(PeerName.of(1), one).with(PeerName.of(2), other));
+    }
+}

@@ -1,0 +1,51 @@
+package io.fastdp.tests.e2e.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.tests.lab.EachKernel;
+import io.fastdp.tests.lab.GuardHooks;
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Smoke;
+import io.fastdp.tests.lab.TestPod;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Containers cannot take the traffic of other containers or of a bridge, on any data path. */
+@EachKernel
+@Smoke
+class SourceGuardIT {
+    @Test
+    void claimsAreRefusedCountedAndReportedAlsoWhileTheAgentsAreDown() {
+        try (GuardedCluster net = GuardedCluster.start()) {
+            Node node = net.cluster.node(1);
+            node.fastdp("expose", "10.32.1.254/12").orFail();
+
+            net.assertVictimKeepsItsTraffic();
+            net.assertKeepsItsTraffic(
+                    TestPod.existing(net.cluster.lab(), node.name(), "10.32.1.254/12"), node.peerName());
+
+            Map.of("mac", 2, "arp", 4, "ndp", 6)
+                    .forEach((claim, frames) -> net.await(
+                            frames + " refused claims by " + claim,
+                            () -> net.cluster.agents().stream()
+                                    .allMatch(agent ->
+                                            agent.metric("fastdp_source_guard_refused_total{claim=\"" + claim + "\"}")
+                                                    >= frames)));
+            net.await(
+                    "the reports",
+                    () -> net.cluster.agents().stream()
+                            .allMatch(agent -> agent.http("/status").output().contains(" claims ")));
+            assertThat(node.fastdp("status").output()).contains("SourceGuard: on");
+            assertThat(node.fastdp("doctor").output())
+                    .containsPattern("warning: container \\S*near .* claims ")
+                    .containsPattern("warning: node02: container \\S*far .* claims ")
+                    .doesNotContain("victim (port", "client (port");
+
+            net.cluster.lab().nodes().forEach(GuardHooks::awaitIngress);
+            net.cluster.agent(1).kill();
+            net.cluster.agent(2).stop();
+
+            net.assertVictimKeepsItsTraffic();
+        }
+    }
+}
