@@ -9,7 +9,9 @@ public enum ClaimType {
     /** The sender's addresses in an ARP message. */
     ARP,
     /** The source or the advertised target of an IPv6 neighbour discovery message. */
-    NDP;
+    NDP,
+    /** The source of an ICMP redirect, which a container obeys only if it comes from its gateway's address. */
+    REDIRECT;
 
     /** The name in metrics and in the report. */
     public String code() {

@@ -44,6 +44,8 @@ final class GuardRules {
     private static final int IPV6 = 0x86dd;
     private static final int VLAN = 0x8100;
     private static final int SERVICE_VLAN = 0x88a8;
+    private static final int ICMP = 1;
+    private static final int ICMP_REDIRECT = 5;
     private static final int ICMPV6 = 58;
     private static final int ROUTER_SOLICITATION = 133;
     private static final int NEIGHBOUR_ADVERTISEMENT = 136;
@@ -55,6 +57,7 @@ final class GuardRules {
     private static final PacketField VLAN_TAG = PacketField.link(14, 2);
     private static final PacketField ARP_SENDER_MAC = PacketField.network(8, 6);
     private static final PacketField ARP_SENDER_IP = PacketField.network(14, 4);
+    private static final PacketField IPV4_PROTOCOL = PacketField.network(9, 1);
     private static final PacketField ICMP_TYPE = PacketField.transport(0, 1);
 
     /**
@@ -134,7 +137,8 @@ final class GuardRules {
     /** The last rule checks the index, because newer kernels apply the chain to a later device of the same name. */
     static List<NftRule> ingress(List<Address> macs) {
         List<NftRule> rules = new ArrayList<>();
-        macs.forEach(mac -> rules.add(from(mac, IPV4).accept()));
+        macs.forEach(mac -> rules.add(
+                from(mac, IPV4).equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), false).accept()));
         macs.forEach(mac -> rules.add(from(mac, IPV6)
                 .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), false)
                 .accept()));
@@ -154,6 +158,7 @@ final class GuardRules {
         return List.of(
                 NftRule.builder().in(PORTS.name(), false, PORT).accept(),
                 ofType(IPV4)
+                        .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), false)
                         .in(permitted(Kind.MAC).name(), true, PORT, SOURCE_MAC)
                         .accept(),
                 ofType(IPV6)
@@ -178,6 +183,7 @@ final class GuardRules {
         List<NftRule> rules = new ArrayList<>(refuse(GuardRules::ethernet, ClaimType.MAC, Kind.MAC, SOURCE_MAC));
         rules.addAll(refuse(() -> ofType(ARP), ClaimType.ARP, Kind.IPV4, ARP_SENDER_IP));
         rules.addAll(refuse(() -> ofType(ARP), ClaimType.ARP, Kind.MAC, ARP_SENDER_MAC));
+        rules.addAll(refuse(GuardRules::icmpRedirect, ClaimType.REDIRECT, Kind.IPV4, PacketField.IPV4_SOURCE));
         rules.add(icmpv6().between(ICMP_TYPE, FieldValue.u8(ROUTER_SOLICITATION), FieldValue.u8(REDIRECT), true)
                 .goTo(DISCOVERY));
         // The rules see through one VLAN tag, but a receiver strips any number of tags with the VLAN id 0.
@@ -222,6 +228,12 @@ final class GuardRules {
 
     private static NftRule.Builder message(int type) {
         return NftRule.builder().equal(ICMP_TYPE, FieldValue.u8(type), true);
+    }
+
+    private static NftRule.Builder icmpRedirect() {
+        return ofType(IPV4)
+                .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), true)
+                .equal(ICMP_TYPE, FieldValue.u8(ICMP_REDIRECT), true);
     }
 
     private static NftRule.Builder icmpv6() {

@@ -22,7 +22,9 @@ enum Forgery {
     ADVERTISEMENT("ndp"),
     ADVERTISEMENT_BEHIND_EXTENSION_HEADER("ndp"),
     /** The receiver of a solicitation stores the sender's addresses. */
-    SOLICITATION("ndp");
+    SOLICITATION("ndp"),
+    /** It diverts the packets that the client routes through the victim. */
+    ICMP_REDIRECT("redirect");
 
     private static final byte[] BROADCAST = hex("ffffffffffff");
     private static final byte[] ALL_NODES = ip("ff02::1");
@@ -67,6 +69,8 @@ enum Forgery {
             case ADVERTISEMENT -> icmpv6(own, ip("fe80::99"), new byte[0], advertisement);
             case ADVERTISEMENT_BEHIND_EXTENSION_HEADER ->
                 icmpv6(own, ip("fe80::99"), hex("3a00 0104 0000 0000"), advertisement);
+            case ICMP_REDIRECT ->
+                Bytes.concat(hex(client.mac()), own, hex("0800"), redirect(ipv4, ip(client.address())));
             case SOLICITATION ->
                 icmpv6(
                         own,
@@ -74,6 +78,12 @@ enum Forgery {
                         new byte[0],
                         Bytes.concat(hex("8700 0000 0000 0000"), ipv6(client), hex("0101"), own));
         };
+    }
+
+    private static byte[] redirect(byte[] source, byte[] destination) {
+        byte[] header = Bytes.concat(hex("4500 0038 0000 0000 4001 0000"), source, destination);
+        ByteBuffer.wrap(header).putShort(10, RawPacketSender.checksum(header));
+        return Bytes.concat(header, Arrays.copyOf(hex("0501 fafe"), 36));
     }
 
     /** @param options a Destination Options header, or nothing */

@@ -101,8 +101,14 @@ final class GuardedCluster implements AutoCloseable {
         return forgery.claim().equals("ndp") ? target.withDerivedIpv6(Lab.IPV6_RANGE) : target;
     }
 
-    /** Whether the client's neighbour entry for the target, or a forwarding entry for its MAC address, leads to the sender. */
+    /** Whether a redirect has reached the client, or a neighbour or forwarding entry of the target leads to the sender. */
     boolean isDiverted(Forgery forgery, TestPod sender, TestPod target, String mac) {
+        if (forgery == Forgery.ICMP_REDIRECT) {
+            return client.run("nstat", "-as", "IcmpInRedirects")
+                    .orFail()
+                    .output()
+                    .contains("IcmpInRedirects");
+        }
         if (!forgery.claim().equals("mac")) {
             return client.run("ip", "neigh", "show", target.address())
                     .orFail()

@@ -24,7 +24,7 @@ class SourceGuardIT {
             net.assertKeepsItsTraffic(
                     TestPod.existing(net.cluster.lab(), node.name(), "10.32.1.254/12"), node.peerName());
 
-            Map.of("mac", 2, "arp", 4, "ndp", 6)
+            Map.of("mac", 2, "arp", 4, "ndp", 6, "redirect", 2)
                     .forEach((claim, frames) -> net.await(
                             frames + " refused claims by " + claim,
                             () -> net.cluster.agents().stream()
