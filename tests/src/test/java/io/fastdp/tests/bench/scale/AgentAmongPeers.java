@@ -97,6 +97,10 @@ record AgentAmongPeers(Variant variant, int nodes) {
 
                 assertAllEstablished(agent, "after the requests");
                 assertThat(neighbours(node)).isEqualTo((nodes - 1) * PODS + NEW_PODS);
+                record(
+                        "source guard in force",
+                        agent.http("/metrics").output().contains("fastdp_source_guard_active 1") ? 1 : 0,
+                        "");
                 return idleShare;
             }
         }

@@ -7,6 +7,9 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.path.HeartbeatState;
+import io.fastdp.guard.gossip.OwnerGossip;
+import io.fastdp.guard.owner.Address;
+import io.fastdp.guard.owner.RankedAddresses;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.MeshEnvironment;
 import io.fastdp.mesh.connection.ByteStream;
@@ -51,6 +54,7 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoField;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,9 +67,8 @@ import java.util.regex.Pattern;
 
 /**
  * Simulates all peers of a {@link LargeMesh} except the first, which is a real agent. Each peer dials the agent,
- * gossips its topology and endpoints, and monitors its sleeve and VXLAN paths as an idle agent does. The
- * peers share one address and their UDP
- * sockets, and forward no frames.
+ * gossips its topology, endpoints and owned addresses, and monitors its sleeve and VXLAN paths as an idle agent does.
+ * The peers share one address and their UDP sockets, and forward no frames.
  */
 final class SimulatedPeers implements AutoCloseable {
     /** As fast as an agent accepts connections. */
@@ -242,6 +245,8 @@ final class SimulatedPeers implements AutoCloseable {
         private final int number;
         private final PeerName name;
         private final EndpointGossip endpoints;
+        private final OwnerGossip owners;
+        private final long attachedMillis = loop.now().toEpochMilli();
         private final PeerClock clock;
         private int pods;
         private boolean heardByVxlan;
@@ -264,6 +269,7 @@ final class SimulatedPeers implements AutoCloseable {
             this.clock = new PeerClock(
                     loop, Duration.ofNanos(random.nextLong(-CLOCK_ERROR.toNanos(), CLOCK_ERROR.toNanos() + 1)));
             this.endpoints = new EndpointGossip(name, EndpointClaims.NONE, InstantSource.system(), claims -> {});
+            this.owners = new OwnerGossip(name, List.of(), InstantSource.system(), () -> {});
         }
 
         private PeerDescription description() {
@@ -359,17 +365,27 @@ final class SimulatedPeers implements AutoCloseable {
 
         void announce(int count) {
             pods = count;
-            endpoints.announce(
-                    this,
-                    ipv6.map(range -> LargeMesh.endpoints(number, count, range))
-                            .orElseGet(() -> LargeMesh.endpoints(number, count)));
+            var all = ipv6.map(range -> LargeMesh.endpoints(number, count, range))
+                    .orElseGet(() -> LargeMesh.endpoints(number, count));
+            List<Address> owned = new ArrayList<>();
+            all.forEach((mac, addresses) -> {
+                owned.add(Address.of(mac));
+                addresses.forEach(address -> owned.add(Address.of(address)));
+            });
+            owners.announce(RankedAddresses.of(owned, attachedMillis))
+                    .ifPresent(update -> broadcast(OwnerGossip.CHANNEL, update));
+            endpoints.announce(this, all);
         }
 
         @Override
         public void broadcast(GossipData data) {
+            broadcast(name(), data);
+        }
+
+        private void broadcast(String channel, GossipData data) {
             data.encode()
                     .forEach(payload ->
-                            connection.send(new ProtocolMessage.GossipBroadcast(name(), name, Octets.of(payload))));
+                            connection.send(new ProtocolMessage.GossipBroadcast(channel, name, Octets.of(payload))));
         }
 
         @Override
