@@ -5,6 +5,7 @@ import static io.fastdp.tests.e2e.guard.GuardedCluster.setMac;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
@@ -133,6 +134,59 @@ class AddressOwnershipIT {
 
             net.cluster.node(2).detach(later);
             asker.awaitPing(earlier, net.cluster::logs);
+        }
+    }
+
+    @Test
+    void aGuestUsesItsContainersAddressesAndIsGuardedAcrossARestart() {
+        try (GuardedCluster net = GuardedCluster.start()) {
+            String mac = net.victim.mac();
+            TestPod guest = TestPod.create(net.cluster.lab(), "guest", net.victim.cidr());
+            net.victim
+                    .run(
+                            "sh",
+                            "-ec",
+                            """
+                    ip address flush dev ethwe
+                    ip link set ethwe address $0
+                    ip link add inner up type bridge mcast_snooping 0
+                    ip link set ethwe master inner
+                    ip link add tap0 master inner up type veth peer name eth0 address $1 netns guest
+                    ip -n guest link set eth0 up
+                    ip -n guest address add $2 dev eth0
+                    ip -n guest address add $3 dev eth0 nodad
+                    """,
+                            TUNED,
+                            mac,
+                            guest.cidr(),
+                            guest.withDerivedIpv6(Lab.IPV6_RANGE).cidr())
+                    .orFail();
+
+            net.cluster.agent(1).stop();
+            net.cluster.relaunch(1).awaitEstablished("fastdp", 1);
+
+            net.far.awaitPing(guest, net.cluster::logs);
+            net.assertKeepsItsTraffic(guest, mac);
+        }
+    }
+
+    /** Weave Net leaves a port with neither an alias nor a static forwarding entry, and with a random MAC address. */
+    @Test
+    void aContainerThatWeaveNetAttachedOwnsItsMacAndItsOnlyAddress() {
+        try (GuardedCluster net = GuardedCluster.start()) {
+            TestPod old = TestPod.create(net.cluster.lab(), "old", "10.32.1.9/12");
+            net.cluster.agent(1).stop();
+            net.cluster.node(1).run("sh", "-ec", """
+                    ip link add vethweplold master weave up type veth peer name eth0 netns old
+                    ip -n old link set eth0 up
+                    ip -n old address add $0 dev eth0
+                    """, old.cidr()).orFail();
+
+            net.cluster.relaunch(1).awaitEstablished("fastdp", 1);
+
+            net.awaitOwned(old.address(), true);
+            net.awaitOwned(old.mac(), true);
+            old.awaitPing(net.far, net.cluster::logs);
         }
     }
 
