@@ -174,7 +174,7 @@ public final class Agent {
         String question = method + " " + path + " HTTP/1.0\r\nHost: agent\r\nContent-Length: 0\r\n\r\n";
         List<String> asked = List.of(method, path);
         try {
-            String answer = node.inside(() -> answer(question, (int) limit.toMillis()));
+            String answer = node.inside(() -> answer(question, (int) limit.toMillis() * Await.SLOWNESS));
             int body = answer.indexOf("\r\n\r\n") + 4;
             return answer.startsWith("2", answer.indexOf(' ') + 1)
                     ? new CommandResult(asked, 0, answer.substring(body), "")

@@ -60,7 +60,7 @@ public final class RunningCommand implements AutoCloseable {
 
     public CommandResult await(Duration limit) {
         try {
-            if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!process.waitFor(limit.toMillis() * Await.SLOWNESS, TimeUnit.MILLISECONDS)) {
                 close();
                 throw new AssertionError(
                         "still running after " + limit + ": " + new CommandResult(command, -1, output(), errors()));

@@ -53,6 +53,12 @@ class NetdevVportUpgradeIT {
 
             replaceAgent(pair, end, Environment.program(), type);
             assertThat(node.links()).contains("vxlan-6784").noneMatch(link -> link.startsWith("vethwe-x"));
+            // From Linux 6.9 on, the earlier agent has a sender filter that would refuse all new peers if it stayed.
+            Await.until(
+                    "removal of the sender filter",
+                    Lab.COMMAND_LIMIT,
+                    pair.cluster()::logs,
+                    () -> !node.run("nft", "list", "tables").output().contains("fastdp-vxlan"));
             assertThat(Node.packets(plain).isEmpty())
                     .as("no frame in the clear")
                     .isEqualTo(List.of(flags).contains(SharedPair.PASSWORD));

@@ -31,9 +31,10 @@ public final class HostInterference {
         all.add("addresses removed from the bridge", "ip address flush dev weave");
         all.add("route to the pods removed", "ip route del 10.32.0.0/12 dev weave");
         all.add("neighbours removed", "ip neigh flush dev weave nud permanent");
+        // A kernel with VLAN filtering lists the entry a second time, for the default VLAN.
         all.add(
                 "forwarding entry of another node's pod removed",
-                "bridge fdb del $(bridge fdb show br weave | grep -o '^" + mac + " dev [^ ]*') master");
+                "bridge fdb del $(bridge fdb show br weave | grep -m1 -o '^" + mac + " dev [^ ]*') master");
         all.add("port to other nodes taken off the bridge", "ip link set vethwe-bridge nomaster");
         all.add("port to other nodes set down", "ip link set vethwe-bridge down");
         all.add("port to other nodes in hairpin mode", "bridge link set dev vethwe-bridge hairpin on");
