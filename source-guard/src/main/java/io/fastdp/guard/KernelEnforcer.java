@@ -103,7 +103,7 @@ final class KernelEnforcer implements Closeable {
         eligible.forEach((port, name) -> hooks.add(new Hook.Ingress(
                 port,
                 name,
-                owners.ownedBy(port).addresses().stream().filter(Address::isMac).toList())));
+                owners.permitted(port).stream().filter(Address::isMac).toList())));
 
         writeBridge(content, Sets.intersection(hooked, eligible.keySet()));
         try {

@@ -2,6 +2,7 @@ package io.fastdp.guard.owner;
 
 import static io.fastdp.guard.owner.RankedAddresses.ABSENT;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.fastdp.netlink.route.LinkIndex;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,9 @@ public final class Owners {
 
     /** The result of {@link #local()}; null after a change. */
     private @Nullable RankedAddresses local;
+
+    /** Caches the results of {@link #permitted}, so that a change costs only the ports that it concerns. */
+    private final Map<LinkIndex, ImmutableSet<Address>> permitted = new HashMap<>();
 
     /** Starts with the allocations that an earlier agent has saved. */
     public Owners(Collection<PortAllocation> saved) {
@@ -75,12 +80,16 @@ public final class Owners {
     }
 
     public void setRemote(ClusterAddresses next) {
-        next.forEachChangeSince(remote, (address, rank) -> remoteRanks.remove(address));
+        next.forEachChangeSince(remote, (address, rank) -> {
+            remoteRanks.remove(address);
+            onRankChanged(address);
+        });
         remote = next;
     }
 
     public void setBridge(Collection<Address> addresses) {
         bridge = RankedAddresses.of(addresses, RankedAddresses.UNDATED);
+        permitted.clear();
         local = null;
     }
 
@@ -90,11 +99,16 @@ public final class Owners {
         if (known != null && !known.name().equals(name)) {
             removePort(port);
         }
-        ports.put(port, namespace);
+        if (!namespace.equals(ports.get(port))) {
+            forgetContainerOf(port);
+            ports.put(port, namespace);
+            forgetContainerOf(port);
+        }
     }
 
     /** Forgets a port whose device was deleted. */
     public void removePort(LinkIndex port) {
+        permitted.clear();
         ports.remove(port);
         allocations.remove(port);
         local = null;
@@ -162,15 +176,33 @@ public final class Owners {
      * Linux sends and answers ARP for any of its addresses on any interface.
      */
     public Set<Address> permitted(LinkIndex port) {
+        return permitted.computeIfAbsent(port, this::findPermitted);
+    }
+
+    private ImmutableSet<Address> findPermitted(LinkIndex port) {
         Set<Address> all = new HashSet<>();
         ownedBy(port).forEach((address, rank) -> all.addAll(address.withLinkLocal()));
+        siblingsOf(port)
+                .forEach(other -> all.addAll(Sets.filter(ownedBy(other).addresses(), address -> !address.isMac())));
+        return ImmutableSet.copyOf(all);
+    }
+
+    /** The other ports of a port's container. */
+    private Stream<LinkIndex> siblingsOf(LinkIndex port) {
         OptionalInt namespace = ports.getOrDefault(port, OptionalInt.empty());
-        ports.forEach((other, its) -> {
-            if (its.isPresent() && its.equals(namespace) && !other.equals(port)) {
-                all.addAll(Sets.filter(ownedBy(other).addresses(), address -> !address.isMac()));
-            }
-        });
-        return all;
+        return ports.keySet().stream()
+                .filter(other -> namespace.isPresent() && namespace.equals(ports.get(other)) && !other.equals(port));
+    }
+
+    private void forgetContainerOf(LinkIndex port) {
+        permitted.remove(port);
+        siblingsOf(port).forEach(permitted::remove);
+    }
+
+    private void onRankChanged(Address address) {
+        if (!permitted.isEmpty() && local().contains(address)) {
+            permitted.clear();
+        }
     }
 
     /** Whether a container or bridge on another node owns an address. */
@@ -193,7 +225,14 @@ public final class Owners {
     private void put(PortAllocation allocation) {
         ports.putIfAbsent(allocation.port(), OptionalInt.empty());
         lastRank = Math.max(lastRank, allocation.rank());
-        if (!allocation.equals(allocations.put(allocation.port(), allocation))) {
+        if (!allocation.equals(allocations.get(allocation.port()))) {
+            allocation
+                    .addresses()
+                    .changesSince(held(allocation.port()))
+                    .keySet()
+                    .forEach(this::onRankChanged);
+            forgetContainerOf(allocation.port());
+            allocations.put(allocation.port(), allocation);
             local = null;
         }
     }

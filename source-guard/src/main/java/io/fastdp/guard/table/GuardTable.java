@@ -156,12 +156,13 @@ public final class GuardTable implements Closeable {
                 deleted.add(address);
             }
         });
+        Set<PortAddress> granted =
+                Sets.difference(wanted.permitted(), before.permitted()).immutableCopy();
+        Set<PortAddress> revoked =
+                Sets.difference(before.permitted(), wanted.permitted()).immutableCopy();
         List<Difference> differences = new ArrayList<>();
         for (Kind kind : Kind.values()) {
-            differences.add(new Difference(
-                    GuardRules.permitted(kind),
-                    keys(Sets.difference(wanted.permitted(), before.permitted()), kind),
-                    keys(Sets.difference(before.permitted(), wanted.permitted()), kind)));
+            differences.add(new Difference(GuardRules.permitted(kind), keys(granted, kind), keys(revoked, kind)));
             differences.add(new Difference(
                     GuardRules.owned(kind),
                     keys(added.stream(), kind).toList(),

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.route.LinkIndex;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +96,39 @@ class OwnersTest {
         owners.putPort(ONE, "other", OptionalInt.empty());
 
         assertThat(owners.local()).isEqualTo(RankedAddresses.EMPTY);
+    }
+
+    @Test
+    void cachedPermissionsEqualFreshOnesAfterEveryChange() {
+        Random random = new Random(1);
+        Map<LinkIndex, OptionalInt> namespaces = new HashMap<>();
+        Owners cached = new Owners(List.of());
+        for (int step = 1; step < 1000; step++) {
+            LinkIndex port = new LinkIndex(1 + random.nextInt(4));
+            Address address = address("10.32.0." + random.nextInt(8));
+            switch (random.nextInt(6)) {
+                case 0 -> cached.allocate(port, "port", List.of(address), step);
+                case 1 -> cached.release(port, address::equals);
+                case 2 -> cached.observe(port, Set.of(address), Set.of(address));
+                case 3 ->
+                    cached.setRemote(ClusterAddresses.EMPTY.with(PeerName.of(2), ranked(step, address.toString())));
+                case 4 -> {
+                    namespaces.put(port, OptionalInt.of(random.nextInt(2)));
+                    cached.putPort(port, "port", namespaces.get(port));
+                }
+                default -> {
+                    namespaces.remove(port);
+                    cached.removePort(port);
+                }
+            }
+
+            Owners fresh = new Owners(cached.allocations());
+            fresh.setRemote(cached.remote());
+            namespaces.forEach((each, namespace) -> fresh.putPort(each, "port", namespace));
+            for (LinkIndex each : cached.ports()) {
+                assertThat(cached.permitted(each)).as("step %d", step).isEqualTo(fresh.permitted(each));
+            }
+        }
     }
 
     private void remote(RankedAddresses addresses) {
