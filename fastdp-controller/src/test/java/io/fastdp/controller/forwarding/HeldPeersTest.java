@@ -26,14 +26,14 @@ class HeldPeersTest {
     void flowsStayWhenANeighboursAgentDies() {
         ForwardingFixture scene = ForwardingFixture.in("1-2", 1);
         scene.announce(1, new int[] {2, 1});
-        String before = scene.forwarding();
+        String before = scene.flows();
 
         scene.stop(2, CloseReason.REMOTE_CLOSED);
         scene.mesh("");
         scene.pass(Duration.ofMinutes(4));
 
-        assertThat(scene.forwarding()).isEqualTo(before);
-        assertThat(scene.flows(Purpose.HEARTBEAT)).isEmpty();
+        assertThat(scene.flows()).isEqualTo(before);
+        assertThat(scene.flows(Purpose.HEARTBEAT)).isNotEmpty();
     }
 
     @Test

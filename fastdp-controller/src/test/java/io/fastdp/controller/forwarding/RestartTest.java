@@ -52,7 +52,7 @@ class RestartTest {
         for (String edges : List.of("1-2", "1-2 2-3", "1-2 1-3", TRIANGLE, "1-2 2-3 3-4 4-1")) {
             ForwardingFixture before = running(edges, 1);
 
-            assertThat(restarted(before).flows()).as(edges).isEqualTo(before.forwarding());
+            assertThat(restarted(before).flows()).as(edges).isEqualTo(before.flows());
         }
     }
 

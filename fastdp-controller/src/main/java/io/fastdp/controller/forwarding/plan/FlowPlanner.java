@@ -14,6 +14,7 @@ import io.fastdp.controller.forwarding.learning.ReactiveFlowMatch;
 import io.fastdp.controller.forwarding.learning.UnknownSenderLimiter;
 import io.fastdp.controller.forwarding.learning.UnknownUnicastLimiter;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
+import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.controller.forwarding.path.NextHop;
 import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.forwarding.plan.FlowPlan.Planned;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Computes the flows of the openvswitch datapath from the node's forwarding state. The flows are installed in advance,
@@ -303,14 +305,22 @@ public final class FlowPlanner {
     }
 
     /** Heartbeats have flows so that the kernel's count of misses contains only unplanned frames. */
+    /** A kept path keeps its flow, because a restarted peer's first heartbeat may arrive before a new flow would. */
     private void planHeartbeats() {
-        for (NeighbourConnection neighbour : state.links().connections().values()) {
-            Optional<ShortId> shortId = builder.shortId(neighbour.peer().name());
-            Optional<VportNumber> vport = state.ports().vxlanFor(neighbour.link());
-            if (shortId.isEmpty() || vport.isEmpty() || neighbour.excluded().isPresent()) {
-                continue;
-            }
-            FlowMatch.Builder from = fromTunnel(shortId.get(), routes.self(), neighbour.link(), vport.get());
+        Stream.concat(
+                        state.links().connections().values().stream()
+                                .filter(neighbour -> neighbour.excluded().isEmpty())
+                                .map(NeighbourConnection::link),
+                        state.links().kept().values().stream().map(NeighbourPaths.Kept::link))
+                .distinct()
+                .forEach(this::planHeartbeat);
+    }
+
+    private void planHeartbeat(VxlanPath path) {
+        Optional<ShortId> shortId = builder.shortId(path.peer());
+        Optional<VportNumber> vport = state.ports().vxlanFor(path);
+        if (shortId.isPresent() && vport.isPresent()) {
+            FlowMatch.Builder from = fromTunnel(shortId.get(), routes.self(), path, vport.get());
             FlowMatch match =
                     MacRange.ethernet(from, ZERO, ZERO).etherTypeAbsent().build();
             plan.add(match, List.of(new Action.Userspace(state.ports().upcallPortId())), Purpose.HEARTBEAT);
