@@ -2,11 +2,15 @@ package io.fastdp.tests.e2e.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.GuardHooks;
+import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +40,7 @@ class SourceGuardIT {
                     () -> net.cluster.agents().stream()
                             .allMatch(agent -> agent.http("/status").output().contains(" claims ")));
             assertThat(node.fastdp("status").output()).contains("SourceGuard: on");
-            assertThat(node.fastdp("doctor").output())
+            assertThat(diagnosis(net))
                     .containsPattern("warning: container \\S*near .* claims ")
                     .containsPattern("warning: node02: container \\S*far .* claims ")
                     .doesNotContain("victim (port", "client (port");
@@ -47,5 +51,22 @@ class SourceGuardIT {
 
             net.assertVictimKeepsItsTraffic();
         }
+    }
+
+    /** On a busy machine, the doctor's time limit can end before an agent has answered. */
+    private static String diagnosis(GuardedCluster net) {
+        CommandResult[] last = new CommandResult[1];
+        Await.until("findings from both nodes", Lab.COMMAND_LIMIT, () -> String.valueOf(last[0]), () -> {
+            for (TestPod sender : List.of(net.near, net.far)) {
+                Forgery.GRATUITOUS_ARP.send(net.cluster.lab(), sender, net.victim.mac(), net.victim, net.client);
+            }
+            last[0] = net.cluster.node(1).fastdp("doctor");
+            return last[0].output()
+                            .lines()
+                            .filter(line -> line.contains(" claims "))
+                            .count()
+                    >= 2;
+        });
+        return last[0].output();
     }
 }
