@@ -38,7 +38,12 @@ public record NameEntry(
 
     /** Whether the entry belongs to a Docker container, judging by the id. */
     public boolean isOfDocker() {
-        return DOCKER_ID.matcher(container).matches();
+        return isDockerId(container);
+    }
+
+    /** Whether the text has the form of a Docker container's full id. */
+    public static boolean isDockerId(String text) {
+        return DOCKER_ID.matcher(text).matches();
     }
 
     /** The entry's identity, which is equal for all its versions. */

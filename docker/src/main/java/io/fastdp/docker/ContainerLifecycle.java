@@ -59,7 +59,8 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>When a container stops, its names are removed. On a network of the plugin, Docker itself releases the interface
- * and the address. {@code WEAVE_CIDR} addresses are kept for 30 seconds in case the container restarts.
+ * and the address. {@code WEAVE_CIDR} addresses are kept for 30 seconds in case the container restarts. So are those
+ * that {@link LivenessReporter} looks after.
  *
  * <p>{@link DockerIntegration} delivers the events, and calls {@link #resync} after each reconnect to catch up on
  * missed ones. Confined to the thread {@code fastdp-docker}.
@@ -71,6 +72,9 @@ final class ContainerLifecycle {
     /** A container that is restarted within this time keeps its addresses. */
     private static final Duration RELEASE_DELAY = Duration.ofSeconds(30);
 
+    /** The states in which a container has a process, or is about to have one again. Only Podman has the last one. */
+    private static final Set<String> LIVE_STATES = Set.of("running", "paused", "restarting", "stopping");
+
     private static final Logger LOG = LoggerFactory.getLogger(ContainerLifecycle.class);
 
     private final DockerApi docker;
@@ -81,6 +85,10 @@ final class ContainerLifecycle {
     private final Map<String, Boolean> isOurNetwork = new HashMap<>();
     private final Map<String, Running> running = new HashMap<>();
     private final Map<String, String> problems = new ConcurrentHashMap<>();
+    private final LivenessReporter liveness;
+
+    /** Whether {@link #running} is complete: no event has been missed since the last {@link #resync}. */
+    private volatile boolean isInSync;
 
     /** The state of a container from its start until it stops. */
     private static final class Running {
@@ -114,6 +122,7 @@ final class ContainerLifecycle {
         this.names = names;
         this.options = multicast ? InterfaceOptions.DEFAULT : InterfaceOptions.WITHOUT_ROUTES;
         this.thread = thread;
+        this.liveness = new LivenessReporter(attachments, id -> isInSync && !running.containsKey(id), thread);
     }
 
     /** Returns one line for each container that could not be attached. Thread-safe. */
@@ -124,7 +133,9 @@ final class ContainerLifecycle {
     /** Reconciles with the running containers, after events may have been missed. */
     void resync() throws IOException {
         isOurNetwork.clear();
-        Set<String> live = docker.list("/containers/json").stream()
+        // Podman leaves paused containers out of the default list.
+        Set<String> live = docker.list("/containers/json?all=true").stream()
+                .filter(each -> LIVE_STATES.contains(Json.text(each, "State")))
                 .map(each -> Json.text(each, "Id"))
                 .collect(Collectors.toSet());
         Set.copyOf(running.keySet()).stream().filter(id -> !live.contains(id)).forEach(this::stopped);
@@ -140,10 +151,31 @@ final class ContainerLifecycle {
         for (String id : live) {
             inspect(id);
         }
+        isInSync = true;
+        sweep();
+    }
+
+    /** Records that the containers' states are unknown until the next {@link #resync}. Thread-safe. */
+    void connectionLost() {
+        isInSync = false;
+    }
+
+    /** Lets the allocator release the addresses of tracked containers that are still stopped. Call it regularly. */
+    void sweep() {
+        liveness.sweep();
+    }
+
+    /** Handles an event of a container. */
+    void handle(String action, String id) throws IOException {
+        switch (action) {
+            case "die" -> stopped(id);
+            case "destroy", "remove" -> destroyed(id); // the second is Podman's word
+            default -> inspect(id);
+        }
     }
 
     /** Handles a container that has started or changed: attaches it if it is new, and updates its DNS names. */
-    void inspect(String id) throws IOException {
+    private void inspect(String id) throws IOException {
         Optional<ContainerInfo> found = docker.object("/containers/" + id + "/json")
                 .map(ContainerInfo::new)
                 .filter(each -> each.pid() != 0);
@@ -162,6 +194,7 @@ final class ContainerLifecycle {
         if (run == null) {
             run = new Running(found.get());
             running.put(id, run);
+            liveness.report(id, true);
             attach(run);
         }
         run.container = found.get();
@@ -269,8 +302,9 @@ final class ContainerLifecycle {
     }
 
     /** Removes a stopped container's names, and schedules the release of its addresses. */
-    void stopped(String id) {
+    private void stopped(String id) {
         Running run = running.remove(id);
+        liveness.report(id, false);
         problems.remove(id);
         removeNames(each -> each.container().equals(id));
         if (run != null && (run.attaching.isPresent() || !run.attached.isEmpty())) {
@@ -284,7 +318,7 @@ final class ContainerLifecycle {
     }
 
     /** Handles a removed container. Also releases the addresses that {@code fastdp attach} assigned under its id. */
-    void destroyed(String id) {
+    private void destroyed(String id) {
         stopped(id);
         release(id);
         attachments.addresses().ifPresent(addresses -> {

@@ -9,6 +9,7 @@ import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.dns.DnsService;
+import io.fastdp.ipam.service.AllocatorService;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class DockerIntegration implements Closeable {
 
     private static final String EVENTS = "/events?filters="
             + URLEncoder.encode(
-                    "{\"type\":[\"container\",\"network\"],\"event\":[\"create\",\"start\",\"die\",\"destroy\",\"rename\",\"connect\",\"disconnect\"]}",
+                    "{\"type\":[\"container\",\"network\"],\"event\":[\"create\",\"start\",\"die\",\"destroy\",\"remove\",\"rename\",\"connect\",\"disconnect\"]}",
                     StandardCharsets.UTF_8);
 
     private static final int THREADS = 32;
@@ -126,6 +127,8 @@ public final class DockerIntegration implements Closeable {
                     TimeUnit.MILLISECONDS);
             LOG.info("Listening for Docker network plugin calls on {}", CALLS);
         }
+        var unusedSweeps = host.thread.scheduleWithFixedDelay(
+                host.containers::sweep, 0, AllocatorService.TICK.toMillis(), TimeUnit.MILLISECONDS);
         host.events.start();
         return host;
     }
@@ -176,6 +179,7 @@ public final class DockerIntegration implements Closeable {
                     await(() -> handle(event));
                 }
             } catch (IOException | RejectedExecutionException e) {
+                containers.connectionLost();
                 String line = "Docker does not answer at " + options.api() + " (" + e.getMessage()
                         + "), so its containers' DNS names are not updated";
                 if (connectionProblem.isEmpty() && !thread.isShutdown()) {
@@ -224,11 +228,10 @@ public final class DockerIntegration implements Closeable {
         if (action.equals("create") || !id.matches("[0-9a-f]+")) {
             return;
         }
-        switch (action) {
-            case "die" -> containers.stopped(id);
-            case "disconnect" -> containers.disconnected(id, Json.text(actor, "ID"));
-            case "destroy" -> containers.destroyed(id);
-            default -> containers.inspect(id);
+        if (action.equals("disconnect")) {
+            containers.disconnected(id, Json.text(actor, "ID"));
+        } else {
+            containers.handle(action, id);
         }
     }
 
@@ -239,7 +242,12 @@ public final class DockerIntegration implements Closeable {
 
     private void await(Task task) throws IOException {
         Future<Boolean> done = thread.submit(() -> {
-            task.run();
+            try {
+                task.run();
+            } catch (IOException | RuntimeException e) {
+                containers.connectionLost(); // before a sweep that is queued behind this task
+                throw e;
+            }
             return true;
         });
         Futures.await(done, failure -> {

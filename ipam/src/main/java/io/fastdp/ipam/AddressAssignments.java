@@ -85,7 +85,8 @@ public final class AddressAssignments {
     /**
      * Assigns an address to an identifier.
      *
-     * @param container whether the identifier is a container whose lifecycle is tracked; the latest value wins
+     * @param container whether the identifier is a container whose lifecycle is tracked. That takes effect only if it
+     *     holds for all its addresses, because they are released together.
      * @throws IllegalStateException if the address has an owner already, even this identifier
      */
     void add(String identifier, boolean container, Cidr given) {
@@ -95,8 +96,9 @@ public final class AddressAssignments {
                     "cannot give " + given.address().getHostAddress() + " to " + identifier + ": " + owner + " has it");
         }
         List<Cidr> all = new ArrayList<>(of(identifier).addresses());
+        boolean tracked = container && (all.isEmpty() || of(identifier).container());
         all.add(given);
-        byIdentifier.put(identifier, new AddressAssignment(container, all));
+        byIdentifier.put(identifier, new AddressAssignment(tracked, all));
     }
 
     /** Takes one address from an identifier; returns whether it had it. */

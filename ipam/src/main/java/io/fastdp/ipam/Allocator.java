@@ -4,10 +4,6 @@ import io.fastdp.ipam.AllocatorEffect.Persist;
 import io.fastdp.ipam.AllocatorEffect.Publish;
 import io.fastdp.ipam.AllocatorEvent.Allocate;
 import io.fastdp.ipam.AllocatorEvent.CallerGone;
-import io.fastdp.ipam.AllocatorEvent.ContainerDestroyed;
-import io.fastdp.ipam.AllocatorEvent.ContainerDied;
-import io.fastdp.ipam.AllocatorEvent.ContainerStarted;
-import io.fastdp.ipam.AllocatorEvent.ContainersRunning;
 import io.fastdp.ipam.AllocatorEvent.MessageReceived;
 import io.fastdp.ipam.AllocatorEvent.NetworksExcluded;
 import io.fastdp.ipam.AllocatorEvent.PeersExpected;
@@ -54,7 +50,6 @@ public final class Allocator {
     private final RingReceiver ringReceiver;
     private final StateQueryScheduler queries;
     private final AddressConflictDetector clashes;
-    private final DeadContainers containers;
     private final AllocatorStartup startup;
     private final RequestHandler requests;
     private final AllocatorStatusBuilder view;
@@ -76,7 +71,7 @@ public final class Allocator {
         this.ringReceiver = new RingReceiver(ledger, peers, outbox, election, exchange, takeover::hasHeard);
         this.queries = new StateQueryScheduler(ledger, peers, outbox);
         this.clashes = new AddressConflictDetector(ledger, peers, outbox);
-        this.containers = new DeadContainers(ledger, outbox, exchange);
+        DeadContainers containers = new DeadContainers(ledger, outbox);
         this.startup = new AllocatorStartup(config, ledger, outbox, election, takeover, exchange);
         AllocationRequestHandler allocations = new AllocationRequestHandler(config, ledger, outbox, exchange, election);
         ClaimRequestHandler claims =
@@ -159,22 +154,12 @@ public final class Allocator {
             ledger.exclude(excluded.networks());
         } else if (event instanceof CallerGone gone) {
             requests.cancel(gone.request());
-        } else if (event instanceof ContainerStarted started) {
-            containers.alive(started.identifier());
-        } else if (event instanceof ContainerDied died) {
-            containers.died(died.identifier(), now);
-            requests.cancel(died.identifier());
-        } else if (event instanceof ContainerDestroyed destroyed) {
-            containers.destroyed(destroyed.identifier(), now);
-        } else if (event instanceof ContainersRunning running) {
-            containers.prune(running.identifiers(), now);
         } else {
             throw new IllegalArgumentException("unknown case: " + event);
         }
     }
 
     private void tick(Instant now, long clock) {
-        containers.tick(now);
         clashes.prune(now);
         if (requests.isShutDown()) {
             return;

@@ -71,6 +71,15 @@ public sealed interface AllocatorEvent {
      */
     record ListPart(long request, String from) implements Request {}
 
+    /** Requests one {@link AllocatorReply.Listing} of all containers whose lifecycle is tracked. */
+    record ListContainers(long request) implements Request {}
+
+    /**
+     * Reports whether a container runs. A tracked container loses its addresses when it is reported as stopped again
+     * after a grace period. Time alone releases nothing, because the container may have restarted unobserved.
+     */
+    record ContainerObserved(long request, String identifier, boolean running) implements Request {}
+
     /** Waits until there is a ring. */
     record Prime(long request) implements Request {}
 
@@ -155,32 +164,4 @@ public sealed interface AllocatorEvent {
      * @param message the content
      */
     record MessageReceived(PeerName source, AllocationMessage message) implements AllocatorEvent {}
-
-    /**
-     * A container started.
-     *
-     * @param identifier the container
-     */
-    record ContainerStarted(String identifier) implements AllocatorEvent {}
-
-    /**
-     * A container stopped; it may be started again.
-     *
-     * @param identifier the container
-     */
-    record ContainerDied(String identifier) implements AllocatorEvent {}
-
-    /**
-     * A container was removed.
-     *
-     * @param identifier the container
-     */
-    record ContainerDestroyed(String identifier) implements AllocatorEvent {}
-
-    /**
-     * Lists all running containers at startup. The addresses of other containers are released.
-     *
-     * @param identifiers the running containers
-     */
-    record ContainersRunning(Set<String> identifiers) implements AllocatorEvent {}
 }

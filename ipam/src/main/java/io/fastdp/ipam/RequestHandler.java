@@ -2,9 +2,11 @@ package io.fastdp.ipam;
 
 import io.fastdp.ipam.AllocatorEvent.Allocate;
 import io.fastdp.ipam.AllocatorEvent.Claim;
+import io.fastdp.ipam.AllocatorEvent.ContainerObserved;
 import io.fastdp.ipam.AllocatorEvent.Delete;
 import io.fastdp.ipam.AllocatorEvent.Free;
 import io.fastdp.ipam.AllocatorEvent.HandOver;
+import io.fastdp.ipam.AllocatorEvent.ListContainers;
 import io.fastdp.ipam.AllocatorEvent.ListPart;
 import io.fastdp.ipam.AllocatorEvent.Lookup;
 import io.fastdp.ipam.AllocatorEvent.Prime;
@@ -93,11 +95,12 @@ final class RequestHandler {
         if (shutDown) {
             outbox.reply(request.request(), new Cancelled());
         } else if (request instanceof Allocate allocate) {
-            containers.alive(allocate.identifier());
+            containers.forget(allocate.identifier());
             if (!allocations.attempt(allocate, now)) {
                 pending.add(allocate);
             }
         } else if (request instanceof Claim claim) {
+            containers.forget(claim.identifier());
             claim(claim, now);
         } else if (request instanceof Free free) {
             free(free, now);
@@ -107,6 +110,10 @@ final class RequestHandler {
             lookup(lookup);
         } else if (request instanceof ListPart list) {
             outbox.reply(list.request(), listing(list.from()));
+        } else if (request instanceof ListContainers list) {
+            outbox.reply(list.request(), trackedContainers());
+        } else if (request instanceof ContainerObserved observed) {
+            observe(observed, now);
         } else if (request instanceof Prime prime) {
             if (!isPrimed(prime)) {
                 election.need();
@@ -158,7 +165,33 @@ final class RequestHandler {
         }
     }
 
+    private void observe(ContainerObserved observed, Instant now) {
+        String identifier = observed.identifier();
+        if (observed.running()) {
+            containers.forget(identifier);
+        } else {
+            cancelTracked(identifier);
+            if (containers.stopped(identifier, now)) {
+                outbox.info("Removed addresses for container " + identifier);
+                delete(new Delete(observed.request(), identifier), now);
+                return;
+            }
+        }
+        outbox.reply(observed.request(), new Done());
+    }
+
+    private Listing trackedContainers() {
+        Map<String, List<Cidr>> tracked = new TreeMap<>();
+        ledger.assignments().asMap().forEach((identifier, assignment) -> {
+            if (assignment.container()) {
+                tracked.put(identifier, assignment.addresses());
+            }
+        });
+        return new Listing(tracked, Optional.empty());
+    }
+
     private void delete(Delete delete, Instant now) {
+        containers.forget(delete.identifier());
         List<Cidr> had = ledger.releaseAll(delete.identifier(), now);
         for (Cidr address : had) {
             long number = Ipv4.toLong(address.address());
@@ -210,11 +243,13 @@ final class RequestHandler {
                 .forEach(waiting -> outbox.reply(waiting.request(), new Cancelled()));
     }
 
-    /** Cancels the requests of a container that has died. */
-    void cancel(String identifier) {
-        pending.takeAllocates(waiting -> waiting.identifier().equals(identifier))
+    /** Cancels the requests that depend on the lifecycle of a container that has died. */
+    private void cancelTracked(String identifier) {
+        pending.takeAllocates(
+                        waiting -> waiting.container() && waiting.identifier().equals(identifier))
                 .forEach(this::cancelled);
-        pending.takeClaims(waiting -> waiting.claim().identifier().equals(identifier))
+        pending.takeClaims(waiting -> waiting.claim().container()
+                        && waiting.claim().identifier().equals(identifier))
                 .forEach(this::cancelled);
     }
 

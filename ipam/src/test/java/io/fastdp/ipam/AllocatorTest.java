@@ -377,7 +377,9 @@ final class AllocatorTest extends AllocatorScenario {
         send(allocator, new Allocate(1, "a", Optional.empty(), true));
         send(allocator, new MessageReceived(THIRD, new SpaceRequest(FIRST)));
 
-        send(allocator, new AllocatorEvent.ContainerDestroyed("a"));
+        send(allocator, new AllocatorEvent.ContainerObserved(2, "a", false));
+        ticks(allocator, 7);
+        send(allocator, new AllocatorEvent.ContainerObserved(3, "a", false));
 
         assertThat(allocator.ring().spansOf(THIRD)).containsExactly(FIRST);
     }

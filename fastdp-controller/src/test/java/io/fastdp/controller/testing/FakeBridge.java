@@ -62,6 +62,9 @@ public final class FakeBridge implements BridgePorts, AddressControl {
 
     public boolean isFull;
 
+    /** The reports on whether containers run. All identifiers count as tracked containers. */
+    public final List<AllocatorEvent.ContainerObserved> observed = new ArrayList<>();
+
     /** Work for the time when callers lose their patience. */
     public final List<Runnable> later = new ArrayList<>();
 
@@ -149,6 +152,10 @@ public final class FakeBridge implements BridgePorts, AddressControl {
             return address == null
                     ? new AllocatorReply.Addresses(List.of())
                     : new AllocatorReply.Addresses(List.of(address));
+        }
+        if (request instanceof AllocatorEvent.ContainerObserved report) {
+            observed.add(report);
+            return new AllocatorReply.Done();
         }
         boolean givesBack = request instanceof AllocatorEvent.Delete || request instanceof AllocatorEvent.Free;
         if (givesBack && !refusal.isEmpty()) {
