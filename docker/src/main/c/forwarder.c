@@ -1,6 +1,7 @@
 /*
  * Forwards DNS queries to the host's name servers while no agent runs, with a process for each query or TCP connection. It never
- * forwards a name of the agent's domain: the host's servers would answer NXDOMAIN, which clients trust and cache.
+ * forwards a query that the agent would have answered itself: the host's servers would answer NXDOMAIN, which clients trust and
+ * cache, or with the address of another machine.
  */
 #define _GNU_SOURCE
 #include "forwarder.h"
@@ -20,13 +21,14 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { HEADER = 12, MESSAGE_LIMIT = 65535, DNS_PORT = 53, SERVFAIL = 2, REFUSED = 5 };
+enum { HEADER = 12, MESSAGE_LIMIT = 65535, DNS_PORT = 53, SERVFAIL = 2, NXDOMAIN = 3, REFUSED = 5 };
+enum { TYPE_A = 1, TYPE_PTR = 12, TYPE_AAAA = 28, TYPE_ANY = 255 };
 enum { MAX_WORKERS = 256, MAX_SERVERS = 8 };
 
 /* A killed agent's sockets may outlive its connection by a moment. A port that is busy for longer belongs to another program. */
 enum { BIND_ATTEMPTS = 400, BIND_PAUSE_MICROSECONDS = 5000 };
 
-/* For this long, queries for the agent's domain get no answer, so that the client's retry reaches the restarted agent. */
+/* For this long, queries for the agent's names get no answer, so that the client's retry reaches the restarted agent. */
 enum { SILENT_SECONDS = 10 };
 
 /* Docker's resolver gives up after 4 s. RFC 7766 lets a server end a connection at any time. */
@@ -46,6 +48,10 @@ union server {
 static const struct forwarder_settings *settings;
 static struct message query, reply;
 static int udp, tcp;
+
+/* The short names and addresses that the agent knew, each between two line feeds. KnownNamesFile.java writes them. */
+static const char *const known_names_file = "/run/fastdp/known-names";
+static const char *known_names = "";
 
 bool forwarder_parse(const char *line, struct forwarder_settings *into)
 {
@@ -76,8 +82,57 @@ static bool is_client(struct in_addr source)
     return false;
 }
 
+static void read_known_names(void)
+{
+    char *text = NULL;
+    FILE *file = fopen(known_names_file, "r");
+    if (!file)
+        return;
+    if (getdelim(&text, &(size_t){0}, 0, file) > 0)
+        known_names = text;
+    fclose(file);
+}
+
+static bool is_known(const char *entry)
+{
+    char line[260];
+    snprintf(line, sizeof line, "\n%s\n", entry);
+    return strstr(known_names, line) != NULL;
+}
+
+/* Whether the name is the reverse lookup of a known address. A container's IPv6 address ends with its IPv4 address. */
+static bool is_known_reverse(const char *name)
+{
+    enum { IPV6_DIGITS_AND_DOTS = 64 };
+    unsigned part[8];
+    int end = 0;
+    if (strlen(name) > IPV6_DIGITS_AND_DOTS && !strcmp(name + IPV6_DIGITS_AND_DOTS, "ip6.arpa.")) {
+        for (int i = 0; i < 8; i++)
+            if (sscanf(name + 2 * i, "%1x", &part[i]) != 1)
+                return false;
+        for (int i = 0; i < 4; i++)
+            part[i] = part[2 * i] | part[2 * i + 1] << 4;
+    } else if (sscanf(name, "%3u.%3u.%3u.%3u.%n", &part[0], &part[1], &part[2], &part[3], &end) != 4 || strcmp(name + end, "in-addr.arpa.")) {
+        return false;
+    }
+    char address[48];
+    snprintf(address, sizeof address, "%u.%u.%u.%u", part[3], part[2], part[1], part[0]);
+    return is_known(address);
+}
+
+/* The question must be well-formed. */
+static bool has_single_label(void) { return query.octets[HEADER] && !query.octets[HEADER + 1 + query.octets[HEADER]]; }
+
+/* Whether the agent answered this question outside its domain. The rules are those of AuthoritativeResolver.java. */
+static bool is_known_question(const char *name, int type)
+{
+    if (type == TYPE_PTR)
+        return is_known_reverse(name);
+    return (has_single_label() || type == TYPE_A || type == TYPE_AAAA || type == TYPE_ANY) && is_known(name);
+}
+
 /* The offset at which the query's question ends, or 0 unless it is a query with one question (RFC 1035, 4.1). */
-static size_t read_question(bool *is_in_domain)
+static size_t read_question(bool *is_for_agent)
 {
     const unsigned char *octets = query.octets;
     char name[257] = ".";
@@ -90,9 +145,12 @@ static size_t read_question(bool *is_in_domain)
         while (label-- > 0)
             name[length++] = (char)tolower(octets[at++]);
     }
+    if (at + 4 > query.length)
+        return 0;
     size_t suffix = strlen(settings->domain);
-    *is_in_domain = length > suffix && name[length - suffix - 1] == '.' && !memcmp(name + length - suffix, settings->domain, suffix);
-    return at + 4 <= query.length ? at + 4 : 0;
+    bool is_in_domain = length > suffix && name[length - suffix - 1] == '.' && !memcmp(name + length - suffix, settings->domain, suffix);
+    *is_for_agent = is_in_domain || is_known_question(name + 1, octets[at] << 8 | octets[at + 1]);
+    return at + 4;
 }
 
 /* Makes the reply an error that repeats the question. */
@@ -171,22 +229,24 @@ static void forward(size_t question_end, int type)
 {
     union server servers[MAX_SERVERS];
     time_t deadline = seconds_now() + QUERY_SECONDS, left;
-    for (int i = 0, count = read_servers(servers); i < count && (left = deadline - seconds_now()) > 0; i++)
-        if (query_server(&servers[i], type, i == count - 1 ? left : 1))
-            return;
-    reply_with_error(question_end, SERVFAIL);
+    bool answered = false;
+    for (int i = 0, count = read_servers(servers); !answered && i < count && (left = deadline - seconds_now()) > 0; i++)
+        answered = query_server(&servers[i], type, i == count - 1 ? left : 1);
+    /* A single label may name a container that the agent did not know yet. */
+    if (!answered || (has_single_label() && (reply.octets[3] & 0x0f) == NXDOMAIN))
+        reply_with_error(question_end, SERVFAIL);
 }
 
 static _Noreturn void serve_connection(int connection, struct in_addr source)
 {
-    bool is_in_domain;
+    bool is_for_agent;
     size_t question_end;
     close(udp);
     close(tcp);
     alarm(CONNECTION_SECONDS);
-    while (receive_message(connection, SOCK_STREAM, &query) && (question_end = read_question(&is_in_domain))) {
-        if (!is_client(source) || is_in_domain)
-            reply_with_error(question_end, is_in_domain ? SERVFAIL : REFUSED);
+    while (receive_message(connection, SOCK_STREAM, &query) && (question_end = read_question(&is_for_agent))) {
+        if (!is_client(source) || is_for_agent)
+            reply_with_error(question_end, is_for_agent ? SERVFAIL : REFUSED);
         else
             forward(question_end, SOCK_STREAM);
         if (!send_message(connection, SOCK_STREAM, &reply))
@@ -221,18 +281,18 @@ static void on_datagram(void)
 {
     static time_t silent_until;
     struct sockaddr_in source;
-    bool is_in_domain;
+    bool is_for_agent;
     ssize_t got = recvfrom(udp, query.octets, MESSAGE_LIMIT, 0, (struct sockaddr *)&source, &(socklen_t){sizeof source});
     query.length = got > 0 ? (size_t)got : 0;
-    size_t question_end = read_question(&is_in_domain);
+    size_t question_end = read_question(&is_for_agent);
     if (!question_end)
         return;
-    if (is_in_domain && !silent_until)
+    if (is_for_agent && !silent_until)
         silent_until = seconds_now() + SILENT_SECONDS;
-    if (is_in_domain && seconds_now() < silent_until)
+    if (is_for_agent && seconds_now() < silent_until)
         return;
-    bool is_refused = !is_in_domain && !is_client(source.sin_addr);
-    pid_t worker = is_in_domain || is_refused ? -1 : start_worker();
+    bool is_refused = !is_for_agent && !is_client(source.sin_addr);
+    pid_t worker = is_for_agent || is_refused ? -1 : start_worker();
     if (worker > 0)
         return;
     if (worker == 0)
@@ -267,6 +327,7 @@ _Noreturn void forwarder_run(const struct forwarder_settings *given)
     settings = given;
     signal(SIGCHLD, SIG_DFL);
     signal(SIGTERM, SIG_DFL);
+    read_known_names();
     udp = bind_socket(SOCK_DGRAM);
     tcp = bind_socket(SOCK_STREAM);
     if (listen(tcp, SOMAXCONN))

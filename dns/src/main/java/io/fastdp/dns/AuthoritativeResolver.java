@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -73,6 +74,30 @@ final class AuthoritativeResolver {
         return internetQuestion(query)
                 .filter(asked -> !entries(asked).isEmpty())
                 .isPresent();
+    }
+
+    /**
+     * Whether the table has no answer to a query that seems to be about a container.
+     *
+     * @param wasKnown whether an earlier {@link KnownNamesFile} has an entry
+     */
+    boolean isMissing(DnsQuery query, Predicate<String> wasKnown) {
+        return internetQuestion(query)
+                .filter(asked -> isMissing(asked, wasKnown))
+                .isPresent();
+    }
+
+    private boolean isMissing(DnsQuestion asked, Predicate<String> wasKnown) {
+        String name = DomainNames.canonical(asked.name());
+        if (isInDomainOrShort(asked) || (ADDRESS_TYPES.contains(asked.type()) && wasKnown.test(name))) {
+            return entries(asked).isEmpty();
+        }
+        return asked.type().equals(DnsRecordType.PTR)
+                && addressIn(name)
+                        .map(address -> ipv4Of(address).getHostAddress())
+                        .filter(wasKnown)
+                        .isPresent()
+                && reverse(name).isEmpty();
     }
 
     /**
@@ -152,21 +177,30 @@ final class AuthoritativeResolver {
     }
 
     private Optional<String> reverse(String name) {
+        return addressIn(name)
+                .filter(address -> address instanceof Inet4Address
+                        || containerAddresses.of(ipv4Of(address)).contains(address))
+                .flatMap(address -> table.nameOf(ipv4Of(address)));
+    }
+
+    private static Inet4Address ipv4Of(InetAddress address) {
+        return address instanceof Inet4Address ipv4 ? ipv4 : Ipv6Range.ipv4Of(address);
+    }
+
+    /** The address that the name of a reverse lookup stands for. */
+    private static Optional<InetAddress> addressIn(String name) {
         Matcher digits = REVERSE_IPV6.matcher(name);
         if (digits.matches()) {
             String hex = new StringBuilder(digits.group(1).replace(".", ""))
                     .reverse()
                     .toString();
-            InetAddress address = InetAddresses.forString(hex.replaceAll("(.{4})(?=.)", "$1:"));
-            return Optional.of(Ipv6Range.ipv4Of(address))
-                    .filter(ipv4 -> containerAddresses.of(ipv4).contains(address))
-                    .flatMap(table::nameOf);
+            return Optional.of(InetAddresses.forString(hex.replaceAll("(.{4})(?=.)", "$1:")));
         }
         Matcher octets = REVERSE.matcher(name);
         return Optional.of(octets)
                 .filter(Matcher::matches)
                 .map(matched -> matched.replaceFirst("$4.$3.$2.$1"))
                 .filter(InetAddresses::isInetAddress)
-                .flatMap(address -> table.nameOf(Cidr.parseAddress(address)));
+                .map(Cidr::parseAddress);
     }
 }

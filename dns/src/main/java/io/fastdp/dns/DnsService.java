@@ -24,6 +24,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +51,7 @@ public final class DnsService implements AutoCloseable {
     private final NameTable table;
     private final GossipChannel channel;
     private final NameStateFile saved;
+    private final KnownNamesFile known;
     private final QuerySourceClassifier clients;
     private final DnsListeners listeners;
     private final QueryDispatcher responder;
@@ -65,6 +67,9 @@ public final class DnsService implements AutoCloseable {
     private volatile Optional<String> listenProblem = Optional.empty();
     private volatile Optional<String> resolvConfProblem = Optional.empty();
     private volatile boolean isLoading;
+
+    /** The previous agent's {@link KnownNamesFile}, until the names are loaded. */
+    private volatile Set<String> knownBefore;
 
     /** Guarded by this, like the next field and the listeners. */
     private long savedChanges;
@@ -83,6 +88,8 @@ public final class DnsService implements AutoCloseable {
         table.restore(before.entries());
         savedPeersHaveNames = before.peersHaveNames();
         isLoading = before.peersHaveNames();
+        known = new KnownNamesFile(KnownNamesFile.DEFAULT, options.domain());
+        knownBefore = isLoading ? known.read() : Set.of();
         channel = mesh.channel(NameTable.CHANNEL, table);
         table.broadcastOn(channel::broadcast);
         clients = new QuerySourceClassifier(NetlinkKernel.host(), options);
@@ -93,7 +100,8 @@ public final class DnsService implements AutoCloseable {
                 new AuthoritativeResolver(table, options, containerAddresses),
                 new UpstreamForwarder(loop, options.fallbackTimeout(), this::upstream, System::nanoTime),
                 clients::identify,
-                () -> isLoading);
+                () -> isLoading,
+                entry -> knownBefore.contains(entry));
     }
 
     /**
@@ -131,6 +139,7 @@ public final class DnsService implements AutoCloseable {
             readServers(); // before the first query can arrive
             listen();
             save();
+            updateKnownNames();
         } catch (RuntimeException e) {
             LOG.error(
                     "Periodic DNS maintenance failed and will be retried",
@@ -145,6 +154,15 @@ public final class DnsService implements AutoCloseable {
             saved.save(new NameStateFile.Content(table.ownWithTombstones(), peersHaveNames));
             savedChanges = changes;
             savedPeersHaveNames = peersHaveNames;
+        }
+    }
+
+    private void updateKnownNames() {
+        if (!isLoading) {
+            knownBefore = Set.of();
+            if (standby.isConnected()) {
+                known.update(table);
+            }
         }
     }
 
@@ -216,6 +234,7 @@ public final class DnsService implements AutoCloseable {
     @Override
     public synchronized void close() {
         thread.shutdown();
+        updateKnownNames();
         listeners.close();
         standby.close();
         save();

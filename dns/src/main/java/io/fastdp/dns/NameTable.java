@@ -65,6 +65,7 @@ public final class NameTable implements Gossiper {
     private Consumer<GossipData> broadcast = data -> {};
     private int size;
     private long ownChanges;
+    private long changes;
 
     /** The entries of one peer, by their keys. */
     private static final class Origin {
@@ -154,6 +155,21 @@ public final class NameTable implements Gossiper {
     /** A counter that increases whenever {@link #ownWithTombstones} changes. */
     synchronized long ownChanges() {
         return ownChanges;
+    }
+
+    /** A counter that increases whenever an entry of any peer changes. */
+    synchronized long changes() {
+        return changes;
+    }
+
+    /** The canonical names of all live entries. */
+    synchronized List<String> liveNames() {
+        return List.copyOf(byName.keySet());
+    }
+
+    /** The addresses of all live entries. */
+    synchronized List<Inet4Address> liveAddresses() {
+        return List.copyOf(byAddress.keySet());
     }
 
     /** The addresses of a name, in no order. */
@@ -266,6 +282,7 @@ public final class NameTable implements Gossiper {
         drop(entry);
         origin(entry.origin()).entries.put(entry.key(), entry);
         size++;
+        changes++;
         ownChanges += entry.origin().equals(self) ? 1 : 0;
         if (entry.isLive()) {
             String name = DomainNames.canonical(entry.hostname());
@@ -279,6 +296,7 @@ public final class NameTable implements Gossiper {
         NameEntry known = origin(entry.origin()).entries.remove(entry.key());
         if (known != null) {
             size--;
+            changes++;
             String name = DomainNames.canonical(known.hostname());
             byName.remove(name, known);
             if (!byName.containsKey(name)) {

@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Decides for each DNS query whether it is answered from the table of container names, forwarded upstream or refused.
@@ -31,6 +32,7 @@ final class QueryDispatcher {
     private final UpstreamForwarder upstream;
     private final BiFunction<InetAddress, Boolean, CompletableFuture<QuerySource>> clients;
     private final BooleanSupplier isLoading;
+    private final Predicate<String> wasKnown;
     private int waiting;
 
     /** Which clients are served, depending on the listen address. */
@@ -70,6 +72,7 @@ final class QueryDispatcher {
     /**
      * @param clients see {@link QuerySourceClassifier#identify}
      * @param isLoading whether the names of peers are still expected after a restart
+     * @param wasKnown whether the previous agent's {@link KnownNamesFile} has an entry
      */
     QueryDispatcher(
             ScheduledExecutorService loop,
@@ -77,13 +80,15 @@ final class QueryDispatcher {
             AuthoritativeResolver resolver,
             UpstreamForwarder upstream,
             BiFunction<InetAddress, Boolean, CompletableFuture<QuerySource>> clients,
-            BooleanSupplier isLoading) {
+            BooleanSupplier isLoading,
+            Predicate<String> wasKnown) {
         this.loop = loop;
         this.access = Access.of(options);
         this.resolver = resolver;
         this.upstream = upstream;
         this.clients = clients;
         this.isLoading = isLoading;
+        this.wasKnown = wasKnown;
     }
 
     /** Completes with the response; empty if the message is not a query. */
@@ -116,7 +121,7 @@ final class QueryDispatcher {
      * are waiting.
      */
     private CompletableFuture<Boolean> whenLoaded(DnsQuery query, Duration left) {
-        if (!isLoading.getAsBoolean() || !resolver.isInDomainOrShort(query) || resolver.isRegistered(query)) {
+        if (!isLoading.getAsBoolean() || !resolver.isMissing(query, wasKnown)) {
             return CompletableFuture.completedFuture(true);
         }
         if (left.isZero() || waiting >= MAX_WAITING) {

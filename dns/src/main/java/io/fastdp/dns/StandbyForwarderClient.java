@@ -74,6 +74,10 @@ public final class StandbyForwarderClient implements AutoCloseable {
         }
     }
 
+    synchronized boolean isConnected() {
+        return connection != null;
+    }
+
     /**
      * Returns when the forwarder has closed its sockets. A port that is still in use then belongs to another program.
      */

@@ -44,6 +44,23 @@ class NameTableTest {
     }
 
     @Test
+    void knownNamesFollowTheLiveEntriesOfPeers(@TempDir Path directory) throws ProtocolException {
+        KnownNamesFile known = new KnownNamesFile(directory.resolve("known-names"), "weave.local.");
+        known.update(two);
+        one.add("DB.prod.weave.local.", "c1", ADDRESS);
+        one.add("db.other.domain.", "c1", ADDRESS);
+        gossip(one, two);
+
+        known.update(two);
+        assertThat(known.read()).containsExactlyInAnyOrder("db.prod.", "10.32.0.1");
+
+        one.remove(any -> true);
+        gossip(one, two);
+        known.update(two);
+        assertThat(known.read()).isEmpty();
+    }
+
+    @Test
     void nameThatIsRemovedAndAddedAgainHasVersionTwoEverywhere() throws ProtocolException {
         one.add(WEB, "c1", ADDRESS);
         one.remove(any -> true);

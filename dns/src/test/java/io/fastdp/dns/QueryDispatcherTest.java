@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -66,7 +67,8 @@ class QueryDispatcherTest {
                 new UpstreamForwarder(
                         loop, options.fallbackTimeout(), () -> List.of(outside.address()), System::nanoTime),
                 (source, withSubnets) -> CompletableFuture.completedFuture(asker),
-                () -> isLoading);
+                () -> isLoading,
+                Set.of("db.prod.", "10.32.0.1")::contains);
         return loop.submit(() -> responder.respond(query, InetAddresses.forString("192.168.0.7"), false))
                 .get()
                 .orElseThrow();
@@ -188,6 +190,21 @@ class QueryDispatcherTest {
             options = Queries.options(listen);
             assertThat(ask("example.org", A)).isEqualTo("NXDomain");
         }
+    }
+
+    @Test
+    void restartedAgentWaitsForDottedNamesAndAddressesThatItKnew() throws Exception {
+        isLoading = true;
+        CompletableFuture<byte[]> forward = send(Queries.of("DB.prod", A));
+        CompletableFuture<byte[]> reverse = send(Queries.of("1.0.32.10.in-addr.arpa", DnsRecordType.PTR));
+        assertThat(ask("db.prod", DnsRecordType.MX)).isEqualTo("NXDomain");
+        assertThat(ask("2.0.32.10.in-addr.arpa", DnsRecordType.PTR)).isEqualTo("NXDomain");
+
+        add("db.prod", "c1", "10.32.0.1");
+
+        assertThat(List.of(forward.get(), reverse.get()))
+                .extracting(DnsQuery::code)
+                .doesNotContain(DnsResponseCode.NXDOMAIN);
     }
 
     @Test

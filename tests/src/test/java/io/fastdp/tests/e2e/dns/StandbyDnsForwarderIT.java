@@ -61,6 +61,9 @@ class StandbyDnsForwarderIT {
                     .orFail();
             host.agent().awaitReady();
             host.shell("fastdp dns-add " + INSIDE + " -h printer").orFail();
+            host.shell("fastdp dns-add " + INSIDE + " -h db.example.weave.local")
+                    .orFail();
+            host.await("cat /run/fastdp/known-names", "db.example.");
             host.run("alpine", "-v " + muslLookup(lab) + ":/bin/lookup");
             host.await("docker exec alpine lookup printer.weave.local", INSIDE);
             host.await("docker exec alpine lookup www.example", OUTSIDE);
@@ -74,6 +77,7 @@ class StandbyDnsForwarderIT {
             assertThat(host.shell(DIG + "Printer.Weave.Local").output()).contains("timed out");
             assertThat(host.shell(DIG + "+tcp printer.weave.local").output()).contains("SERVFAIL");
             neighboursGetNoRecursion(host);
+            theAgentsOtherNamesAreNotForwarded(host);
 
             host.startAgent();
             host.await("docker exec alpine lookup printer.weave.local", INSIDE);
@@ -98,6 +102,18 @@ class StandbyDnsForwarderIT {
                     .orFail();
 
             assertThat(host.shell(OWNER).output()).isEmpty();
+        }
+    }
+
+    /** A neighbour's query shows the decision whatever the upstream server knows: it is refused if it would be forwarded. */
+    private static void theAgentsOtherNamesAreNotForwarded(DockerNode host) {
+        assertThat(host.shell(DIG + "+tcp db.example").output()).contains("SERVFAIL");
+        assertThat(host.shell(DIG + "+tcp db.example MX").output()).contains("NXDOMAIN");
+        for (String own : List.of("Printer", "printer MX", "db.example AAAA", "-x " + INSIDE, "-x fd00::c000:207")) {
+            assertThat(Lab.shell(DIG + "+tcp " + own).output()).as(own).contains("SERVFAIL");
+        }
+        for (String other : List.of("print", "b.example", "-x " + OUTSIDE, "-x fd00::c000:208")) {
+            assertThat(Lab.shell(DIG + "+tcp " + other).output()).as(other).contains("REFUSED");
         }
     }
 

@@ -20,9 +20,10 @@ class SystemdHostIT {
     private static final String RUN = "docker run -d --stop-timeout 0 --restart always ";
     private static final String SERVE = " box httpd -f -h /www";
 
-    /** The host's name server, which knows one name. */
+    /** The host's name server, which knows one name and denies the domain "missing". */
     private static final String UPSTREAM = """
             printf '%s\\n' no-resolv bind-interfaces listen-address=127.0.0.54 address=/outside.example/192.0.2.80 >/etc/dnsmasq.conf
+            echo address=/missing/ >>/etc/dnsmasq.conf
             echo 'nameserver 127.0.0.54' >/etc/resolv.conf
             printf '[Service]\\nExecStart=dnsmasq --keep-in-foreground\\n[Install]\\nWantedBy=multi-user.target\\n' \
                 >/etc/systemd/system/upstream.service
@@ -75,6 +76,10 @@ class SystemdHostIT {
     private static void restart(SystemdHost host) {
         host.shell("systemctl stop fastdp");
         host.await(OUTSIDE);
+        host.await("docker exec plain nslookup -type=a a.missing. | grep NXDOMAIN");
+        assertThat(host.attempt("docker exec plain nslookup -type=a missing.").output())
+                .as("what may be a new container's name")
+                .contains("SERVFAIL");
 
         host.shell("systemctl start fastdp; test -S /run/fastdp/docker.sock; test -S /run/fastdp/cni.sock");
         host.shell("docker run --rm --network lab box sleep 0");
