@@ -51,7 +51,7 @@ fetch_programs() {
             FASTDP_KUBERNETES_MISSING=$(tail -n 1 "$reports/kubernetes.log" | tr -d "'")
         ;;
     esac
-    case " $* " in *" SystemdHostIT "* | *" DockerQuickStartIT "* | *" PackageUpgradeIT "*)
+    case " $* " in *" SystemdHostIT "* | *" DockerQuickStartIT "* | *" PackageUpgradeIT "* | *" PodmanIT "*)
         export FASTDP_SYSTEMD_ROOT
         FASTDP_SYSTEMD_ROOT=$("$root/scripts/lib/systemd-root" 2>"$reports/systemd-root.log") || echo systemd-root >>"$reports/broken"
         ;;

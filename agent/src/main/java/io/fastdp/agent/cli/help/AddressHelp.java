@@ -66,6 +66,9 @@ public final class AddressHelp {
             .form("dns-add [ADDRESS ...] [CONTAINER] -h NAME")
             .text("Adds a name to fastdp's DNS, so that containers on all nodes can resolve it. Give a"
                     + " container, addresses, or both.")
+            .text("A name that you add for a container does not come back when the container restarts. For a"
+                    + " lasting name, create the container with Docker's `--network-alias` or `--hostname`. Or"
+                    + " give it a fixed address, and add the name for that address without naming the container.")
             .text("Related commands are `fastdp dns-remove`, `fastdp dns-lookup` and `fastdp dns-args`.")
             .argument(
                     "ADDRESS",

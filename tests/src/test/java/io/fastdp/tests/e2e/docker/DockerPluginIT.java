@@ -102,6 +102,25 @@ class DockerPluginIT {
     }
 
     @Test
+    void restartRemovesAddedNamesOfTheContainerButNotItsAliasesOrThoseOfItsAddress() {
+        String address = "10.32.7.7";
+        two.run("mail", "--network lab --network-alias smtp --hostname post --ip " + address);
+        two.awaitName("mail", address);
+        two.shell("fastdp dns-add mail -h by-container; fastdp dns-add " + address + " -h by-address")
+                .orFail();
+        one.awaitName("by-container", address);
+
+        two.docker("restart mail");
+
+        one.awaitName("by-container");
+        for (String name : List.of("smtp", "post", "by-address")) {
+            one.awaitName(name, address);
+        }
+        assertThat(two.shell("fastdp dns-lookup by-container").output()).isEmpty();
+        two.docker("rm -f mail");
+    }
+
+    @Test
     void replicasOfAServiceAreAllAnswered() {
         String service = "--network lab --label com.docker.compose.service=db --network-alias db";
         one.run("db-1", service);
