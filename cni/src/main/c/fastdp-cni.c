@@ -242,7 +242,7 @@ static bool call_agent(const char *path, const struct bytes *request, struct byt
 }
 
 /* Searches CNI_PATH for a plugin, and writes its path to a buffer of PATH_MAX bytes. */
-static void find_plugin(const char *type, char *file)
+static bool find_plugin(const char *type, char *file)
 {
     const char *folders = getenv("CNI_PATH");
     if (!*type || strchr(type, '/'))
@@ -252,17 +252,31 @@ static void find_plugin(const char *type, char *file)
         struct stat found;
         if (length && snprintf(file, PATH_MAX, "%.*s/%s", length, at, type) < PATH_MAX && !stat(file, &found) &&
             S_ISREG(found.st_mode))
-            return;
+            return true;
         at += length;
     }
-    fail(FAILED, "there is no plugin \"%s\" in CNI_PATH (%s)", type, folders ? folders : "not set");
+    return false;
+}
+
+/* The status of a plugin that is missing or had to be killed. Its output is then the reason. */
+enum { NO_RESULT = -2 };
+
+static int plugin_failure(struct bytes *output, const char *format, const char *name, const char *detail)
+{
+    char text[2 * PATH_MAX];
+    snprintf(text, sizeof text, format, name, detail);
+    output->length = 0;
+    append(output, text, strlen(text));
+    return NO_RESULT;
 }
 
 /* Runs a plugin in our environment; returns its exit status. */
 static int run_plugin(const char *type, const char *input, size_t length, struct bytes *output)
 {
     char file[PATH_MAX];
-    find_plugin(type, file);
+    if (!find_plugin(type, file))
+        return plugin_failure(output, "there is no plugin \"%s\" in CNI_PATH (%s)", type,
+                              getenv("CNI_PATH") ? getenv("CNI_PATH") : "not set");
     /* The input is a file, so that it need not be written while the output is read. */
     int in = memfd_create("config", MFD_CLOEXEC), out[2];
     for (size_t written = 0; in >= 0 && written < length;) {
@@ -295,7 +309,8 @@ static int run_plugin(const char *type, const char *input, size_t length, struct
     while (waitpid(child, &status, 0) < 0 && errno == EINTR)
         ;
     if (error_number)
-        fail(FAILED, "%s %s", file, error_number == EMSGSIZE ? "printed more than 1 MiB" : "timed out");
+        return plugin_failure(output, "%s %s", file,
+                              error_number == EMSGSIZE ? "printed more than 1 MiB" : "timed out");
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
@@ -413,6 +428,8 @@ static _Noreturn void delete_without_agent(const char *path, struct bytes *reque
     if (!is_ipam_only && is_delegated) {
         char *type = strndup(ipam_type, (size_t)length);
         int status = type ? run_plugin(type, config.at, config.length, &result) : -1;
+        if (status == NO_RESULT)
+            fail(FAILED, "%.*s", (int)result.length, result.at);
         if (status)
             finish("1", result.at ? result.at : "", result.length);
         append_result(request, status, &result);
@@ -464,11 +481,13 @@ int main(int count, char **arguments)
     program = count > 0 ? basename(arguments[0]) : "";
     append_variable(&request, "PROGRAM", program);
     size_t variables_length = request.length;
-    for (int plugins = 0;; plugins++) {
+    for (int plugins = 0, status = 0;; plugins++) {
         append(&request, "", 1);
         append(&request, config.at, config.length);
         if (!call_agent(path, &request, &response))
             delete_without_agent(path, &request, variables_length);
+        if (status == NO_RESULT) /* reported only now, when the agent has removed the interface */
+            fail(FAILED, "%.*s", (int)result.length, result.at);
         char *rest = memchr(response.at, '\n', response.length);
         size_t left = response.length - (size_t)(rest + 1 - response.at);
         *rest++ = '\0';
@@ -478,7 +497,7 @@ int main(int count, char **arguments)
             finish(response.at, rest, left);
         if (plugins == MAX_PLUGINS)
             fail(FAILED, "fastdp's agent requested more than %d plugins", MAX_PLUGINS);
-        int status = run_plugin(response.at + 5, rest, left, &result);
+        status = run_plugin(response.at + 5, rest, left, &result);
         request.length = variables_length;
         append_result(&request, status, &result);
     }

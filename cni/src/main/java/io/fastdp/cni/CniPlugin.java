@@ -1,9 +1,12 @@
 package io.fastdp.cni;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.cni.CniException.Code;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +42,12 @@ final class CniPlugin {
     private final DeferredDeletes deferredDeletes;
     private final Executor threads;
     private final KeyedSerializer serializer;
+
+    /** The recent warnings about configurations, which each call would otherwise repeat. */
+    private final Cache<String, Boolean> warned = CacheBuilder.newBuilder()
+            .maximumSize(100)
+            .expireAfterWrite(Duration.ofHours(1))
+            .build();
 
     /**
      * Creates the plugin.
@@ -86,7 +95,7 @@ final class CniPlugin {
     CompletionStage<Void> handle(long startNanos, byte[] message, Caller caller) {
         CniVersion version = CniVersion.newest();
         try {
-            CniRequest request = CniRequest.parse(message);
+            CniRequest request = normalized(CniRequest.parse(message));
             if (request.command().equals("VERSION")) {
                 return send(caller, versions());
             }
@@ -119,6 +128,17 @@ final class CniPlugin {
     private static CniResponse internalError(CniVersion version, Throwable failure) {
         LOG.error("Internal error in a CNI call", failure);
         return CniResponse.failed(version, new CniException(Code.OTHER, "internal error: " + failure, failure));
+    }
+
+    private CniRequest normalized(CniRequest request) {
+        Optional<Cidr> range =
+                attachments.addresses().map(allocator -> allocator.status().range());
+        ConfigNormalizer normalizer = new ConfigNormalizer(request.isIpamOnly(), range, warning -> {
+            if (warned.asMap().putIfAbsent(warning, true) == null) {
+                LOG.warn("CNI: {}", warning);
+            }
+        });
+        return new CniRequest(request.variables(), normalizer.normalize(request.input()));
     }
 
     private static NetworkConfig config(CniRequest request) throws CniException {

@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +44,7 @@ final class ContainerOperation {
     private final AttachmentService attachments;
     private final CniRequest request;
     private final NetworkConfig config;
+    private final RouteSelector selector;
 
     /** The IPAM identifier under which this interface's addresses are allocated. */
     private final String identifier;
@@ -61,6 +61,7 @@ final class ContainerOperation {
         this.attachments = attachments;
         this.request = request;
         this.config = config;
+        selector = new RouteSelector(config, attachments.isSecondary());
         managesInterface = !request.isIpamOnly();
         identifier = managesInterface ? request.identifier() : CniRequest.identifier(request.identifier(), config);
         delegate = managesInterface ? config.ipam().delegate() : Optional.empty();
@@ -91,11 +92,7 @@ final class ContainerOperation {
             mac();
         }
         if (delegate.isPresent() && !request.hasIpamResult()) {
-            if (command.equals("DEL")) {
-                detach();
-            }
-            // fastdp-cni runs the IPAM plugin on the host, where its files are, and then repeats the request.
-            return CompletableFuture.completedFuture(CniResponse.execute(delegate.get(), request.input()));
+            return delegateTo(delegate.get(), command);
         }
         if (command.equals("ADD") && isWithoutAddress()) {
             return addWithoutAddress();
@@ -103,13 +100,40 @@ final class ContainerOperation {
         if (command.equals("ADD")) {
             return delegate.isPresent() ? add(delegate.get()) : add();
         }
-        request.ipamResult(); // throws if the delegated IPAM plugin failed
         if (command.equals("DEL")) {
             delete();
-        } else {
+        }
+        request.ipamResult(); // throws if the delegated IPAM plugin failed
+        if (command.equals("CHECK")) {
             check();
         }
         return CompletableFuture.completedFuture(CniResponse.EMPTY);
+    }
+
+    /**
+     * Has {@code fastdp-cni} run the IPAM plugin on the host, where its files are, and then repeat the request. The
+     * repeated ADD adds the addresses and waits for their network policies.
+     */
+    private CompletionStage<CniResponse> delegateTo(String plugin, String command) throws CniException {
+        CniResponse execute = CniResponse.execute(plugin, request.input());
+        if (command.equals("ADD") && config.ipam().needsInterface()) {
+            InterfaceRequest link = link(List.of(), List.of(), Optional.of(lastingMac()));
+            return track(attachments.attach(new AttachRequest(identifier, List.of(), false, link, false)))
+                    .handle((created, failure) -> failure == null
+                            ? execute
+                            : CniResponse.failed(config.version(), CniFutures.toCniException(failure)));
+        }
+        if (command.equals("DEL") && !config.ipam().needsInterface()) {
+            detach(); // the address is out of use before the plugin can reassign it
+        }
+        return CompletableFuture.completedFuture(execute);
+    }
+
+    /** The MAC address of an interface that precedes its IP address. It never changes, as a lease is bound to it. */
+    private MacAddress lastingMac() throws CniException {
+        Optional<MacAddress> present =
+                find(request.requiredNamespace(), request.interfaceName()).map(Attachment::mac);
+        return mac().or(() -> present).orElseGet(Attachment::randomMac);
     }
 
     private boolean isWithoutAddress() {
@@ -129,7 +153,7 @@ final class ContainerOperation {
                     "cannot assign " + requestedAddresses() + ": the ipam.type of network \"" + config.name()
                             + "\" is \"none\"; request no address, or use another network");
         }
-        InterfaceRequest link = link(List.of(), List.of());
+        InterfaceRequest link = link(List.of(), List.of(), mac());
         CniResult nothing = new CniResult(ImmutableList.of(), ImmutableList.of(), ImmutableList.of(), config.dns());
         return track(attachments.attach(new AttachRequest(identifier, List.of(), false, link, false)))
                 .handle((created, failure) -> failure == null
@@ -154,7 +178,7 @@ final class ContainerOperation {
                         .map(route -> route.via(gateway(configured, route.isIpv6())))
                         .toList();
         InterfaceRequest link =
-                link(List.of(), inContainer(routes, attachments.ipv6().isPresent()));
+                link(List.of(), selector.inContainer(routes, attachments.ipv6().isPresent()), mac());
         boolean routed = configured.isEmpty() && !attachments.isSecondary();
         return track(attachments.attach(new AttachRequest(identifier, List.of(wanted), routed, link)))
                 .handle((created, failure) -> failure == null
@@ -171,12 +195,14 @@ final class ContainerOperation {
      */
     private CompletionStage<CniResponse> add(String ipamPlugin) throws CniException {
         CniResult ipamResult;
+        Optional<MacAddress> mac;
         try {
             ipamResult = NetworkConfig.result(request.ipamResult().orElseThrow());
             if (ipamResult.ipv4().isEmpty()) {
                 throw new CniException(
                         Code.OTHER, "Received no usable result from IPAM plugin", "a pod needs an IPv4 address");
             }
+            mac = config.ipam().needsInterface() ? Optional.of(lastingMac()) : mac();
         } catch (CniException e) {
             detach();
             return CompletableFuture.completedFuture(
@@ -187,7 +213,9 @@ final class ContainerOperation {
                 .toList();
         InterfaceRequest link = link(
                 ipamResult.ipv6(),
-                inContainer(routes(ipamResult), !ipamResult.ipv6().isEmpty()));
+                selector.inContainer(
+                        selector.delegated(ipamResult), !ipamResult.ipv6().isEmpty()),
+                mac);
         return track(attachments.attach(new AttachRequest(identifier, addresses, false, link, false)))
                 .handle((created, failure) -> failure == null
                         ? CompletableFuture.completedFuture(CniResponse.of(result(link, created, ipamResult)))
@@ -198,25 +226,8 @@ final class ContainerOperation {
                 .thenCompose(Function.identity());
     }
 
-    /** The routes to add. A secondary network leaves the default route to the primary one, and takes multicast. */
-    private List<PodRoute> inContainer(List<PodRoute> routes, boolean hasIpv6) {
-        List<PodRoute> all = new ArrayList<>(permitted(routes));
-        if (attachments.isSecondary() && config.multicastRoute()) {
-            all.add(PodRoute.MULTICAST);
-            if (hasIpv6) {
-                all.add(PodRoute.MULTICAST_IPV6);
-            }
-        }
-        return all;
-    }
-
-    private ImmutableList<PodRoute> permitted(List<PodRoute> routes) {
-        return routes.stream()
-                .filter(route -> !attachments.isSecondary() || !route.isDefault())
-                .collect(ImmutableList.toImmutableList());
-    }
-
-    private InterfaceRequest link(List<IpPrefix> ipv6, List<PodRoute> routes) throws CniException {
+    private InterfaceRequest link(List<IpPrefix> ipv6, List<PodRoute> routes, Optional<MacAddress> mac)
+            throws CniException {
         return new InterfaceRequest(
                 request.container(),
                 request.requiredNamespace(),
@@ -225,7 +236,7 @@ final class ContainerOperation {
                 Optional.of(identifier),
                 Optional.of(config.name()),
                 new InterfaceOptions(
-                        config.hairpin(), config.mtu(), ipv6, routes, true, mac(), attachments.isSecondary()),
+                        config.hairpin(), config.mtu(), ipv6, routes, true, mac, attachments.isSecondary()),
                 request.pod());
     }
 
@@ -325,23 +336,9 @@ final class ContainerOperation {
                                         link.mac().toString(),
                                         pod.namespace().toString())),
                         ipamResult.ips(),
-                        permitted(ipamResult.routes()),
+                        selector.permitted(ipamResult.routes()),
                         ipamResult.dns().isEmpty() ? config.dns() : ipamResult.dns())
                 .toJson(config.version());
-    }
-
-    /** Returns the routes to use with a delegated IPAM plugin: the configured routes, or else the plugin's routes, or
-     * else default routes via its gateways. */
-    private List<PodRoute> routes(CniResult ipamResult) {
-        Stream<PodRoute> routes = ipamResult.routes().stream();
-        if (config.ipam().routes().isPresent()) {
-            routes = config.ipam().routes().get().stream()
-                    .filter(route -> !route.isIpv6() || !ipamResult.ipv6().isEmpty());
-        } else if (ipamResult.routes().isEmpty()) {
-            routes = Stream.of(PodRoute.DEFAULT, PodRoute.DEFAULT_IPV6)
-                    .filter(route -> ipamResult.gateway(route).isPresent());
-        }
-        return routes.map(route -> route.via(ipamResult.gateway(route))).toList();
     }
 
     /** Rolls back an ADD whose caller disconnected before it received the response. */
@@ -451,11 +448,11 @@ final class ContainerOperation {
 
     private void requireAllocated(List<Cidr> created) throws CniException {
         IpamClient addresses = IpamClient.of(attachments);
-        List<Cidr> held = new ArrayList<>();
-        for (String each : ipamIdentifiers(addresses)) {
-            held.addAll(addresses.lookup(each, config.ipam().subnet()));
-        }
         for (Cidr address : created) {
+            List<Cidr> held = new ArrayList<>();
+            for (String each : ipamIdentifiers(addresses)) {
+                held.addAll(addresses.lookup(each, Optional.of(address.network())));
+            }
             if (!held.contains(address)) {
                 throw new CniException(Code.OTHER, address + " is not allocated to container " + identifier);
             }

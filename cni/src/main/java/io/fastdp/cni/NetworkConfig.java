@@ -51,7 +51,7 @@ record NetworkConfig(
         Optional<ImmutableSet<String>> validAttachments) {
 
     private static final String VALID_ATTACHMENTS = "cni.dev/valid-attachments";
-    private static final String WEAVE_IPAM = "weave-ipam";
+    static final String WEAVE_IPAM = "weave-ipam";
     /** The {@code ipam.type} of an interface without an address. */
     private static final String NO_IPAM = "none";
     /** Some Windows editors write this at the start of a file. */
@@ -76,7 +76,15 @@ record NetworkConfig(
             Optional<String> delegate,
             Optional<Cidr> subnet,
             Optional<Inet4Address> gateway,
-            Optional<ImmutableList<PodRoute>> routes) {}
+            Optional<ImmutableList<PodRoute>> routes) {
+        /** The plugins that are known not to use the interface, whose MAC address can thus be derived from their result. */
+        private static final ImmutableSet<String> INDEPENDENT = ImmutableSet.of("host-local", "static", "whereabouts");
+
+        /** Whether the interface must be up while the delegated plugin runs, as it must for {@code dhcp}. */
+        boolean needsInterface() {
+            return delegate.isPresent() && !INDEPENDENT.contains(delegate.get());
+        }
+    }
 
     /** Replaces an unreadable configuration; sufficient to remove a container by its id. */
     static final NetworkConfig UNREADABLE = new NetworkConfig(
@@ -137,7 +145,7 @@ record NetworkConfig(
         }
     }
 
-    private static JsonField object(String what, String text) throws CniException {
+    static JsonField object(String what, String text) throws CniException {
         JsonField root;
         try {
             root = JsonField.root(Json.readStrict(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text));

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli;
 
 import io.fastdp.agent.cli.help.CommandHelp;
-import io.fastdp.agent.cli.terminal.SpellingSuggestion;
+import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
 
 /**

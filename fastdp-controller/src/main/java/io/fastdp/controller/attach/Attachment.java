@@ -14,6 +14,7 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -145,6 +146,11 @@ public record Attachment(
     public static MacAddress macOf(Inet4Address address) {
         return MacAddress.of(MAC_PREFIX
                 | Integer.toUnsignedLong(ByteBuffer.wrap(address.getAddress()).getInt()));
+    }
+
+    /** A random, locally administered MAC address that cannot be mistaken for a derived one. */
+    public static MacAddress randomMac() {
+        return MacAddress.of((0x02L << 40) | ThreadLocalRandom.current().nextLong(1L << 40));
     }
 
     /** Whether a MAC address is derived from this IPv4 address, or from the one at the end of this IPv6 address. */

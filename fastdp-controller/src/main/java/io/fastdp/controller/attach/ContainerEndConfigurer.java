@@ -95,10 +95,11 @@ public final class ContainerEndConfigurer {
         }
 
         for (PodRoute each : options.routes()) {
-            if (each.gateway().isPresent()) {
+            // DHCP marks an on-link route with the unspecified address as its gateway (RFC 3442).
+            if (each.gateway().isPresent() && !each.gateway().get().isAnyLocalAddress()) {
                 addVia(each, each.gateway().get(), request);
             } else {
-                add(each);
+                add(new PodRoute(each.destination(), Optional.empty()));
             }
         }
     }

@@ -26,9 +26,12 @@ public record PodRoute(IpPrefix destination, Optional<InetAddress> gateway) {
      */
     public static final PodRoute MULTICAST_IPV6 = new PodRoute(IpPrefix.parse("ff00::/9"), Optional.empty());
 
-    /** A copy with this gateway, unless the route has one. */
+    /**
+     * A copy with this gateway, unless the route has one or leads to multicast groups. With a gateway, the kernel would
+     * send a group's datagrams to the gateway's MAC address.
+     */
     public PodRoute via(Optional<? extends InetAddress> other) {
-        return new PodRoute(destination, gateway.or(() -> other));
+        return destination.address().isMulticastAddress() ? this : new PodRoute(destination, gateway.or(() -> other));
     }
 
     public boolean isDefault() {

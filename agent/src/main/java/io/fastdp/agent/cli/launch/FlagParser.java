@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.cli.launch.LaunchFlag.Kind;
-import io.fastdp.agent.cli.terminal.SpellingSuggestion;
 import io.fastdp.agent.cli.terminal.UnicodeDash;
+import io.fastdp.base.text.SpellingSuggestion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.terminal;
 
+import io.fastdp.base.text.SpellingSuggestion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

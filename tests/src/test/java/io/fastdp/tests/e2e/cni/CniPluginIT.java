@@ -319,6 +319,45 @@ public class CniPluginIT {
         }
     }
 
+    @Test
+    void anIpamPluginCanUseTheInterface() throws Exception {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Agent agent = launch(node, List.of(node));
+            agent.awaitReady();
+            lab.addNamespace("pod");
+            TestPod pod = TestPod.existing(lab, "pod", "10.40.0.3/24");
+            Path folder = lab.directory("ipam");
+            Plugin plugin =
+                    of(pod, install(node).with("CNI_CONTAINERID", "pod")).with("CNI_PATH", folder.toString());
+            String config = CONFIG.replace("}", ",\"MTU\":1300,\"hairpin\":true,\"ipam\":{\"type\":\"lease\"}}");
+
+            assertThat(plugin.with("CNI_COMMAND", "ADD").call(config).output()).contains("there is no plugin");
+            assertThat(pod.run("ip", "-o", "link").orFail().output().lines()).hasSize(1);
+
+            Path script = Files.writeString(folder.resolve("lease"), """
+                    #!/bin/sh
+                    PATH=/usr/sbin:/usr/bin:/sbin:/bin ip -n pod link show up >>"$0.$CNI_COMMAND"
+                    echo '{"ips":[{"address":"10.40.0.3/24","gateway":"10.40.0.1"}],
+                      "routes":[{"dst":"224.0.0.0/4"},{"dst":"10.9.0.0/16","gw":"0.0.0.0"}]}'
+                    """);
+            assertThat(script.toFile().setExecutable(true)).isTrue();
+            String result = succeeded(plugin.with("CNI_COMMAND", "ADD").call(config));
+            String mac = pod.mac();
+            assertThat(succeeded(plugin.with("CNI_COMMAND", "ADD").call(config)))
+                    .isEqualTo(result);
+            assertThat(pod.run("ip", "route").orFail().output()).contains("224.0.0.0/4 dev", "10.9.0.0/16 dev");
+            succeeded(plugin.with("CNI_COMMAND", "DEL").call(config));
+
+            assertThat(Files.readAllLines(folder.resolve("lease.ADD")))
+                    .filteredOn(line -> line.contains(mac))
+                    .hasSize(2);
+            assertThat(folder.resolve("lease.DEL")).content().contains(mac, "mtu 1300");
+            assertThat(pod.run("ip", "-o", "link").orFail().output().lines()).hasSize(1);
+            assertThat(agent.log()).containsOnlyOnce("did you mean \"hairpinMode\"?");
+        }
+    }
+
     static Agent launch(Node node, List<Node> peers, String... more) {
         List<String> flags = new ArrayList<>(List.of(more));
         flags.add("--cni-socket=" + socket(node));

@@ -1,4 +1,4 @@
-package io.fastdp.agent.cli.terminal;
+package io.fastdp.base.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

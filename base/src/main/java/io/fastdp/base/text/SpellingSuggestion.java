@@ -1,8 +1,10 @@
-package io.fastdp.agent.cli.terminal;
+package io.fastdp.base.text;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /** Suggests the closest known command or option for a mistyped one ("did you mean ...?"). */
 public final class SpellingSuggestion {
@@ -15,12 +17,19 @@ public final class SpellingSuggestion {
      * @param list a hint such as {@code 'fastdp help' lists them}
      */
     public static String of(String typed, Collection<String> known, String list) {
-        String lower = typed.toLowerCase(Locale.ROOT);
-        return known.stream()
-                .filter(word -> editDistance(lower, word) <= (lower.length() + 1) / 4)
-                .min(Comparator.comparingInt(word -> editDistance(lower, word)))
+        return closest(typed, known)
                 .map(word -> "; did you mean '" + word + "'? " + list)
                 .orElse("; " + list);
+    }
+
+    /** Returns the known word that is closest to the typed one in any letter case; empty if none is close. */
+    public static Optional<String> closest(String typed, Collection<String> known) {
+        String lower = typed.toLowerCase(Locale.ROOT);
+        int limit = (lower.length() + 1) / 4;
+        ToIntFunction<String> distance = word -> editDistance(lower, word.toLowerCase(Locale.ROOT));
+        return known.stream()
+                .filter(word -> lower.length() - word.length() <= limit && distance.applyAsInt(word) <= limit)
+                .min(Comparator.comparingInt(distance));
     }
 
     /** The edit distance, in which a transposition of adjacent letters counts as one edit. */
