@@ -14,7 +14,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The agent at {{ $labels.instance }} is down; existing pods still communicate over VXLAN, but new pods cannot start"
+          summary: "The agent at {{ $labels.instance }} is down; existing containers still communicate over VXLAN, but new containers cannot start"
           description: "start the agent the way it was launched: with 'fastdp launch', or as a pod"
 
       - alert: FastdpAgentRestarts
@@ -75,7 +75,7 @@ groups:
           severity: warning
         annotations:
           summary: "IPv{{ $labels.ip_version }} probes of direct routing are lost between {{ $labels.instance }} and {{ $value }} other nodes; traffic falls back to the tunnel, which is slower"
-          description: "run 'fastdp doctor' on the other node, whose firewall or forwarding setting may be the cause; otherwise let the network carry pod addresses: turn off the cloud's source/destination check or port security, or the switch's IP source guard, and allow the pods' range in security groups; or remove --direct-routing"
+          description: "run 'fastdp doctor' on the other node, whose firewall or forwarding setting may be the cause; otherwise let the network carry container addresses: turn off the cloud's source/destination check or port security, or the switch's IP source guard, and allow the containers' range in security groups; or remove --direct-routing"
 
       - alert: FastdpOverloaded
         expr: |

@@ -23,6 +23,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
@@ -72,7 +73,7 @@ static const char *config_string(const char *object, const char *name, int *leng
                 return NULL;
             *length = (int)(at - text);
             /* The key ends with a quote before the end of the input, so the comparison stays inside. */
-            if (value && inside && depth == (object ? 2 : 1) && !strncmp(key, name, strlen(name)) && key[strlen(name)] == '"')
+            if (value && inside && depth == (object ? 2 : 1) && !strncasecmp(key, name, strlen(name)) && key[strlen(name)] == '"')
                 return text;
             key = value ? NULL : text;
             value = false;
@@ -80,7 +81,7 @@ static const char *config_string(const char *object, const char *name, int *leng
             value = true;
         } else if (!strchr(" \t\r\n", *at)) {
             if (object && depth == 1)
-                inside = *at == '{' && value && !strncmp(key, object, strlen(object)) && key[strlen(object)] == '"';
+                inside = *at == '{' && value && !strncasecmp(key, object, strlen(object)) && key[strlen(object)] == '"';
             depth += (*at == '{' || *at == '[') - (*at == '}' || *at == ']');
             key = NULL;
             value = false;

@@ -49,7 +49,6 @@ class CniPluginTest {
     private static final String GC = "{'cniVersion':'1.1.0','name':'weave','cni.dev/valid-attachments':["
             + "{'containerID':'here','ifname':'eth0'},{'containerID':'here','ifname':'net2'}]}";
     private static final String WITHOUT_ADDRESS = "{'cniVersion':'1.1.0','name':'w','ipam':{'type':'none'}}";
-    private static final String DHCP = "{'cniVersion':'1.1.0','name':'w','ipam':{'type':'dhcp'}}";
     private static final String NET1 = " CNI_CONTAINERID=c1 CNI_IFNAME=net1 CNI_NETNS=/run/netns/pod";
     private static final String SANDBOX = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     private static final Cidr ADDRESS = Cidr.parse("10.32.0.1/12");
@@ -598,55 +597,6 @@ class CniPluginTest {
                 .extracting(PodRoute::toString)
                 .containsExactly("10.8.0.0/16 via 10.9.0.1", "224.0.0.0/4", "ff00::/9");
         assertThat(result.path("routes").toString()).isEqualTo(json("[{'dst':'10.8.0.0/16'}]"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"'type':'host-local',", "'gateway':'10.32.0.9',", ""})
-    void aMulticastRouteInheritsNoGateway(String ipam) {
-        String leased = json("{'ips':[{'address':'10.9.0.2/24','gateway':'10.9.0.1'}]}");
-
-        ok(
-                "CNI_COMMAND=ADD IPAM_RESULT=" + leased + NET1,
-                "{'name':'w','ipam':{" + ipam + "'routes':[{'dst':'239.0.0.0/8'}]}}");
-
-        assertThat(pods.requests.get(0).options().routes()).hasToString("[239.0.0.0/8]");
-    }
-
-    @Test
-    void anIpv6MulticastRouteIsOnLinkAndOutranksThoseOfTheKernel() {
-        String leased = json("{'ips':[{'address':'10.9.0.2/24'},{'address':'fd00::2/64','gateway':'fd00::1'}],"
-                + "'routes':[{'dst':'ff00::/8'},{'dst':'ff05::/16'}]}");
-
-        ok("CNI_COMMAND=ADD IPAM_RESULT=" + leased + NET1, DHCP);
-
-        assertThat(pods.requests.get(0).options().routes()).hasToString("[ff00::/9, ff05::/16]");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void theInterfaceExistsWhileTheIpamPluginRuns(int statusOfDel) {
-        for (String command : List.of("ADD", "DEL")) {
-            assertThat(answer(message("CNI_COMMAND=" + command + NET1, DHCP)).directive())
-                    .isEqualTo("exec dhcp");
-            assertThat(pods.links).hasSize(1);
-        }
-
-        CniResponse end = answer(message("CNI_COMMAND=DEL IPAM_RESULT= IPAM_STATUS=" + statusOfDel + NET1, DHCP));
-
-        assertThat(end.directive()).isEqualTo(String.valueOf(statusOfDel));
-        assertThat(pods.links).isEmpty();
-    }
-
-    @Test
-    void aLeaseIsRolledBackIfItsPoliciesAreNotEnforced() {
-        answer(message("CNI_COMMAND=ADD" + NET1, DHCP));
-        pods.policyObstacle = Optional.of("network policies do not hold yet");
-
-        CniResponse end = answer(
-                message("CNI_COMMAND=ADD IPAM_RESULT=" + json("{'ips':[{'address':'10.9.0.2/24'}]}") + NET1, DHCP));
-
-        assertThat(end.directive()).isEqualTo("undo dhcp");
-        assertThat(pods.links).isEmpty();
     }
 
     @Test

@@ -31,7 +31,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
     private static final String PLUGINS = "run/docker/plugins";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final String START_PLUGIN =
-            "start the plugin with 'systemctl enable --now fastdp-docker', or run fastdp-docker";
+            "start the plugin with `systemctl enable --now fastdp-docker`, or run fastdp-docker";
 
     @Override
     public String subject() {

@@ -54,11 +54,12 @@ record DockerDnsCheck(
             return Optional.empty();
         }
         String toDo = "set \"dns\": [\"" + server.getHost() + "\"] in /" + SETTINGS
-                + " and restart Docker, or use 'docker run $(fastdp dns-args)'";
+                + " and restart Docker, or use `docker run $(fastdp dns-args)`";
         if (configured.indexOf(server.getHost()) != 0) {
             return Optional.of(Finding.of(
-                    Severity.WARNING,
-                    "Docker does not use the agent as its name server, so containers cannot resolve names on other hosts",
+                    Severity.NOTE,
+                    "Docker does not use the agent as its name server, so only containers that are started with its"
+                            + " address in --dns can resolve names on other hosts",
                     toDo));
         }
         // On other networks, containers query Docker's embedded resolver, which tries the servers in order.
@@ -121,8 +122,8 @@ record DockerDnsCheck(
                 Severity.ERROR,
                 "the host's firewall blocks containers' queries to the name server at " + server,
                 "accept UDP and TCP to port " + server.getPort() + " on " + String.join(" and ", bridges)
-                        + "; with ufw, run 'ufw prepend allow in on " + bridges.get(0) + " to any port "
-                        + server.getPort() + "'",
+                        + "; with ufw, run `ufw prepend allow in on " + bridges.get(0) + " to any port "
+                        + server.getPort() + "`",
                 evidence.toArray(String[]::new)));
     }
 

@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.NodeFindings;
+import io.fastdp.diagnostics.report.Advice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -162,6 +163,11 @@ public final class WebPageFindings {
                 .with("severity", finding.severity().name().toLowerCase(Locale.ROOT))
                 .with("what", finding.what())
                 .with("toDo", finding.toDo())
+                .with(
+                        "toDoParts",
+                        Advice.parse(finding.advice()).parts().stream()
+                                .map(part -> new JsonObject().with(part.isCommand() ? "command" : "text", part.text()))
+                                .toList())
                 .with("evidence", finding.evidence());
         since.ifPresentOrElse(
                 time -> fields.with("since", time.getEpochSecond()),

@@ -52,8 +52,7 @@ function moment(seconds) {
 
 const time = seconds => make('time', { 'data-seconds': seconds, datetime: new Date(seconds * 1000).toISOString() }, moment(seconds));
 
-// Words in quotes are commands.
-const withCommands = text => plain(text).split(/'([^']{4,})'/).map((part, i) => i % 2 ? make('code', {}, part) : part);
+const advice = parts => parts.map(part => part.command ? make('code', {}, part.command) : part.text);
 
 function findings() {
   const doctor = data.doctor;
@@ -70,7 +69,7 @@ function findings() {
     make('p', { class: 'what' }, make('span', { class: 'severity' }, SEVERITIES[finding.severity] + ': '), finding.what),
     make('p', { class: 'quiet' }, finding.since ? ['Since ', time(finding.since)]
       : finding.seen ? ['First seen at ', time(finding.seen)] : ''),
-    finding.toDo ? make('p', { class: 'todo' }, 'To do: ', withCommands(finding.toDo)) : '',
+    finding.toDo ? make('p', { class: 'todo' }, 'To do: ', advice(finding.toDoParts)) : '',
     (finding.evidence || []).length ? make('details', { 'data-of': plain(finding.what), ...(open.has(plain(finding.what)) && { open: '' }) },
       make('summary', {}, 'What was seen'), make('ul', {}, finding.evidence.map(line => make('li', {}, line)))) : '')));
   draw('checked', [doctor.time, doctor.unseen, doctor.looking && !checked], () => [
@@ -93,7 +92,7 @@ const PATHS = {
 function pathCell(node) {
   const [text, style] = PATHS[node.way] || [node.way, 'bad'];
   const more = [];
-  if (node.direct) more.push('Pod traffic is routed directly, without the tunnel');
+  if (node.direct) more.push('Container traffic is routed directly, without the tunnel');
   if (node.tunnelled) more.push(`No direct routing: ${node.tunnelled}`);
   if (node.reason) more.push(node.reason);
   if (node.left !== undefined) more.push(`For ${duration(node.left)} more, in case only its agent is down`);
@@ -148,13 +147,16 @@ function nodes() {
   draw('reach', total === 0 ? 'No other node is connected.'
     : total === by('fastdp') ? `${total === 1 ? 'The other node is' : `All ${number(total)} other nodes are`} reached over fastdp.`
       : `${count(total, 'other node')}: ${ways.filter(([n]) => n).map(([n, text]) => `${number(n)} ${text}`).join(', ')}.`, text => text);
+  // The table judges only paths. This node's problems are listed at the top of the page.
+  const fast = well.filter(node => node.way !== 'self').length;
+  const wellTitle = fast ? `This node, and ${count(fast, 'node')} reached over fastdp` : 'This node';
   const folded = document.querySelector('#nodes details');
   const open = folded ? folded.open : well.length <= FOLDED;
   draw('nodes', all.map(({ left, ...node }) => node), () => [
     ill.length ? table('Nodes with connectivity problems', ill) : '',
     well.length ? make('details', open ? { open: '' } : {},
-      make('summary', {}, ill.length ? `${count(well.length, 'node')} without problems` : `All ${count(well.length, 'node')}, without problems`),
-      table('Nodes without problems', well)) : '']);
+      make('summary', {}, wellTitle),
+      table(wellTitle, well)) : '']);
   find();
 }
 
@@ -184,7 +186,7 @@ function facts() {
     section('This node', 'this', [
       ['Peer name', data.name],
       ['Encryption', data.encryption ? 'On' : 'Off: no password is set'],
-      ['MTU of pods', podMtu && `${podMtu.mtu} (${podMtu.why})`],
+      ['Container MTU', podMtu && `${podMtu.mtu} (${podMtu.why})`],
       ['Bridge type', data.bridgeType],
       ['Direct routing', data.directRouting],
       ['Host rules', data.rules]]),
@@ -291,7 +293,7 @@ function lost(now) {
   isLost = now;
   const usesSleeve = data.nodes.some(node => node.way === 'sleeve');
   draw('lost', isLost && data.time, () => isLost ? make('p', {}, make('strong', {}, `The agent has not answered since ${clock(data.time, true)}.`),
-    ' This page shows the state at that time. ', usesSleeve ? 'If it has stopped, traffic over sleeve is interrupted; traffic over fastdp continues. ' : 'Pod traffic over fastdp continues. ',
+    ' This page shows the state at that time. ', usesSleeve ? 'If it has stopped, traffic over sleeve is interrupted; traffic over fastdp continues. ' : 'Container traffic over fastdp continues. ',
     'On the node, ', make('code', {}, 'fastdp doctor'), ' says why.') : '');
   findings();
 }

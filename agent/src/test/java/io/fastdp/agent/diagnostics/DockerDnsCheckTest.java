@@ -94,4 +94,12 @@ class DockerDnsCheckTest {
                 .singleElement()
                 .satisfies(found -> assertThat(found.toDo()).contains("\"dns\": [\"172.17.0.1\"] "));
     }
+
+    @Test
+    void missingSettingIsOnlyANote() {
+        asked = List.of();
+        run("web", "front");
+
+        assertThat(findings("")).extracting(Finding::severity).containsExactly(Finding.Severity.NOTE);
+    }
 }

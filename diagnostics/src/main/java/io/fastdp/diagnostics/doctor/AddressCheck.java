@@ -58,7 +58,7 @@ final class AddressCheck implements Check {
                                 Severity.ERROR,
                                 "the allocation range " + range + " overlaps the host's route to "
                                         + route.destination(),
-                                "remove the route, or run 'fastdp reset' on all nodes and choose another --ipalloc-range"
+                                "remove the route, or run `fastdp reset` on all nodes and choose another --ipalloc-range"
                                         + otherBridge(route, devices),
                                 "an address in the overlap is reachable in only one of the two networks")));
     }
@@ -69,7 +69,7 @@ final class AddressCheck implements Check {
                 .flatMap(devices::link)
                 .filter(link -> link.isOfKind("bridge"))
                 .map(link ->
-                        "; if its containers belong to the network, run 'fastdp attach-bridge " + link.name() + "'")
+                        "; if its containers belong to the network, run `fastdp attach-bridge " + link.name() + "`")
                 .orElse("");
     }
 
@@ -95,7 +95,7 @@ final class AddressCheck implements Check {
                 Severity.CRITICAL,
                 "address " + duplicate.address() + " is used twice: by " + duplicate.user() + " and "
                         + duplicate.other(),
-                "remove it where it was assigned manually, or recreate one of the two pods");
+                "remove it where it was assigned manually, or recreate one of the two containers or its pod");
     }
 
     private static Finding clash(IpamReport.Clash clash, boolean isSplit) {
@@ -104,7 +104,7 @@ final class AddressCheck implements Check {
                 (isSplit ? "two partitions of the cluster allocated addresses independently: " : "")
                         + "address " + clash.address() + " is used twice, here and at "
                         + clash.other(),
-                "recreate one of the two pods",
+                "recreate one of the two containers or its pod",
                 "on this node it is assigned to " + clash.identifier());
     }
 
@@ -131,9 +131,9 @@ final class AddressCheck implements Check {
                 ? Optional.empty()
                 : Optional.of(new Finding(
                         Severity.ERROR,
-                        waiting.size() + " address requests are blocked, so pods cannot start",
+                        waiting.size() + " address requests are blocked, so containers cannot start",
                         Optional.empty(),
-                        "run 'fastdp status ipam' to see which nodes they are waiting for",
+                        "run `fastdp status ipam` to see which nodes they are waiting for",
                         waiting,
                         List.of()));
     }

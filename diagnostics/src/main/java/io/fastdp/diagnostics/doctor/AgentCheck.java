@@ -38,7 +38,7 @@ final class AgentCheck implements Check {
             "use a kernel with nftables for bridges (CONFIG_NF_TABLES_BRIDGE), or accept the risk with --source-guard=false");
 
     private static final String RESTART_ADVICE =
-            "log a thread dump with 'kill -QUIT', then restart the agent; VXLAN traffic is not interrupted";
+            "log a thread dump with `kill -QUIT`, then restart the agent; VXLAN traffic is not interrupted";
 
     /** The counters of queue overflows, each with the name of its queue. */
     private static final Map<String, String> QUEUES = Map.of(
@@ -80,8 +80,8 @@ final class AgentCheck implements Check {
             return "";
         }
         return carriesFrames(readings)
-                ? "; pods cannot reach other nodes, because sleeve traffic passes through the agent"
-                : "; existing pods still communicate over VXLAN, but new pods cannot start";
+                ? "; containers cannot reach other nodes, because sleeve traffic passes through the agent"
+                : "; existing containers still communicate over VXLAN, but new containers cannot start";
     }
 
     private static Finding notRunning(NodeReadings readings) {
@@ -90,7 +90,7 @@ final class AgentCheck implements Check {
             return Finding.of(
                     severity(readings),
                     "no agent is running" + consequence(readings),
-                    "start the agent the way it was launched: with 'fastdp launch', or as a pod",
+                    "start the agent the way it was launched: with `fastdp launch`, or as a pod",
                     noResponse);
         }
         Service service = readings.service().get();
@@ -104,7 +104,7 @@ final class AgentCheck implements Check {
                                 severity(readings),
                                 "the agent is not running" + consequence(readings),
                                 service.since(),
-                                "run 'fastdp start'",
+                                "run `fastdp start`",
                                 evidence,
                                 List.of())
                         .repairedBy("systemctl", "start", "fastdp");
@@ -116,7 +116,7 @@ final class AgentCheck implements Check {
                 "the agent is in a crash loop"
                         + service.lastFatalError().map(words -> ": " + words).orElse(""),
                 service.since(),
-                "fix the error that the agent logs; see 'journalctl -u fastdp'",
+                "fix the error that the agent logs; see `journalctl -u fastdp`",
                 evidence,
                 List.of());
     }
@@ -135,7 +135,7 @@ final class AgentCheck implements Check {
         return Finding.of(
                         severity(readings),
                         "the agent hangs: its process is stopped" + consequence(readings),
-                        "resume it with 'pkill -CONT -f io.fastdp', or unpause its container",
+                        "resume it with `pkill -CONT -f io.fastdp`, or unpause its container",
                         "the request to " + readings.agent().address() + " timed out")
                 .repairedBy("pkill", "-CONT", "-f", "io.fastdp");
     }
@@ -161,7 +161,7 @@ final class AgentCheck implements Check {
                 findings.add(Finding.of(
                         Severity.ERROR,
                         "the agent is overloaded: its " + queue + " is overflowing",
-                        "find the source of the traffic with 'fastdp datapath monitor datapath' or 'tcpdump -ni weave'",
+                        "find the source of the traffic with `fastdp datapath monitor datapath` or `tcpdump -ni weave`",
                         counter + " increased by " + Math.round(lost) + " during the check"));
             }
         });
@@ -199,7 +199,7 @@ final class AgentCheck implements Check {
                         problem.text(),
                         devices
                                 ? "find and stop that program; the agent reverts its changes"
-                                : "see the agent's log: 'journalctl -u fastdp', or 'kubectl logs' on Kubernetes"));
+                                : "see the agent's log: `journalctl -u fastdp`, or `kubectl logs` on Kubernetes"));
             }
         }
     }

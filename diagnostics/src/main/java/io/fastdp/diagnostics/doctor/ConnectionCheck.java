@@ -2,16 +2,19 @@ package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.MeshConfig;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +27,7 @@ final class ConnectionCheck implements Check {
     private static final String DROPPED_HERE = " reaches this host but is dropped here";
     private static final String ALLOW = "allow it in the firewalls between the nodes";
     private static final String FIND_RULE =
-            "find the rule in 'nft list ruleset', 'iptables-save' or 'tc filter show dev DEVICE ingress'";
+            "find the rule in `nft list ruleset`, `iptables-save` or `tc filter show dev DEVICE ingress`";
 
     @Override
     public List<Finding> of(NodeReadings readings) {
@@ -50,6 +53,7 @@ final class ConnectionCheck implements Check {
         readings.agent().problems().stream()
                 .filter(problem -> problem.code() == ProblemCode.VXLAN_NOT_RECEIVED)
                 .forEach(problem -> findings.add(notReceived(problem, readings)));
+        encryption(connections).ifPresent(findings::add);
         mtu(readings).ifPresent(findings::add);
         return findings;
     }
@@ -92,12 +96,11 @@ final class ConnectionCheck implements Check {
     /** Diagnoses an established connection that has fallen back to sleeve. */
     private static Optional<Finding> fallback(
             ConnectionReport connection, ConnectionReport.Fallback fallback, NodeReadings readings) {
-        String reason = fallback.text();
         if (fallback.kind().isEmpty()) {
             return Optional.of(overSleeve(
                     connection,
                     "the connection to " + connection.remote() + " does not use the fast datapath",
-                    "run 'fastdp doctor' from the same version as the agent; this version does not know the reason"));
+                    "run `fastdp doctor` from the same version as the agent; this version does not know the reason"));
         }
         String carrier = transport(connection, port(readings));
         return fallback.kind().flatMap(kind -> switch (kind) {
@@ -117,18 +120,36 @@ final class ConnectionCheck implements Check {
                         connection,
                         carrier + " to " + connection.remote() + " has not been confirmed by a heartbeat yet",
                         "check again in a minute; if this persists, " + ALLOW));
-            case ENCRYPTION ->
-                Optional.of(overSleeve(
-                        connection,
-                        "traffic to " + connection.remote() + " cannot be encrypted by the kernel",
-                        "fix this error: " + reason));
             case TOO_SMALL ->
                 Optional.of(overSleeve(
                         connection,
                         "the VXLAN MTU to " + connection.remote() + " is too small for IPv6",
                         "raise the MTU between the nodes, then restart one of the two agents"));
+            case ENCRYPTION -> Optional.empty(); // reported once for all connections
             case NO_DATAPATH, NOT_OFFERED -> Optional.empty(); // the node without a datapath reports it
         });
+    }
+
+    /** Names peers and the error only as evidence, so that the findings of all nodes with this fault merge into one. */
+    private static Optional<Finding> encryption(List<ConnectionReport> connections) {
+        List<ConnectionReport> affected = connections.stream()
+                .filter(connection -> connection.state() == ConnectionState.ESTABLISHED)
+                .filter(connection -> connection
+                        .fallback()
+                        .flatMap(ConnectionReport.Fallback::kind)
+                        .equals(Optional.of(FallbackReason.Kind.ENCRYPTION)))
+                .toList();
+        return affected.stream()
+                .findFirst()
+                .map(first -> Finding.of(
+                        Severity.WARNING,
+                        "traffic cannot be encrypted by the kernel; it is encrypted over sleeve, which is slower",
+                        "run `modprobe -a xfrm_user " + (first.address().startsWith("[") ? "esp6" : "esp4")
+                                + "` and restart the agent; if a module is missing, use a kernel with ESP and AES-GCM",
+                        affected.stream()
+                                .map(connection -> connection.remote() + " at " + connection.address())
+                                .collect(Collectors.joining(", ", "connections: ", "")),
+                        "first error: " + first.fallback().orElseThrow().text()));
     }
 
     private static Finding overSleeve(ConnectionReport connection, String what, String toDo) {
@@ -182,18 +203,18 @@ final class ConnectionCheck implements Check {
                 critical(
                         connection,
                         node + " has a duplicate peer name, probably because the machine was cloned",
-                        "there, run 'rm /etc/machine-id && systemd-machine-id-setup' and 'fastdp reset --force',"
+                        "there, run `rm /etc/machine-id && systemd-machine-id-setup` and `fastdp reset --force`,"
                                 + " then start the agent; or launch it with another --name");
             case IPAM_SEEDS ->
                 critical(
                         connection,
                         node + " belongs to another partition of the cluster, which allocates addresses independently",
-                        "run 'fastdp reset' ('weave reset') on all nodes of one partition, then start their agents and recreate their pods");
+                        "run `fastdp reset` (`weave reset`) on all nodes of one partition, then start their agents and recreate their pods or containers");
             case IPAM_RANGE ->
                 critical(
                         connection,
                         node + " has a different --ipalloc-range",
-                        "use the same range on all nodes: run 'fastdp reset' on those that differ, then start them with that range");
+                        "use the same range on all nodes: run `fastdp reset` on those that differ, then start them with that range");
             case DIAL_TIMEOUT, TIMEOUT ->
                 critical(
                         connection,
@@ -203,12 +224,12 @@ final class ConnectionCheck implements Check {
                 critical(
                         connection,
                         node + " refuses connections: no agent is running there, or a firewall rejects them",
-                        "run 'fastdp doctor' there");
+                        "run `fastdp doctor` there");
             case NAME_UNRESOLVED, DIAL_ERROR, CONNECTION_LIMIT, OTHER ->
                 critical(
                         connection,
                         "no connection to " + node + ": " + connection.info(),
-                        "run 'fastdp doctor' there, too");
+                        "run `fastdp doctor` there, too");
         };
     }
 
@@ -232,6 +253,6 @@ final class ConnectionCheck implements Check {
                         Severity.WARNING,
                         "a hop drops large packets without an ICMP error (MTU black hole): " + pod.reason(),
                         "allow ICMP 'fragmentation needed' from that hop, or lower the underlay device's MTU to the path MTU",
-                        "pods get an MTU of " + pod.mtu() + " instead"));
+                        "containers get an MTU of " + pod.mtu() + " instead"));
     }
 }

@@ -22,18 +22,19 @@ final class CpuLoadCheck implements Check {
                     "CPU steal time is high on this virtual machine, so the agent responds slowly",
                     "use an instance type with dedicated CPUs"));
         }
+        boolean isService = readings.service().isPresent();
         if (load.isOverload()) {
             return List.of(finding(
                     load,
                     "the CPUs are overloaded, so the agent responds slowly",
-                    "find the cause with 'top' and stop or limit it; or raise the agent's CPU request in the manifest,"
-                            + " or CPUWeight= of its service"));
+                    "find the cause with `top` and stop or limit it; or raise the agent's "
+                            + (isService ? "CPUWeight= with `systemctl edit fastdp`" : "CPU request or weight")));
         }
         return load.isAgentSlow() && load.throttled()
                 ? List.of(finding(
                         load,
                         "the agent is throttled by its CPU limit, so it responds slowly",
-                        "raise its CPU limit in the manifest, or CPUQuota= of its service"))
+                        isService ? "raise its CPUQuota= with `systemctl edit fastdp`" : "raise its CPU limit"))
                 : List.of();
     }
 

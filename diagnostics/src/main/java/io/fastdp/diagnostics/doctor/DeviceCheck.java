@@ -31,19 +31,19 @@ final class DeviceCheck implements Check {
         Optional<Link> bridge = devices.link(devices.bridge());
         if (bridge.isPresent()) {
             if (!bridge.get().isUp()) {
-                findings.add(down(bridge.get(), "local pods cannot reach any other pod", readings));
+                findings.add(down(bridge.get(), "local containers cannot reach any other container", readings));
             }
             ports(bridge.get(), readings, findings);
             devices.features().forEach(feature -> findings.add(enabled(feature, devices.bridge())));
         } else if (ours || readings.agent().state() == AgentSnapshot.State.RESPONDING) {
-            findings.add(
-                    changed("the bridge " + devices.bridge() + " is missing, so pods have no connectivity", readings));
+            findings.add(changed(
+                    "the bridge " + devices.bridge() + " is missing, so containers have no connectivity", readings));
         }
         datapath(readings, findings);
         if (!devices.lostNeighbours().isEmpty()) {
             findings.add(changed(
                     "another program removed " + devices.lostNeighbours().size() + " neighbour entries from "
-                            + devices.bridge() + ", so the addresses of remote pods cannot be resolved",
+                            + devices.bridge() + ", so the addresses of remote containers cannot be resolved",
                     readings,
                     devices.lostNeighbours().get(0)));
         }
@@ -64,17 +64,18 @@ final class DeviceCheck implements Check {
         boolean linux = bridge.isOfKind("bridge");
         Optional<Link> router = readings.devices().link(DeviceNames.ROUTER_PORT);
         if (linux && router.isEmpty()) {
-            findings.add(changed(DeviceNames.ROUTER_PORT + " is missing, so pods cannot reach other nodes", readings));
+            findings.add(
+                    changed(DeviceNames.ROUTER_PORT + " is missing, so containers cannot reach other nodes", readings));
         }
         for (Link link : DeviceNames.inUse(readings.devices().links())) {
             boolean port = (linux && link.name().equals(DeviceNames.ROUTER_PORT)) || DeviceNames.isContainerPort(link);
             String consequence = DeviceNames.isContainerPort(link)
-                    ? "one pod has no connectivity"
+                    ? "one container has no connectivity"
                     : DeviceNames.isTunnel(link)
                             ? "the traffic of one remote node is lost"
                             : DeviceNames.isJoin(link) || DeviceNames.isJoined(link)
                                     ? "the containers on an attached bridge are cut off from the network"
-                                    : "pods cannot reach other nodes";
+                                    : "containers cannot reach other nodes";
             if (port && link.master().isEmpty()) {
                 findings.add(repairable(
                         changed(
@@ -102,7 +103,7 @@ final class DeviceCheck implements Check {
         if (devices.vports().isEmpty()) {
             if (devices.link(DeviceNames.DATAPATH_PORT).isPresent()) {
                 findings.add(changed(
-                        "the datapath " + devices.datapath() + " is missing, so pods cannot reach other nodes",
+                        "the datapath " + devices.datapath() + " is missing, so containers cannot reach other nodes",
                         readings));
             }
             return;
@@ -112,7 +113,7 @@ final class DeviceCheck implements Check {
                 .filter(name -> devices.link(name).isPresent() && !vports.contains(name))
                 .forEach(name -> findings.add(changed("vport " + name + " was removed from the datapath", readings)));
         if (vports.stream().noneMatch(DeviceNames::isVxlan)) {
-            findings.add(changed("the VXLAN vport was removed, so pods cannot reach other nodes", readings));
+            findings.add(changed("the VXLAN vport was removed, so containers cannot reach other nodes", readings));
         }
         devices.links().stream()
                 .filter(link -> vports.contains(link.name()) && DeviceNames.isVxlan(link.name()) && !link.isUp())
@@ -164,7 +165,7 @@ final class DeviceCheck implements Check {
                             manager + " manages " + managed.get(0)
                                     + (managed.size() == 1 ? "" : " and " + (managed.size() - 1) + " more devices")
                                     + ": it removes addresses and detaches ports from the bridge",
-                            "run as root: " + unmanageCommand(manager, devices),
+                            "run as root: `" + unmanageCommand(manager, devices) + "`",
                             String.join(", ", managed));
                 })
                 .toList();

@@ -78,7 +78,8 @@ final class DirectRoutingCheck implements Check {
         }
         return List.of(Finding.of(
                 Severity.WARNING,
-                "direct routing is unavailable, so all pod traffic uses the tunnel: " + TunnelReasonText.of(reason),
+                "direct routing is unavailable, so all container traffic uses the tunnel: "
+                        + TunnelReasonText.of(reason),
                 toDo(new Cause(reason, false, Optional.empty()), report),
                 routing.error().stream().toArray(String[]::new)));
     }
@@ -98,11 +99,11 @@ final class DirectRoutingCheck implements Check {
                     + (peers.size() > MAX_EVIDENCE ? " and " + (peers.size() - MAX_EVIDENCE) + " more" : ""));
         }
         String why = cause.rule()
-                .map(rule -> rule.program() + " drops forwarded packets between pod addresses")
+                .map(rule -> rule.program() + " drops forwarded packets between container addresses")
                 .orElse(TunnelReasonText.of(cause.reason()));
         Finding finding = Finding.of(
                 Severity.WARNING,
-                (cause.ipv6() ? "IPv6 " : "") + "pod traffic to "
+                (cause.ipv6() ? "IPv6 " : "") + "container traffic to "
                         + (peers.size() == 1 ? peers.get(0) : peers.size() + " nodes")
                         + " uses the tunnel instead of direct routing: " + why,
                 toDo(cause, report),
@@ -119,36 +120,36 @@ final class DirectRoutingCheck implements Check {
             case WEAVE_NPC ->
                 "remove weave-npc and --expect-npc, and let the agent enforce network policies" + OR_TURN_OFF;
             case KERNEL_ERROR ->
-                "run 'modprobe -a nf_tables nft_meta_bridge nf_conntrack nft_ct nft_nat nft_chain_nat', or use a"
+                "run `modprobe -a nf_tables nft_meta_bridge nf_conntrack nft_ct nft_nat nft_chain_nat`, or use a"
                         + " kernel that has these modules; the agent retries by itself" + OR_TURN_OFF;
             case NO_PROBE_ADDRESS ->
-                "run 'fastdp status ipam' to see whether the range is full or its owners are unreachable";
+                "run `fastdp status ipam` to see whether the range is full or its owners are unreachable";
             case ENCRYPTED ->
-                "if pod traffic may cross the nodes' network unencrypted, name that network in --trusted-subnets on"
+                "if container traffic may cross the nodes' network unencrypted, name that network in --trusted-subnets on"
                         + " both nodes" + OR_TURN_OFF;
             case OTHER_SEGMENT ->
                 "connect the agents by addresses of one Ethernet segment, with no router or VPN between them"
                         + OR_TURN_OFF;
             case NOT_OFFERED ->
-                "start the other node's agent with --direct-routing; if it has that flag, run 'fastdp doctor' there";
+                "start the other node's agent with --direct-routing; if it has that flag, run `fastdp doctor` there";
             case FORWARDING_OFF -> forwardingToDo(cause.ipv6());
             case PROBING -> "wait a few seconds";
             case PROBES_LOST ->
                 cause.rule()
                         .map(rule -> firewallToDo(rule, cause.ipv6(), range(report, cause.ipv6())))
-                        .orElse("run 'fastdp doctor' on the other node, whose firewall or forwarding setting may be the"
-                                + " cause; otherwise let the network carry pod addresses: turn off the cloud's"
+                        .orElse("run `fastdp doctor` on the other node, whose firewall or forwarding setting may be the"
+                                + " cause; otherwise let the network carry container addresses: turn off the cloud's"
                                 + " source/destination check or port security, or the switch's IP source guard, and allow"
-                                + " the pods' range in security groups" + OR_TURN_OFF);
+                                + " the containers' range in security groups" + OR_TURN_OFF);
         };
     }
 
     /** A host that forwards IPv6 ignores router advertisements by default, and may lose its default route. */
     private static String forwardingToDo(boolean ipv6) {
         return (ipv6
-                        ? "set accept_ra=2 for devices that get routes from router advertisements; then run 'sysctl -w"
-                                + " net.ipv6.conf.all.forwarding=1'"
-                        : "run 'sysctl -w net.ipv4.ip_forward=1'")
+                        ? "set accept_ra=2 for devices that get routes from router advertisements; then run `sysctl -w"
+                                + " net.ipv6.conf.all.forwarding=1`"
+                        : "run `sysctl -w net.ipv4.ip_forward=1`")
                 + " and add the setting to /etc/sysctl.d/99-fastdp.conf";
     }
 
@@ -158,11 +159,11 @@ final class DirectRoutingCheck implements Check {
                 "change that rule, or insert one before it, to accept packets from " + range + " to " + range;
         return switch (rule.program()) {
             case "firewalld" ->
-                "run 'firewall-cmd --permanent --zone=trusted --add-source=" + range + " && firewall-cmd --reload'";
-            case "ufw" -> "run 'ufw route allow from " + range + " to " + range + "'";
+                "run `firewall-cmd --permanent --zone=trusted --add-source=" + range + " && firewall-cmd --reload`";
+            case "ufw" -> "run `ufw route allow from " + range + " to " + range + "`";
             case FirewallRuleDescription.IPTABLES ->
                 rule.location()
-                        .map(at -> "run '%stables%s -t %s -I %s -s %s -d %s -j ACCEPT'"
+                        .map(at -> "run `%stables%s -t %s -I %s -s %s -d %s -j ACCEPT`"
                                         .formatted(
                                                 ip,
                                                 at.isLegacy() ? "-legacy" : "",
@@ -174,7 +175,7 @@ final class DirectRoutingCheck implements Check {
                         .orElse(withoutCommand);
             case FirewallRuleDescription.NFTABLES ->
                 rule.location()
-                        .map(at -> "run 'nft insert rule %s %s %s %s saddr %s %s daddr %s accept'"
+                        .map(at -> "run `nft insert rule %s %s %s %s saddr %s %s daddr %s accept`"
                                         .formatted(at.family(), at.table(), at.chain(), ip, range, ip, range)
                                 + AND_SAVE)
                         .orElse(withoutCommand);

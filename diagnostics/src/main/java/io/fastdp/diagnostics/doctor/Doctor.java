@@ -111,6 +111,7 @@ public final class Doctor {
     public static List<Finding> evaluate(NodeReadings readings) {
         return CHECKS.stream()
                 .flatMap(check -> check.of(readings).stream())
+                .filter(finding -> finding.severity() != Finding.Severity.NOTE)
                 .sorted(Comparator.comparing(Finding::severity))
                 .toList();
     }

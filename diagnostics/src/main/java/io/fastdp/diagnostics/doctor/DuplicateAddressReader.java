@@ -91,7 +91,7 @@ final class DuplicateAddressReader {
 
     private void addLocalPods(List<PodInterfaceSnapshot> pods) {
         for (PodInterfaceSnapshot pod : pods) {
-            String name = pod.owner().isEmpty() ? "the pod behind " + pod.port() : "pod " + pod.owner();
+            String name = pod.owner();
             for (IpPrefix prefix : pod.addresses()) {
                 String other = here.putIfAbsent(prefix.address(), name);
                 if (other != null) {

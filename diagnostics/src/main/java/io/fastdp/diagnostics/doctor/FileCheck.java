@@ -25,7 +25,7 @@ final class FileCheck implements Check {
                     readings.agent().isDown() ? AgentCheck.severity(readings) : Severity.ERROR,
                     "the agent cannot save its state: " + files.unwritable().get() + consequence(readings),
                     isReadOnly(files)
-                            ? "remount the file system read-write; 'dmesg' shows whether a disk error made it read-only"
+                            ? "remount the file system read-write; `dmesg` shows whether a disk error made it read-only"
                             : "free up space on that file system",
                     "a test file next to " + files.state() + "state.json could not be written"));
         } else if (files.free() < MIN_FREE_BYTES) {
@@ -42,8 +42,8 @@ final class FileCheck implements Check {
                     Severity.CRITICAL,
                     "new pods use another CNI network: " + first + " comes before "
                             + files.ours().get() + " in " + directory,
-                    "run 'mv " + directory + "/" + first + " " + directory + "/" + first
-                            + ".disabled', then recreate those pods",
+                    "run `mv " + directory + "/" + first + " " + directory + "/" + first
+                            + ".disabled`, then recreate those pods",
                     "container runtimes use the first file in alphabetical order"));
         }
         return findings;
@@ -67,7 +67,7 @@ final class FileCheck implements Check {
                 || isReadOnly(readings.files())
                 || ipam.filter(it -> !it.faults().isEmpty()).isPresent();
         return stopped
-                ? "; new pods cannot get an address"
+                ? "; new containers cannot get an address"
                 : "; address allocation will stop when its journal needs more space";
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.diagnostics.report.Advice;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
@@ -16,7 +17,7 @@ import java.util.Optional;
  *
  * @param what the fault and its consequence
  * @param since when it began, if that is known
- * @param toDo the advice for the operator
+ * @param advice the advice for the operator, in the markup of {@link Advice#parse}
  * @param evidence the observations behind it, one per line
  * @param repair the arguments of a command that repairs it and is safe to run; empty if there is none
  */
@@ -24,7 +25,7 @@ public record Finding(
         Severity severity,
         String what,
         Optional<Instant> since,
-        String toDo,
+        String advice,
         List<String> evidence,
         List<String> repair) {
     private static final int MAX_LENGTH = 500;
@@ -38,26 +39,33 @@ public record Finding(
         /** Something does not work, or will not at the next start. */
         ERROR,
         /** Traffic flows but is slower, or something is about to fail. */
-        WARNING
+        WARNING,
+        /** Not a fault: an optional setting is missing. Only an {@link ExternalCheck} reports this. */
+        NOTE
     }
 
     public Finding {
         what = plain(what);
-        toDo = plain(toDo);
+        advice = plain(advice);
         evidence = evidence.stream().map(Finding::plain).toList();
         repair = repair.stream().map(Finding::plain).toList();
     }
 
-    public static Finding of(Severity severity, String what, String toDo, String... evidence) {
-        return new Finding(severity, what, Optional.empty(), toDo, Arrays.asList(evidence), List.of());
+    public static Finding of(Severity severity, String what, String advice, String... evidence) {
+        return new Finding(severity, what, Optional.empty(), advice, Arrays.asList(evidence), List.of());
+    }
+
+    /** The advice as plain text. */
+    public String toDo() {
+        return Advice.parse(advice).text();
     }
 
     Finding since(Optional<Instant> when) {
-        return new Finding(severity, what, when, toDo, evidence, repair);
+        return new Finding(severity, what, when, advice, evidence, repair);
     }
 
     Finding repairedBy(String... command) {
-        return new Finding(severity, what, since, toDo, evidence, Arrays.asList(command));
+        return new Finding(severity, what, since, advice, evidence, Arrays.asList(command));
     }
 
     /** Returns the fields of the finding's JSON form. */
@@ -66,7 +74,7 @@ public record Finding(
         fields.put("severity", severity.name().toLowerCase(Locale.ROOT));
         fields.put("what", what);
         since.ifPresent(time -> fields.put("since", time.toString()));
-        fields.put("toDo", toDo);
+        fields.put("toDo", toDo());
         fields.put("evidence", evidence);
         fields.put("repair", repair);
         return fields;

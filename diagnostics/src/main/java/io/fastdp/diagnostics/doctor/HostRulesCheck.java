@@ -70,7 +70,7 @@ final class HostRulesCheck implements Check {
     private static Finding flushed(String flaw) {
         return Finding.of(
                 Severity.CRITICAL,
-                "fastdp's rules were flushed from the firewall, so pods cannot reach other networks",
+                "fastdp's rules were flushed from the firewall, so containers cannot reach other networks",
                 "start the agent, which restores them",
                 flaw.isEmpty() ? "none were found in nftables or iptables" : flaw);
     }

@@ -52,7 +52,7 @@ final class KernelCheck implements Check {
                 .map(cut -> Finding.of(
                                 Severity.CRITICAL,
                                 cut.fault() + ", so " + cut.effect().text(),
-                                cut.fault().toDo())
+                                cut.fault().advice())
                         .repairedBy(cut.fault().repair().toArray(String[]::new)))
                 .toList();
     }
@@ -61,8 +61,8 @@ final class KernelCheck implements Check {
         return Finding.of(
                         severity,
                         what,
-                        "run 'sysctl -w " + setting
-                                + "' and add the setting to /etc/sysctl.d/99-fastdp.conf; another file there may override it")
+                        "run `sysctl -w " + setting
+                                + "` and add the setting to /etc/sysctl.d/99-fastdp.conf; another file there may override it")
                 .repairedBy("sysctl", "-w", setting);
     }
 
@@ -86,7 +86,7 @@ final class KernelCheck implements Check {
                         : Finding.of(
                                         Severity.ERROR,
                                         what + "the kernel module br_netfilter is missing",
-                                        "run 'modprobe br_netfilter' and add the module to /etc/modules-load.d/fastdp.conf")
+                                        "run `modprobe br_netfilter` and add the module to /etc/modules-load.d/fastdp.conf")
                                 .repairedBy("modprobe", "br_netfilter"));
     }
 
@@ -123,7 +123,7 @@ final class KernelCheck implements Check {
         return Finding.of(
                         Severity.WARNING,
                         "the kernel module " + module + " is missing; all traffic uses sleeve, which is slower",
-                        "run 'modprobe " + module + "'; if the module is not found, "
+                        "run `modprobe " + module + "`; if the module is not found, "
                                 + readings.files().distribution().installKernelModules()
                                 + "; if /etc/modprobe.d blocks it, remove that line" + then,
                         evidence)
@@ -189,7 +189,7 @@ final class KernelCheck implements Check {
                         Severity.ERROR,
                         "rp_filter drops packets that arrive on a different interface than replies would leave from",
                         Optional.empty(),
-                        "switch to loose mode with 'sysctl -w net.ipv4.conf.all.rp_filter=2', or fix the asymmetric routes",
+                        "switch to loose mode with `sysctl -w net.ipv4.conf.all.rp_filter=2`, or fix the asymmetric routes",
                         Stream.concat(Stream.of(dropped + " packets were dropped during the check"), strict.stream())
                                 .toList(),
                         List.of()));

@@ -75,6 +75,13 @@ public record NodeReadings(
         return devices.links().isEmpty();
     }
 
+    /** What the external checks suggest although nothing is wrong. */
+    public List<Finding> notes() {
+        return external.stream()
+                .filter(finding -> finding.severity() == Finding.Severity.NOTE)
+                .toList();
+    }
+
     /** Whether this node's agent responds. */
     public boolean hasAgent() {
         return agent.state() == AgentSnapshot.State.RESPONDING;

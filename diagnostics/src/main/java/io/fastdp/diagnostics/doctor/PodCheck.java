@@ -26,7 +26,7 @@ final class PodCheck implements Check {
                 .map(Link::mtu)
                 .orElse(Integer.MAX_VALUE);
         for (PodInterfaceSnapshot pod : readings.pods()) {
-            String name = "pod " + (pod.owner().isEmpty() ? "behind " + pod.port() : pod.owner());
+            String name = pod.owner();
             String device = pod.device() + " in " + name;
             if (!pod.isUp()) {
                 findings.add(broken(device + " is down", pod));
@@ -38,7 +38,7 @@ final class PodCheck implements Check {
                         Severity.ERROR,
                         device + " has an MTU of " + pod.mtu() + ", more than the " + mtu
                                 + " that the network supports: large packets are lost",
-                        "recreate the pod, or set its MTU to " + mtu));
+                        "recreate the container or its pod, or set its MTU to " + mtu));
             }
             checksums(name, pod).ifPresent(findings::add);
         }
@@ -46,8 +46,8 @@ final class PodCheck implements Check {
                 .bare()
                 .forEach((namespace, created) -> findings.add(Finding.of(
                         Severity.ERROR,
-                        "the pod of network namespace " + namespace + " has no interface",
-                        "recreate the pod; its events and the container runtime's log show what failed",
+                        "the container of network namespace " + namespace + " has no interface",
+                        "recreate the container or its pod; its events and the container runtime's log show what failed",
                         "the namespace was created at " + created)));
         return findings;
     }
@@ -67,8 +67,8 @@ final class PodCheck implements Check {
     private static Finding broken(String what, PodInterfaceSnapshot pod) {
         return Finding.of(
                 Severity.ERROR,
-                what + ", so the pod has no connectivity",
-                "recreate the pod; a program inside it, or with access to its network namespace, made this change",
+                what + ", so the container has no connectivity",
+                "recreate the container or its pod; a program inside it, or with access to its network namespace, made this change",
                 pod.port() + " is the host end of its veth pair; addresses " + pod.addresses());
     }
 
@@ -78,8 +78,8 @@ final class PodCheck implements Check {
                 : Optional.of(Finding.of(
                         Severity.ERROR,
                         name + " drops TCP segments with bad checksums: a NIC's checksum offload is faulty",
-                        "on the nodes that send to it, run 'ethtool -K eth0 tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off',"
-                                + " or 'ethtool -K eth0 tx off' if that does not help",
+                        "on the nodes that send to it, run `ethtool -K eth0 tx-udp_tnl-segmentation off tx-udp_tnl-csum-segmentation off`,"
+                                + " or `ethtool -K eth0 tx off` if that does not help",
                         pod.broken() + " of " + pod.segments() + " segments"));
     }
 }

@@ -23,7 +23,7 @@ final class SnoopingCheck implements Check {
                 .ifPresent(error -> findings.add(Finding.of(
                         Severity.WARNING,
                         "the kernel refuses the multicast filter, so this node sends all groups to all nodes over VXLAN",
-                        "run 'modprobe nf_tables', or use a kernel that has nftables for IPv4 and IPv6; the agent"
+                        "run `modprobe nf_tables`, or use a kernel that has nftables for IPv4 and IPv6; the agent"
                                 + " retries by itself" + OR_TURN_OFF,
                         error)));
         report.flatMap(MulticastReport::flood)

@@ -53,12 +53,12 @@ final class UnreachableRangeOwners {
                 .limit(MAX_LISTED)
                 .toList();
         if (candidates.isEmpty()) {
-            return "it may still be running: start its agent if that is stopped, or run 'fastdp connect "
-                    + (last == null ? "HOST" : last) + "' and then 'fastdp doctor'";
+            return "it may still be running: start its agent if that is stopped, or run `fastdp connect "
+                    + (last == null ? "HOST" : last) + "` and then `fastdp doctor`";
         }
         return "restart it; if it is "
                 + (last == null ? "the node at " + String.join(" or ", candidates) + " and " : "")
-                + "permanently gone, run 'fastdp rmpeer --gone " + peer + "'";
+                + "permanently gone, run `fastdp rmpeer --gone " + peer + "`";
     }
 
     private static String host(String address) {

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.packetpath;
 
+import io.fastdp.diagnostics.report.Advice;
 import java.util.List;
 
 /**
@@ -8,14 +9,19 @@ import java.util.List;
  *
  * @param name the name of the setting, rule or route at fault; {@link #HOST} for the host as a whole
  * @param what what it does to the packet, and why, worded to follow the name in a sentence
- * @param toDo advice for the operator
+ * @param advice the advice for the operator, in the markup of {@link Advice#parse}
  * @param repair the arguments of a command that fixes the fault safely; empty if there is none
  */
-public record HostFault(String name, String what, String toDo, List<String> repair) {
+public record HostFault(String name, String what, String advice, List<String> repair) {
     public static final String HOST = "this host";
 
     public HostFault {
         repair = List.copyOf(repair);
+    }
+
+    /** The advice as plain text. */
+    public String toDo() {
+        return Advice.parse(advice).text();
     }
 
     /** Returns whether the cause is a single setting that a command can change. */

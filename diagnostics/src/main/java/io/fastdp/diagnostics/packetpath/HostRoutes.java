@@ -89,8 +89,8 @@ public final class HostRoutes {
         }
         String first = advertised.isEmpty()
                 ? "set accept_ra=2 for devices that get routes from router advertisements"
-                : "'sysctl -w " + String.join(" ", advertised) + "', or this host loses its advertised routes";
-        return Optional.of(new HostFault(plain.name(), plain.what(), first + "; then " + plain.toDo(), List.of()));
+                : "`sysctl -w " + String.join(" ", advertised) + "`, or this host loses its advertised routes";
+        return Optional.of(new HostFault(plain.name(), plain.what(), first + "; then " + plain.advice(), List.of()));
     }
 
     /**
@@ -123,7 +123,7 @@ public final class HostRoutes {
                                 HostFault.HOST,
                                 "routes traffic for " + InetAddresses.toAddrString(question.destination()) + " to "
                                         + there,
-                                "'ip rule' and 'ip route show table all' show why",
+                                "`ip rule` and `ip route show table all` show why",
                                 List.of()));
     }
 
@@ -202,7 +202,7 @@ public final class HostRoutes {
             return new HostFault(
                     routeMatch.get().name(),
                     text().of(routeMatch.get(), this::link) + " refuses packets",
-                    "delete it, or insert a rule for pods before it: 'ip rule' lists the rules in order",
+                    "delete it, or insert a rule for pods before it: `ip rule` lists the rules in order",
                     List.of());
         }
         if (routeMatch.isPresent()) {
@@ -211,7 +211,7 @@ public final class HostRoutes {
             return reverse.orElseGet(() -> new HostFault(
                     HostFault.HOST,
                     "refuses packets for " + InetAddresses.toAddrString(question.destination()) + ": " + reason,
-                    "'ip rule' and 'ip route show table all' show its routes",
+                    "`ip rule` and `ip route show table all` show its routes",
                     List.of()));
         }
         String vrf = incoming.flatMap(search::vrf)
@@ -221,7 +221,7 @@ public final class HostRoutes {
         return new HostFault(
                 HostFault.HOST,
                 "has no route to " + InetAddresses.toAddrString(question.destination()) + vrf,
-                "add one: 'ip route' lists the routes, 'ip rule' the rules that select a table",
+                "add one: `ip route` lists the routes, `ip rule` the rules that select a table",
                 List.of());
     }
 
@@ -245,8 +245,8 @@ public final class HostRoutes {
         return new HostFault(
                 name,
                 what + " (" + now + ")",
-                "'sysctl -w " + command
-                        + "', and write it to /etc/sysctl.d/99-fastdp.conf; another file there may override it",
+                "`sysctl -w " + command
+                        + "`, and write it to /etc/sysctl.d/99-fastdp.conf; another file there may override it",
                 List.of("sysctl", "-w", command));
     }
 
@@ -261,7 +261,7 @@ public final class HostRoutes {
                 : new HostFault(
                         plain.name(),
                         plain.what() + ", as " + manager.get() + " sets it",
-                        "'" + String.join(" ", plain.repair()) + "', and "
+                        "`" + String.join(" ", plain.repair()) + "`, and "
                                 + (manager.get().equals(NetworkManagerDetector.NETWORKD)
                                         ? "IPForward=yes (since systemd 256: IPv4Forwarding=yes) in the device's .network file"
                                         : "nmcli connection modify CONNECTION ipv4.forwarding yes"),
@@ -282,7 +282,7 @@ public final class HostRoutes {
         if (mode != 0 && back.refusal().isPresent()) {
             HostFault cause = refused(RouteQuestion.to(source), back.refusal().get());
             return Optional.of(new HostFault(
-                    "rp_filter", drops + ", because replies cannot leave: " + cause, cause.toDo(), List.of()));
+                    "rp_filter", drops + ", because replies cannot leave: " + cause, cause.advice(), List.of()));
         }
         if (mode != STRICT || back.link().equals(incoming.index())) {
             return Optional.empty();
@@ -291,7 +291,7 @@ public final class HostRoutes {
         return Optional.of(new HostFault(
                 "rp_filter",
                 drops + ", because replies would leave through " + name(back.link()) + " (" + setting + "=1)",
-                "'sysctl -w " + setting + "=2' for loose mode, or fix the routes",
+                "`sysctl -w " + setting + "=2` for loose mode, or fix the routes",
                 List.of()));
     }
 

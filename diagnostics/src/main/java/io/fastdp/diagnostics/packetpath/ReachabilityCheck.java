@@ -59,9 +59,9 @@ public final class ReachabilityCheck {
 
     /** The traffic that a fault affects. */
     public enum Effect {
-        PODS("pods do not reach other networks"),
-        REPLIES("pods get no replies from other networks"),
-        HOST("this host does not reach all pods"),
+        PODS("containers do not reach other networks"),
+        REPLIES("containers get no replies from other networks"),
+        HOST("this host does not reach all containers"),
         PEER("that node is unreachable");
 
         private final String text;

@@ -109,7 +109,7 @@ public record RuntimeConfigCheck(Path root) implements ExternalCheck {
                 paths.runtime() + " reads CNI configurations from " + theirs + ", but fastdp's is in " + ours
                         + ", so new pods do not use fastdp",
                 reconfigure(paths, setting, ours) + "; or install fastdp's configuration in " + theirs
-                        + " with 'fastdp setup-cni --conf-dir' or the chart's value cni.confDir",
+                        + " with `fastdp setup-cni --conf-dir` or the chart's value cni.confDir",
                 evidence(setting));
     }
 
@@ -117,7 +117,7 @@ public record RuntimeConfigCheck(Path root) implements ExternalCheck {
         Setting setting = paths.plugins();
         String looks = paths.runtime() + " looks for CNI plugins in " + String.join(" and ", setting.directories());
         String install = "install the plugin in " + setting.directories().get(0)
-                + " with 'fastdp setup-cni --plugin-dir' or the chart's value cni.binDir";
+                + " with `fastdp setup-cni --plugin-dir` or the chart's value cni.binDir";
         Optional<String> ours = KNOWN.stream()
                 .map(CniDirectories::plugins)
                 .filter(directory -> Files.exists(Path.of(root.toString(), directory, PLUGIN)))

@@ -146,4 +146,22 @@ class ConnectionCheckTest {
         assertThat(SimulatedReadings.firstAfter(node -> node.troubles.add(silence)))
                 .startsWith(silence);
     }
+
+    @Test
+    void aKernelWithoutEspIsReportedOnceForAllConnectionsAndNodes() {
+        ClusterFindings cluster = new ClusterFindings();
+        for (String name : List.of("a", "b")) {
+            SimulatedReadings node = new SimulatedReadings();
+            String connection = SimulatedReadings.overSleeve("IPsec: refused on " + name, true)
+                    .replace("node02", name);
+            node.connections = List.of(connection, connection.replace("0.12", "0.13"));
+            Doctor.evaluate(node.readings()).forEach(finding -> cluster.add(name, finding));
+        }
+
+        assertThat(cluster.list()).singleElement().satisfies(shared -> {
+            assertThat(shared.others()).containsExactly("a", "b");
+            assertThat(shared.finding().toDo()).startsWith("run 'modprobe -a xfrm_user esp4'");
+            assertThat(shared.finding().toString()).containsOnlyOnce("IPsec: refused");
+        });
+    }
 }

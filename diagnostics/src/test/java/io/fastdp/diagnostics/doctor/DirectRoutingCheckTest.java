@@ -46,7 +46,7 @@ class DirectRoutingCheckTest {
 
         assertThat(node.findings()).singleElement().satisfies(finding -> {
             assertThat(finding.severity()).isEqualTo(Severity.WARNING);
-            assertThat(finding.what()).startsWith("pod traffic to 00:00:00:00:00:02(node02) uses the tunnel");
+            assertThat(finding.what()).startsWith("container traffic to 00:00:00:00:00:02(node02) uses the tunnel");
             assertThat(finding.toDo()).contains(fix);
         });
     }
@@ -86,7 +86,7 @@ class DirectRoutingCheckTest {
         node.directRouting = routing(path(2, 4, "not_offered"), path(2, 6, "not_offered"), path(3, 4, "not_offered"));
 
         assertThat(node.findings()).singleElement().satisfies(finding -> {
-            assertThat(finding.what()).startsWith("pod traffic to 2 nodes ");
+            assertThat(finding.what()).startsWith("container traffic to 2 nodes ");
             assertThat(finding.evidence()).containsExactly("00:00:00:00:00:02(node02), 00:00:00:00:00:03");
         });
     }
@@ -112,7 +112,7 @@ class DirectRoutingCheckTest {
     void aLocalRuleThatDropsProbesIsNamedWithTheCommandOfItsProgram(String program, String command) {
         dropProbes(program, "ip");
 
-        assertThat(node.first().what()).endsWith(program + " drops forwarded packets between pod addresses");
+        assertThat(node.first().what()).endsWith(program + " drops forwarded packets between container addresses");
         assertThat(node.first().toDo()).contains(command);
         assertThat(node.first().evidence()).containsExactly("chain PREROUTING: policy drop");
     }

@@ -63,4 +63,13 @@ class DoctorTest {
 
         assertThat(old.stableConnections()).hasSize(1);
     }
+
+    @Test
+    void aNoteIsNotAFault() {
+        SimulatedReadings node = new SimulatedReadings();
+        node.external = List.of(Finding.of(Finding.Severity.NOTE, "a setting is missing", "set it"));
+
+        assertThat(Doctor.evaluate(node.readings())).isEmpty();
+        assertThat(node.readings().notes()).isEqualTo(node.external);
+    }
 }

@@ -25,7 +25,7 @@ class FileCheckTest {
         assertThat(node.first().what()).endsWith("will stop when its journal needs more space");
 
         node.ipam += ",\"Faults\":[\"cannot write the journal\"]";
-        assertThat(node.first().what()).endsWith("; new pods cannot get an address");
+        assertThat(node.first().what()).endsWith("; new containers cannot get an address");
 
         node.ipam = "";
         assertThat(node.first().what()).endsWith("No space left on device");

@@ -20,4 +20,11 @@ class FindingTest {
     void lettersOfAllLanguagesStay() {
         assertThat(Finding.of(Severity.ERROR, "Knoten Übergröße 節点", "").what()).isEqualTo("Knoten Übergröße 節点");
     }
+
+    @Test
+    void commandsAreQuotedInPlainText() {
+        Finding finding = Finding.of(Severity.ERROR, "slow", "run `top` on the agent's host, or: `printf 'x'`");
+
+        assertThat(finding.fields()).containsEntry("toDo", "run 'top' on the agent's host, or: printf 'x'");
+    }
 }

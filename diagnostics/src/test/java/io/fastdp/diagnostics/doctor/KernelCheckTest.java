@@ -44,7 +44,7 @@ class KernelCheckTest {
         HostFault obstacle = new HostFault("eth0", "does not forward", "sysctl", List.of("sysctl", "-w", "one=1"));
 
         assertThat(SimulatedReadings.firstAfter(node -> node.cuts = List.of(new Blockage(obstacle, Effect.REPLIES))))
-                .isEqualTo("eth0 does not forward, so pods get no replies from other networks");
+                .isEqualTo("eth0 does not forward, so containers get no replies from other networks");
     }
 
     @Test

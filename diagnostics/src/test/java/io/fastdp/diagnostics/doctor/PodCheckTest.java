@@ -45,13 +45,13 @@ class PodCheckTest {
                         List.of("10-weave.conflist"),
                         Optional.of("10-weave.conflist"),
                         Map.of("cni-1", Instant.EPOCH))))
-                .contains("the pod of network namespace cni-1 has no interface");
+                .contains("the container of network namespace cni-1 has no interface");
     }
 
     private static PodInterfaceSnapshot pod(boolean up, int mtu, boolean routed, long broken) {
         return new PodInterfaceSnapshot(
                 "vethweplabcdefg",
-                "default/web",
+                "pod default/web",
                 "eth0",
                 up,
                 mtu,

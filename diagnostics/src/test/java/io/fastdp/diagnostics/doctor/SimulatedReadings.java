@@ -76,7 +76,7 @@ final class SimulatedReadings {
     List<BridgeFeature> features = List.of();
     PodInterfaceSnapshot pod = new PodInterfaceSnapshot(
             "vethweplabcdefg",
-            "default/web",
+            "pod default/web",
             "eth0",
             true,
             1450,

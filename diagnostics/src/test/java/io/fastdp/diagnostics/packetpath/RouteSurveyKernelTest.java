@@ -78,21 +78,21 @@ class RouteSurveyKernelTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "sysctl -qw net.ipv4.conf.eth0.forwarding=0 | eth0 does not forward incoming packets (net.ipv4.conf.eth0.forwarding=0), so that pods get no replies from other networks",
-                "sysctl -qw net.ipv4.conf.weave.forwarding=0 | weave does not forward incoming packets (net.ipv4.conf.weave.forwarding=0), so that pods do not reach other networks",
-                "sysctl -qw net.ipv4.ip_forward=0 | this host does not forward (net.ipv4.ip_forward=0), so that pods do not reach other networks",
-                "sysctl -qw net.ipv4.ip_forward=0; ip route del default; ip addr flush dev eth0 | this host does not forward (net.ipv4.ip_forward=0), so that pods do not reach other networks",
-                "ip rule add to 10.32.0.0/12 blackhole priority 77 | routing rule 77: from all to 10.32.0.0/12 blackhole refuses packets, so that this host does not reach all pods",
-                "ip rule add from 10.32.0.0/12 prohibit priority 78 | routing rule 78: from 10.32.0.0/12 prohibit refuses packets, so that pods do not reach other networks",
-                "ip rule add iif eth0 to 10.32.0.0/12 unreachable priority 79 | routing rule 79: from all to 10.32.0.0/12 iif eth0 unreachable refuses packets, so that pods get no replies from other networks",
-                "ip route add 10.32.0.0/12 dev wg0 table 52; ip rule add lookup 52 priority 5270 | route 10.32.0.0/12 dev wg0 table 52 (Tailscale) routes traffic for weave to wg0, so that this host does not reach all pods",
-                "ip route add default dev wg0 table 51820; ip rule add not fwmark 51820 lookup 51820 | route default dev wg0 table 51820 (WireGuard) routes traffic for weave to wg0, so that this host does not reach all pods",
-                "ip route add blackhole 10.40.7.0/24 proto bird | route blackhole 10.40.7.0/24 (BIRD) refuses packets, so that this host does not reach all pods",
-                "ip route add 10.40.7.0/24 dev eth1 table 9; ip rule add lookup 9 | route 10.40.7.0/24 dev eth1 table 9 routes traffic for weave to eth1, so that this host does not reach all pods",
-                "ip route del default; ip route add default via 172.17.0.1 table 9; ip rule add from 172.17.0.11 lookup 9 priority 90 | route default via 172.17.0.1 dev eth0 table 9 does not apply to pods, only to from 172.17.0.11/32 lookup 9, so that pods do not reach other networks",
-                "nft add table ip early; nft 'add chain ip early c { type filter hook prerouting priority -300; }'; nft add rule ip early c iifname eth0 drop | nftables refuses packets (table ip early, chain c: iifname \"eth0\" drop), so that pods get no replies from other networks",
-                "nft add table ip filter; nft 'add chain ip filter c { type filter hook forward priority 0; policy drop; }' | nftables refuses packets (table ip filter, chain c: policy drop), so that pods do not reach other networks",
-                "iptables-legacy -t mangle -A POSTROUTING -s 10.32.0.0/12 -o eth0 -j DROP | iptables refuses packets (-A POSTROUTING -s 10.32.0.0/12 -o eth0 -j DROP), so that pods do not reach other networks",
+                "sysctl -qw net.ipv4.conf.eth0.forwarding=0 | eth0 does not forward incoming packets (net.ipv4.conf.eth0.forwarding=0), so that containers get no replies from other networks",
+                "sysctl -qw net.ipv4.conf.weave.forwarding=0 | weave does not forward incoming packets (net.ipv4.conf.weave.forwarding=0), so that containers do not reach other networks",
+                "sysctl -qw net.ipv4.ip_forward=0 | this host does not forward (net.ipv4.ip_forward=0), so that containers do not reach other networks",
+                "sysctl -qw net.ipv4.ip_forward=0; ip route del default; ip addr flush dev eth0 | this host does not forward (net.ipv4.ip_forward=0), so that containers do not reach other networks",
+                "ip rule add to 10.32.0.0/12 blackhole priority 77 | routing rule 77: from all to 10.32.0.0/12 blackhole refuses packets, so that this host does not reach all containers",
+                "ip rule add from 10.32.0.0/12 prohibit priority 78 | routing rule 78: from 10.32.0.0/12 prohibit refuses packets, so that containers do not reach other networks",
+                "ip rule add iif eth0 to 10.32.0.0/12 unreachable priority 79 | routing rule 79: from all to 10.32.0.0/12 iif eth0 unreachable refuses packets, so that containers get no replies from other networks",
+                "ip route add 10.32.0.0/12 dev wg0 table 52; ip rule add lookup 52 priority 5270 | route 10.32.0.0/12 dev wg0 table 52 (Tailscale) routes traffic for weave to wg0, so that this host does not reach all containers",
+                "ip route add default dev wg0 table 51820; ip rule add not fwmark 51820 lookup 51820 | route default dev wg0 table 51820 (WireGuard) routes traffic for weave to wg0, so that this host does not reach all containers",
+                "ip route add blackhole 10.40.7.0/24 proto bird | route blackhole 10.40.7.0/24 (BIRD) refuses packets, so that this host does not reach all containers",
+                "ip route add 10.40.7.0/24 dev eth1 table 9; ip rule add lookup 9 | route 10.40.7.0/24 dev eth1 table 9 routes traffic for weave to eth1, so that this host does not reach all containers",
+                "ip route del default; ip route add default via 172.17.0.1 table 9; ip rule add from 172.17.0.11 lookup 9 priority 90 | route default via 172.17.0.1 dev eth0 table 9 does not apply to pods, only to from 172.17.0.11/32 lookup 9, so that containers do not reach other networks",
+                "nft add table ip early; nft 'add chain ip early c { type filter hook prerouting priority -300; }'; nft add rule ip early c iifname eth0 drop | nftables refuses packets (table ip early, chain c: iifname \"eth0\" drop), so that containers get no replies from other networks",
+                "nft add table ip filter; nft 'add chain ip filter c { type filter hook forward priority 0; policy drop; }' | nftables refuses packets (table ip filter, chain c: policy drop), so that containers do not reach other networks",
+                "iptables-legacy -t mangle -A POSTROUTING -s 10.32.0.0/12 -o eth0 -j DROP | iptables refuses packets (-A POSTROUTING -s 10.32.0.0/12 -o eth0 -j DROP), so that containers do not reach other networks",
                 "ip route del default; ip route del 172.17.0.0/24 | this host has no route to 172.17.0.12, so that that node is unreachable"
             })
     void routingFaultsAreNamed(String fault, String expected) throws Exception {
@@ -139,13 +139,13 @@ class RouteSurveyKernelTest {
         String rule = " -i eth0 -d 10.32.0.0/12 -j DROP";
         sh(iptables + " -t nat -A POSTROUTING -s 172.30.0.0/16 -j MASQUERADE");
         sh(iptables + " -t raw -A PREROUTING" + rule);
-        assertThat(blockages()).singleElement().asString().contains("PREROUTING", "pods get no replies");
+        assertThat(blockages()).singleElement().asString().contains("PREROUTING", "containers get no replies");
 
         sh(masquerade);
         assertThat(blockages()).isEmpty();
 
         sh(iptables + " -A FORWARD" + rule);
-        assertThat(blockages()).singleElement().asString().contains("FORWARD", "pods get no replies");
+        assertThat(blockages()).singleElement().asString().contains("FORWARD", "containers get no replies");
     }
 
     /** Returns why a packet from another network that arrives on eth1 does not reach a pod. */
@@ -206,6 +206,6 @@ class RouteSurveyKernelTest {
         assertThat(blockages())
                 .contains(
                         "route default via 172.17.0.1 dev eth0 table 10 does not apply to pods, only to from all lookup [l3mdev-table],"
-                                + " so that pods do not reach other networks");
+                                + " so that containers do not reach other networks");
     }
 }

@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  * A snapshot of a container's interface as seen from inside the container, for diagnostics. Immutable.
  *
  * @param port the name of the veth's host end, which is a port of the bridge
- * @param owner the pod, or else the key under which the IP address allocator records the addresses; blank if neither
- *     was saved
+ * @param owner the pod or container as messages name it, such as {@code pod default/web}
  * @param device the interface's name inside the container
  * @param mtu the interface's MTU in octets
  * @param addresses the interface's IP addresses, except link-local ones
@@ -92,7 +91,9 @@ public record PodInterfaceSnapshot(
         Attachment noted = Attachment.seen(port, inner.mac(), addresses);
         return new PodInterfaceSnapshot(
                 port.name(),
-                noted.pod().map(Object::toString).or(noted::identifier).orElse(""),
+                noted.pod()
+                        .map(pod -> "pod " + pod)
+                        .orElse("container " + noted.identifier().orElse("behind " + port.name())),
                 inner.name(),
                 inner.isUp(),
                 inner.mtu(),

@@ -302,7 +302,7 @@ public final class ClusterOnPage implements StubAgent {
                         "the node at " + address(AWAY)
                                 + " refuses connections: no agent is running there, or a firewall rejects them",
                         Optional.empty(),
-                        "run 'fastdp doctor' there",
+                        "run `fastdp doctor` there, and read that node's and its agent's logs",
                         List.of(address(AWAY) + " failed: connection refused"),
                         List.of()),
                 new Finding(

@@ -186,7 +186,11 @@ class WebPageTest {
 
         assertThat(reached)
                 .containsExactly(
-                        "What was seen", "What was seen", "What was seen", "find", "96 nodes without problems");
+                        "What was seen",
+                        "What was seen",
+                        "What was seen",
+                        "find",
+                        "This node, and 95 nodes reached over fastdp");
         assertThat(browser.evaluate("document.activeElement.parentElement.open").asBoolean())
                 .isTrue();
     }
@@ -206,6 +210,27 @@ class WebPageTest {
         assertThat(browser.evaluate("document.getElementById('lost').textContent")
                         .asText())
                 .contains(last);
+    }
+
+    @Test
+    void onlyMarkedCommandsAreSetAsCode() {
+        browser.open(cluster.address());
+        browser.await(DIAGNOSED);
+
+        assertThat(browser.evaluate("[...document.querySelectorAll('.todo code')].map(each => each.textContent)"))
+                .extracting(JsonNode::asText)
+                .containsExactly("fastdp doctor");
+    }
+
+    @Test
+    void onlyTheSectionOnPoliciesSpeaksOfPods() {
+        browser.open(cluster.address());
+
+        assertThat(browser.evaluate(
+                                "document.getElementById('policies').parentElement.remove(); document.body.innerText")
+                        .asText())
+                .contains("Container MTU")
+                .doesNotContainIgnoringCase("pod");
     }
 
     private static List<String> complaints() {

@@ -196,6 +196,7 @@ public final class DoctorCommand {
             if (!result.openAddresses().isEmpty()) {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
             }
+            result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo(), Map.of())));
             advice.addAll(DoctorNote.ofDirectRouting(result.directRoutingCandidates()));
             result.lastingMulticast().map(DoctorNote::ofFloodedNodes).ifPresent(advice::addAll);
             flooded = result.flooded();

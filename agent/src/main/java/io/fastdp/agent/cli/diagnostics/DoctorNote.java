@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A note of {@code fastdp doctor} on how this node could carry its traffic more cheaply. That is advice, and not a
+ * A note of {@code fastdp doctor} on how this node's configuration could be improved. That is advice, and not a
  * fault. Immutable.
  *
  * @param details the further fields of the note's JSON form

@@ -50,10 +50,10 @@ class DoctorClusterFaultsIT {
             awaitFirst(other, DoctorRuns.HEALTHY);
 
             far.run("ip", "address", "add", pod.cidr(), "dev", far.device()).orFail();
-            assertThat(doctor(other)).startsWith(twice + "pod netns:far and at node01");
+            assertThat(doctor(other)).startsWith(twice + "container netns:far and at node01");
             assertThat(doctor(node)).contains("address " + pod.address()).contains("is used twice");
             cluster.agent(2).stop();
-            assertThat(doctor(other)).startsWith(twice + "pod netns:far and at another node");
+            assertThat(doctor(other)).startsWith(twice + "container netns:far and at another node");
         }
     }
 
@@ -111,7 +111,7 @@ class DoctorClusterFaultsIT {
     /** The kernel makes a disk read-only at its first error, also while files are open for writing. */
     @Test
     void diskThatBecameReadOnly() {
-        String fault = "the agent cannot save its state: Read-only file system; new pods cannot get an address";
+        String fault = "the agent cannot save its state: Read-only file system; new containers cannot get an address";
         try (Lab lab = Lab.open();
                 BreakingDisk disk = BreakingDisk.mount(lab, lab.directory("node01"))) {
             Node node = lab.node(1);
@@ -140,11 +140,13 @@ class DoctorClusterFaultsIT {
             assertThat(doctor(node)).startsWith(DoctorRuns.HEALTHY);
 
             inside.run("ip", "link", "del", inside.device()).orFail();
-            assertThat(doctor(node)).startsWith("error: the pod of network namespace netns:inside has no interface");
+            assertThat(doctor(node))
+                    .startsWith("error: the container of network namespace netns:inside has no interface");
             node.fastdp("ip", "free", "netns:inside").orFail();
             assertThat(doctor(node)).startsWith(DoctorRuns.HEALTHY);
             node.run("sh", "-c", "ip link del " + HostInterference.POD_PORT).orFail();
-            assertThat(doctor(node)).startsWith("error: the pod of network namespace netns:outside has no interface");
+            assertThat(doctor(node))
+                    .startsWith("error: the container of network namespace netns:outside has no interface");
             assertThat(outside.run("ip", "link").output()).doesNotContain("ethwe");
         }
     }

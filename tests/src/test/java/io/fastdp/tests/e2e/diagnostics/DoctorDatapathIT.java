@@ -102,7 +102,7 @@ class DoctorDatapathIT {
             assertThat(doctor(node)).startsWith(DoctorRuns.HEALTHY);
 
             pair.cluster().agent(1).stop();
-            assertThat(doctor(node)).startsWith("error: no agent is running; existing pods still communicate");
+            assertThat(doctor(node)).startsWith("error: no agent is running; existing containers still communicate");
         }
     }
 

@@ -90,7 +90,7 @@ class DoctorIT {
                 "ip route del " + route,
                 "error: the allocation range 10.32.0.0/12 overlaps");
         pod.run("ip", "link", "set", "ethwe", "mtu", "9000").orFail();
-        assertThat(doctor(node)).startsWith("error: ethwe in pod ").contains("has an MTU of 9000");
+        assertThat(doctor(node)).startsWith("error: ethwe in container ").contains("has an MTU of 9000");
         pod.run("ip", "link", "set", "ethwe", "mtu", "1376").orFail();
 
         Path plugins = Files.createDirectories(node.lab().directory("host").resolve("etc/cni/net.d"));

@@ -48,9 +48,9 @@ class DoctorRareFaultsIT {
             assertThat(doctor(node)).as(agent::log).startsWith(DoctorRuns.HEALTHY);
 
             pod.run("ip", "route", "flush", "dev", pod.device()).orFail();
-            expect(node, "error: ethwe in pod netns:one has an address, but no route");
+            expect(node, "error: ethwe in container netns:one has an address, but no route");
             pod.run("ip", "link", "set", pod.device(), "down").orFail();
-            expect(node, "error: ethwe in pod netns:one is down");
+            expect(node, "error: ethwe in container netns:one is down");
             node.removePodsBut(kept);
 
             ofTheFilter(node);
@@ -74,16 +74,16 @@ class DoctorRareFaultsIT {
             TestPod far = other.pod("far");
             pod.awaitPing(far, agent::log);
             agent.stop();
-            expect(node, "critical: no agent is running; pods cannot reach other nodes");
+            expect(node, "critical: no agent is running; containers cannot reach other nodes");
 
             shell(node, "ip neigh flush dev weave nud permanent");
             expect(node, "critical: another program removed 2 neighbour entries from weave");
             shell(node, "ip link set " + HostInterference.POD_PORT + " nomaster");
             expect(node, "critical: vethwepl");
             shell(node, "ip link del vethwe-bridge");
-            expect(node, "critical: vethwe-bridge is missing, so pods cannot reach other nodes");
+            expect(node, "critical: vethwe-bridge is missing, so containers cannot reach other nodes");
             shell(node, "ip link del weave");
-            expect(node, "critical: the bridge weave is missing, so pods have no connectivity");
+            expect(node, "critical: the bridge weave is missing, so containers have no connectivity");
         }
         all.assertAll();
     }

@@ -312,7 +312,7 @@ class DockerPluginIT {
         assertThat(findings)
                 .contains(
                         "network plugin left a stale socket",
-                        "Docker does not use the agent as its name server",
+                        "note: Docker does not use the agent as its name server",
                         "clash (10.46.0.0/24) overlaps");
     }
 }
