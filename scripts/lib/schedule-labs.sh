@@ -86,7 +86,7 @@ fetch_programs() {
 # Builds the container image and the Debian package if these classes test them.
 build_artifacts() {
     case " $* " in *" ContainerImageIT "* | *" RealKubernetes"*)
-        # Only the slow tests wait for the Go compiler. The others take Debian's build of the same plugins.
+        # Only the slow tests wait for the Go compiler. The others take this machine's older build of the plugins.
         if [ "$FASTDP_E2E_THOROUGH" = yes ]; then cni_plugins=${FASTDP_CNI_PLUGINS-}; else cni_plugins=/usr/lib/cni; fi
         FASTDP_CNI_PLUGINS=$cni_plugins taskset -c "$last_cpu" "$root/scripts/image" >"$reports/image.log" 2>&1 || echo image >>"$reports/broken"
         ;;

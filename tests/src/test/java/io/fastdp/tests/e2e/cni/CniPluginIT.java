@@ -457,7 +457,7 @@ public class CniPluginIT {
         return matcher.group(1);
     }
 
-    static String succeeded(Answer answer) {
+    public static String succeeded(Answer answer) {
         assertThat(answer.status()).as(answer.toString()).isZero();
         return answer.output();
     }

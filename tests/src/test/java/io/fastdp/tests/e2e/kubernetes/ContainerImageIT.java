@@ -12,8 +12,11 @@ import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.OciImage;
 import io.fastdp.tests.lab.kubernetes.RuncContainer;
+import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
+import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -94,6 +97,55 @@ class ContainerImageIT {
             for (Closeable each : opened) {
                 each.close();
             }
+        }
+    }
+
+    /** Only a run with the slow tests compiles the image's plugins. */
+    @Thorough
+    @Test
+    void portmapPublishesAPortOnAHostWithoutIptables() throws Exception {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Node client = lab.node(2);
+            Agent agent = node.launch(List.of(), "--ipalloc-init=consensus=1");
+            agent.awaitReady();
+            node.fastdp("expose").orFail();
+            TestPod web = node.pod("web");
+            web.run("sh", "-c", "ip route replace default via 10.32.0.1").orFail();
+            Path programs = lab.directory("programs");
+            node.run("sh", "-ec", "ln -s $(command -v nft) " + programs + "; sysctl -w net.ipv4.ip_forward=1")
+                    .orFail();
+            Path plugins = OciImage.unpack(lab).root().resolve("usr/lib/fastdp/cni");
+            Plugin portmap = new Plugin(
+                    List.of("/usr/bin/nsenter", "--net=" + node.namespace(), plugins + "/portmap"),
+                    Map.of(
+                            "PATH",
+                            programs.toString(),
+                            "CNI_PATH",
+                            plugins.toString(),
+                            "CNI_IFNAME",
+                            "eth0",
+                            "CNI_CONTAINERID",
+                            "1".repeat(64),
+                            "CNI_NETNS",
+                            web.namespace().toString()));
+            String config = """
+                    {"cniVersion":"0.3.0","name":"weave","type":"portmap","snat":true,"runtimeConfig":{"portMappings":[
+                      {"hostPort":%1$d,"containerPort":%2$d,"protocol":"tcp"},
+                      {"hostPort":%1$d,"containerPort":%2$d,"protocol":"udp"}]},
+                     "prevResult":{"ips":[{"version":"4","address":"%3$s/12"}]}}
+                    """.formatted(SimulatedKubeProxy.PORT, SimulatedKubeProxy.TARGET, web.address());
+
+            CniPluginIT.succeeded(portmap.with("CNI_COMMAND", "ADD").call(config));
+
+            var hostPort = new SimulatedKubeProxy.Service(node.address(), web);
+            assertThat(new ConnectionAttempts(lab).allowed(client, hostPort).mismatches())
+                    .isEmpty();
+            CniPluginIT.succeeded(portmap.with("CNI_COMMAND", "DEL").call(config));
+            assertThat(node.run("nft", "list", "table", "ip", "cni_hostport")
+                            .orFail()
+                            .output())
+                    .doesNotContain(web.address());
         }
     }
 
