@@ -1,6 +1,7 @@
 package io.fastdp.controller.device;
 
 import io.fastdp.base.process.ChildProcess;
+import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkSpec;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -50,6 +51,11 @@ public final class KernelModules {
         return NetAdminCapability.has(CAP_SYS_MODULE);
     }
 
+    /** Whether the kernel creates a VXLAN device. It loads the module by itself. No agent may be starting. */
+    public static boolean hasVxlan(RouteNetlink route) throws NetlinkException {
+        return makeAndDeleteVxlanLink(route);
+    }
+
     /** Built-in modules are not always listed; loading them again is harmless. */
     private static boolean isLoaded(String module) {
         return Files.isDirectory(LOADED.resolve(module.replace('-', '_')));
@@ -79,14 +85,18 @@ public final class KernelModules {
         return false;
     }
 
-    /** Loads the tunnel code through rtnetlink, which can load modules without that deadlock. */
-    private static void makeAndDeleteVxlanLink(RouteNetlink route) throws NetlinkException {
+    /**
+     * Loads the tunnel code through rtnetlink, which can load modules without that deadlock.
+     *
+     * @return false if the kernel answers that it has no VXLAN
+     */
+    private static boolean makeAndDeleteVxlanLink(RouteNetlink route) throws NetlinkException {
         try {
             route.links().create(LinkSpec.vxlan(DeviceNames.PROBE, ANY_PORT));
         } catch (NetlinkException e) {
             // The vport's request reports missing modules.
             LOG.debug("vxlan probe: {}", e.getMessage());
-            return;
+            return !e.is(Errno.EOPNOTSUPP);
         }
         try {
             route.links().delete(DeviceNames.PROBE);
@@ -95,5 +105,6 @@ public final class KernelModules {
             route.links().delete(DeviceNames.PROBE);
             throw e;
         }
+        return true;
     }
 }

@@ -26,7 +26,6 @@ import java.util.function.Consumer;
  * another link. Thread-safe; see {@link RouteNetlink}.
  */
 public final class Redirects {
-    private static final int RTM_NEWQDISC = 36;
     private static final int RTM_DELTFILTER = 45;
     private static final int TCM_INFO = 16;
     private static final int CLSACT_HANDLE = 0xffff_0000;
@@ -105,7 +104,7 @@ public final class Redirects {
         socket.executeUnless(
                 Errno.EEXIST,
                 "add qdisc clsact to link " + link,
-                RTM_NEWQDISC,
+                TrafficControl.RTM_NEWQDISC,
                 NLM_F_CREATE | NLM_F_EXCL,
                 header(link, CLSACT_HANDLE, TC_H_CLSACT, 0).string(TCA_KIND, "clsact"));
         socket.execute(

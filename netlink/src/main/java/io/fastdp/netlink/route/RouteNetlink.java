@@ -64,6 +64,10 @@ public final class RouteNetlink implements Closeable {
         return new Redirects(socket);
     }
 
+    public TrafficShaping shaping() {
+        return new TrafficShaping(socket);
+    }
+
     public NamespaceIds namespaceIds() {
         return namespaceIds;
     }

@@ -11,6 +11,7 @@ import java.util.function.Function;
 
 /** Encodes the header of traffic control (tc) messages ({@code struct tcmsg}), and lists the filters of a link. */
 final class TrafficControl {
+    static final int RTM_NEWQDISC = 36;
     static final int RTM_NEWTFILTER = 44;
     static final int TCMSG = 20;
     static final int TCA_KIND = 1;

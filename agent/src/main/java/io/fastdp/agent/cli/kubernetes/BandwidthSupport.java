@@ -1,13 +1,18 @@
 package io.fastdp.agent.cli.kubernetes;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import io.fastdp.base.process.ChildProcess;
+import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.device.LinkSettings;
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.Redirects;
+import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
@@ -16,19 +21,28 @@ import java.util.concurrent.TimeoutException;
  * pod starts. If the kernel cannot shape traffic, no pod with a bandwidth annotation starts. Stateless.
  */
 final class BandwidthSupport {
-    private static final List<String> MODULES = List.of("sch_tbf", "sch_ingress", "cls_u32", "act_mirred", "ifb");
+    private static final String PROBE = DeviceNames.PREFIX + "-shaping";
+    private static final int PROBE_BYTES = 100_000;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_OUTPUT = 4096;
 
     private BandwidthSupport() {}
 
+    /** Asks a kernel whether it can shape traffic. */
+    @FunctionalInterface
+    interface KernelProbe {
+        /** Names what the kernel lacks, for the operator; empty if it lacks nothing. */
+        Optional<String> missingModule() throws IOException;
+    }
+
     /**
      * Returns why the plugin cannot be used, for the operator; empty if it can.
      *
-     * @param modules the running kernel's directory below {@code /lib/modules}
+     * @throws IOException if the plugin runs, but the kernel cannot be asked
      */
-    static Optional<String> obstacle(Path plugin, Path modules) {
-        return whyNotRunning(plugin).or(() -> missingModules(modules));
+    static Optional<String> obstacle(Path plugin, KernelProbe kernel) throws IOException {
+        Optional<String> notRunning = whyNotRunning(plugin);
+        return notRunning.isPresent() ? notRunning : kernel.missingModule().map("this kernel has no module "::concat);
     }
 
     private static Optional<String> whyNotRunning(Path plugin) {
@@ -57,21 +71,31 @@ final class BandwidthSupport {
         }
     }
 
-    /** Reads the kernel's lists instead of loading the modules, since loading {@code ifb} creates two devices. */
-    private static Optional<String> missingModules(Path modules) {
-        String known;
-        try {
-            known = Files.readString(modules.resolve("modules.builtin"), ISO_8859_1)
-                    + Files.readString(modules.resolve("modules.dep"), ISO_8859_1);
-        } catch (IOException e) {
-            // A kernel without loadable modules has no lists, and may have everything built in.
-            return Optional.empty();
+    /**
+     * Does on a temporary device what the plugin does for a pod. The kernel loads the modules by itself, so this needs
+     * neither {@code /lib/modules} nor the capability {@code SYS_MODULE}.
+     */
+    static Optional<String> probeHost() throws IOException {
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            // A run that was killed may have left the device.
+            route.links().delete(PROBE);
+            String needed = "ifb";
+            try {
+                route.shaping().createIfb(PROBE);
+                LinkIndex probe = LinkSettings.present(route, PROBE).index();
+                needed = "sch_tbf";
+                route.shaping().addTokenBucket(probe, PROBE_BYTES, PROBE_BYTES);
+                needed = "sch_ingress, cls_u32 or act_mirred";
+                route.redirects().add(probe, 1, new Redirects.Redirect(probe, false));
+                return Optional.empty();
+            } catch (NetlinkException e) {
+                if (e.is(Errno.EOPNOTSUPP, Errno.ENOENT)) {
+                    return Optional.of(needed);
+                }
+                throw e;
+            } finally {
+                route.links().delete(PROBE);
+            }
         }
-        List<String> missing = MODULES.stream()
-                .filter(module -> !known.contains("/" + module + ".ko"))
-                .toList();
-        return missing.isEmpty()
-                ? Optional.empty()
-                : Optional.of("this kernel has no module " + String.join(", ", missing));
     }
 }

@@ -28,31 +28,30 @@ public final class SetupCniCommand {
 
     private final Path program;
     private final Path bundled;
-    private final Path modules;
+    private final BandwidthSupport.KernelProbe kernel;
     private final Map<String, String> environment;
     private final Console console;
     private final CniInstaller installation = new CniInstaller();
 
     /** @param program the plugin to install */
     public SetupCniCommand(Path program, Map<String, String> environment, Console console) {
-        this(
-                program,
-                StandardPlugins.BUNDLED,
-                Path.of("/lib/modules", System.getProperty("os.version")),
-                environment,
-                console);
+        this(program, StandardPlugins.BUNDLED, BandwidthSupport::probeHost, environment, console);
     }
 
     /**
      * Creates the command with other sources.
      *
      * @param bundled the directory of the standard plugins to install; need not exist
-     * @param modules the running kernel's directory of modules; need not exist
      */
-    SetupCniCommand(Path program, Path bundled, Path modules, Map<String, String> environment, Console console) {
+    SetupCniCommand(
+            Path program,
+            Path bundled,
+            BandwidthSupport.KernelProbe kernel,
+            Map<String, String> environment,
+            Console console) {
         this.program = program;
         this.bundled = bundled;
-        this.modules = modules;
+        this.kernel = kernel;
         this.environment = environment;
         this.console = console;
     }
@@ -112,8 +111,16 @@ public final class SetupCniCommand {
         if (!plugins.has(StandardPlugins.BANDWIDTH)) {
             return false;
         }
-        Optional<String> obstacle =
-                BandwidthSupport.obstacle(plugins.directory().resolve(StandardPlugins.BANDWIDTH), modules);
+        Optional<String> obstacle;
+        try {
+            obstacle = BandwidthSupport.obstacle(plugins.directory().resolve(StandardPlugins.BANDWIDTH), kernel);
+        } catch (IOException e) {
+            console.err()
+                    .println(
+                            "fastdp: cannot test whether this kernel can limit bandwidth: " + e.getMessage()
+                                    + "; if pods with a bandwidth annotation do not start, remove the plugin bandwidth from the CNI configuration");
+            return true;
+        }
         obstacle.ifPresent(reason -> console.err()
                 .println("fastdp: the bandwidth annotations of pods will have no effect: " + reason
                         + "; docs/cni.md explains how to enable them later"));

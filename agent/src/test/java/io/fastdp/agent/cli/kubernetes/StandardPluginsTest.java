@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ class StandardPluginsTest {
     @TempDir
     private Path folder;
 
+    private BandwidthSupport.KernelProbe kernel = Optional::empty;
     private Path bundled = Path.of("");
     private Path plugins = Path.of("");
     private Path configs = Path.of("");
@@ -186,16 +188,21 @@ class StandardPluginsTest {
 
     @Test
     void bandwidthIsNamedOnlyIfTheKernelHasItsModules() throws Exception {
-        Path modules = Files.createDirectory(folder.resolve("modules"));
-        Files.writeString(modules.resolve("modules.builtin"), "kernel/net/sched/cls_u32.ko\n");
-        String some = "kernel/net/sched/sch_ingress.ko.xz:\nkernel/net/sched/act_mirred.ko.xz:\n";
-        Files.writeString(modules.resolve("modules.dep"), some);
-        assertLeftOut("this kernel has no module sch_tbf, ifb");
+        kernel = () -> Optional.of("ifb");
 
-        Files.writeString(modules.resolve("modules.dep"), some + "kernel/net/sched/sch_tbf.ko:\nkernel/ifb.ko.zst:\n");
+        assertLeftOut("this kernel has no module ifb");
+    }
+
+    @Test
+    void bandwidthIsNamedWithAWarningIfTheKernelCannotBeAsked() throws Exception {
+        kernel = () -> {
+            throw new IOException("Operation not permitted");
+        };
+
         setup();
 
         assertThat(config).content().contains("bandwidth");
+        assertThat(err.toString(UTF_8)).contains("cannot test whether", "Operation not permitted");
     }
 
     @Test
@@ -264,8 +271,7 @@ class StandardPluginsTest {
 
     private void setup() throws UsageException, IOException {
         Path program = folder.resolve("fastdp-cni");
-        assertThat(new SetupCniCommand(program, bundled, folder.resolve("modules"), environment(), console)
-                        .run(List.of()))
+        assertThat(new SetupCniCommand(program, bundled, kernel, environment(), console).run(List.of()))
                 .isZero();
     }
 

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.EachKernel;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.faults.UnloadedKernelModule;
 import io.fastdp.tests.lab.traffic.TokenBucket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chains the standard plugin {@code bandwidth} behind fastdp's CNI plugin, with each data path in the kernel. */
 @EachKernel
@@ -56,6 +61,44 @@ class BandwidthPluginIT {
             call(ours, "DEL", OURS.formatted(",\"prevResult\":" + result));
             assertThat(node.links()).noneMatch(link -> link.startsWith("bwp") || link.startsWith("vethwepl"));
         }
+    }
+
+    @Test
+    void pluginIsConfiguredAlthoughTheModulesAreHidden() throws Exception {
+        try (Lab lab = Lab.open()) {
+            CommandResult result = setupWithoutModuleDirectory(lab.node(1));
+
+            assertThat(result.output()).contains("\"bandwidth\"");
+            assertThat(result.errors()).doesNotContain("bandwidth");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ifb", "sch_tbf"})
+    void pluginIsLeftOutIfTheKernelLacksAModule(String module) throws Exception {
+        UnloadedKernelModule blocked = UnloadedKernelModule.block(module);
+        try (blocked;
+                Lab lab = Lab.open()) {
+            CommandResult result = setupWithoutModuleDirectory(lab.node(1));
+
+            assertThat(result.output()).contains("\"weave-net\"").doesNotContain("\"bandwidth\"");
+            assertThat(result.errors()).contains("this kernel has no module " + module);
+        }
+    }
+
+    /** Runs {@code setup-cni} as the preset for Talos does. The output ends with the configuration. */
+    private static CommandResult setupWithoutModuleDirectory(Node node) {
+        String script = """
+                [ ! -d /lib/modules ] || mount -t tmpfs none /lib/modules
+                ln -s /usr/lib/cni/bandwidth %1$s/
+                setpriv --bounding-set=-sys_module,-sys_admin %2$s setup-cni --plugin-dir=%1$s --conf-dir=%1$s
+                cat %1$s/10-weave.conflist
+                """.formatted(node.lab().directory("cni"), Environment.program());
+        var before = node.links();
+        CommandResult result =
+                node.run("unshare", "--mount", "sh", "-ec", script).orFail();
+        assertThat(node.links()).isEqualTo(before);
+        return result;
     }
 
     private static String call(Plugin plugin, String command, String config) throws Exception {

@@ -48,7 +48,8 @@ public final class UnloadedKernelModule implements AutoCloseable {
         return new UnloadedKernelModule("rm " + rules);
     }
 
-    private static void unload(String... modules) {
+    /** Unloads modules, which the kernel may load again. The lab must have its own kernel. */
+    public static void unload(String... modules) {
         // Namespaces of earlier tests hold it for a moment longer than they can be seen.
         Await.until(
                 "modules to be unused",

@@ -1,0 +1,66 @@
+package io.fastdp.netlink.route;
+
+import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
+import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
+
+import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.TableSocket;
+import java.nio.ByteBuffer;
+
+/** Creates the devices and queueing disciplines that limit bandwidth. Thread-safe; see {@link RouteNetlink}. */
+public final class TrafficShaping {
+    private static final int TC_H_ROOT = 0xffff_ffff;
+    private static final int TCA_TBF_PARMS = 1;
+    private static final int TCA_TBF_BURST = 6;
+    private static final int TC_LINKLAYER_ETHERNET = 1;
+
+    private final TableSocket socket;
+
+    TrafficShaping(TableSocket socket) {
+        this.socket = socket;
+    }
+
+    /**
+     * Creates an intermediate functional block, a device that queues the frames that are redirected to it.
+     *
+     * @throws NetlinkException EOPNOTSUPP if the kernel lacks {@code ifb}
+     */
+    public void createIfb(String name) throws NetlinkException {
+        socket.execute(
+                "create ifb " + name,
+                Rtnetlink.RTM_NEWLINK,
+                NLM_F_CREATE | NLM_F_EXCL,
+                LinkWriter.byName(name)
+                        .nest(Rtnetlink.IFLA_LINKINFO, info -> info.string(Rtnetlink.IFLA_INFO_KIND, "ifb")));
+    }
+
+    /**
+     * Limits what a link sends with a token bucket filter, whose queue holds one burst.
+     *
+     * @throws NetlinkException ENOENT if the kernel lacks {@code sch_tbf}
+     */
+    public void addTokenBucket(LinkIndex link, int bytesPerSecond, int burstBytes) throws NetlinkException {
+        // struct tc_tbf_qopt: the rate, the peak rate, the queue's limit, and two times that the kernel derives
+        ByteBuffer parameters = rate(rate(new AttributeWriter(), bytesPerSecond), 0)
+                .putU32(burstBytes)
+                .putU32(0)
+                .putU32(0)
+                .toByteBuffer();
+        socket.execute(
+                "add qdisc tbf to link " + link,
+                TrafficControl.RTM_NEWQDISC,
+                NLM_F_CREATE | NLM_F_EXCL,
+                TrafficControl.header(link, 0, TC_H_ROOT, 0)
+                        .string(TrafficControl.TCA_KIND, "tbf")
+                        .nest(
+                                TrafficControl.TCA_OPTIONS,
+                                options ->
+                                        options.bytes(TCA_TBF_PARMS, parameters).u32(TCA_TBF_BURST, burstBytes)));
+    }
+
+    /** {@code struct tc_ratespec}. */
+    private static AttributeWriter rate(AttributeWriter to, int bytesPerSecond) {
+        return to.putU8(0).putU8(TC_LINKLAYER_ETHERNET).putU16(0).putU32(0).putU32(bytesPerSecond);
+    }
+}
