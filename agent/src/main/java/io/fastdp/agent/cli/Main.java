@@ -54,6 +54,7 @@ import io.fastdp.controller.config.UnavailableFeatureMessages;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -148,7 +149,7 @@ public final class Main {
         Optional<Cidr> range = config.ipam().range();
         if (range.isPresent()) {
             try {
-                Optional<String> overlap = RangeCheck.overlap(config.datapath().bridge(), range.get());
+                Optional<String> overlap = RangeCheck.overlap(config.datapath().bridge(), range.get(), List.of());
                 if (overlap.isPresent()
                         && (config.role() == NetworkRole.SECONDARY
                                 || RangeCheck.rangeIfDefault(config).isPresent())) {
@@ -306,8 +307,8 @@ public final class Main {
     private KubeLaunchCommand.Host kubeHost() {
         return new KubeLaunchCommand.Host() {
             @Override
-            public Optional<String> overlap(String bridge, Cidr range) throws IOException {
-                return RangeCheck.overlap(bridge, range);
+            public Optional<String> overlap(String bridge, Cidr range, List<IpPrefix> services) throws IOException {
+                return RangeCheck.overlap(bridge, range, services);
             }
 
             @Override

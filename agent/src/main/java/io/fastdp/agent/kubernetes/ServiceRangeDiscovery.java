@@ -109,6 +109,11 @@ public final class ServiceRangeDiscovery {
         learn(known, why);
     }
 
+    /** The ranges that are known so far. */
+    public synchronized ServiceRanges current() {
+        return current;
+    }
+
     /** Passes the ranges to a listener, at once and after each change. It replaces an earlier listener. */
     public synchronized void follow(Consumer<ServiceRanges> next) {
         listener = next;

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.controller.addressing.RouteOverlap;
+import io.fastdp.controller.attach.ServiceRoutes;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
@@ -8,6 +9,7 @@ import io.fastdp.diagnostics.doctor.NodeReadings.Duplicate;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,8 +54,10 @@ final class AddressCheck implements Check {
                         && readings.service().isEmpty())) {
             return Optional.empty();
         }
+        List<IpPrefix> services = ServiceRoutes.rangesOf(devices.routes());
         return range(readings)
-                .flatMap(range -> RouteOverlap.find(range, devices.bridge(), devices.links(), devices.routes())
+                .flatMap(range -> RouteOverlap.find(
+                                range, services, devices.bridge(), devices.links(), devices.routes())
                         .map(route -> Finding.of(
                                 Severity.ERROR,
                                 "the allocation range " + range + " overlaps the host's route to "

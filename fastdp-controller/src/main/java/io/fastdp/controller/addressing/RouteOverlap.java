@@ -1,9 +1,11 @@
 package io.fastdp.controller.addressing;
 
+import io.fastdp.controller.attach.ServiceRoutes;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.Route;
@@ -21,7 +23,8 @@ import java.util.Set;
  * {@code fastdp doctor} and by the installer.
  *
  * <p>Only unicast routes of the main table count. Default routes are ignored. So are routes into the container network
- * itself, which lead over its bridge or over a bridge that {@code fastdp attach-bridge} joined to it.
+ * itself, which lead over its bridge or over a bridge that {@code fastdp attach-bridge} joined to it. A route
+ * into a Kubernetes Service range is ignored too, because no container gets an address of that range.
  */
 public final class RouteOverlap {
     private RouteOverlap() {}
@@ -34,14 +37,17 @@ public final class RouteOverlap {
     public record HostRoute(Cidr destination, Optional<String> device) {}
 
     /** Returns the first overlapping route of this network namespace. */
-    public static Optional<HostRoute> onHost(Cidr range, String bridge) throws NetlinkException {
+    public static Optional<HostRoute> onHost(Cidr range, List<IpPrefix> services, String bridge)
+            throws NetlinkException {
         try (RouteNetlink host = RouteNetlink.open(NetlinkKernel.host())) {
-            return find(range, bridge, host.links().list(), host.routes().list());
+            return find(
+                    range, services, bridge, host.links().list(), host.routes().list());
         }
     }
 
     /** Returns the first overlapping route among IPv4 routes that were read from the kernel. */
-    public static Optional<HostRoute> find(Cidr range, String bridge, List<Link> links, List<Route> routes) {
+    public static Optional<HostRoute> find(
+            Cidr range, List<IpPrefix> services, String bridge, List<Link> links, List<Route> routes) {
         Map<LinkIndex, String> names = new HashMap<>();
         links.forEach(link -> names.put(link.index(), link.name()));
         Set<String> ownBridges = new HashSet<>(Set.of(bridge));
@@ -51,6 +57,7 @@ public final class RouteOverlap {
             }
         }
         List<HostRoute> named = routes.stream()
+                .filter(route -> services.stream().noneMatch(each -> ServiceRoutes.leadsInto(route, each)))
                 .map(route -> new HostRoute(destination(route), route.link().map(names::get)))
                 .toList();
         return find(range, ownBridges, named);

@@ -5,6 +5,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.Route;
+import io.fastdp.netlink.route.RouteEntry;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
@@ -27,6 +28,9 @@ import java.util.Set;
 public final class ServiceRoutes {
     /** Marks these routes ({@code proto 119}). The number is not assigned in {@code linux/rtnetlink.h}. */
     private static final int PROTOCOL = 119;
+
+    /** With this metric on the host, an operator can add a route to the same range, and that route wins at once. */
+    private static final int HOST_METRIC = Integer.MAX_VALUE;
 
     private final RouteNetlink host;
     private final Link bridge;
@@ -102,6 +106,8 @@ public final class ServiceRoutes {
      *
      * <p>The routes lead to the bridge, so containers that have an address in a Service range stay reachable. A route
      * over another device would also keep Weave Net and earlier releases from starting.
+     *
+     * <p>Beside an operator's route into a range, the route is added even if no source is known, for {@link #rangesOf}.
      */
     public void onHost(List<IpPrefix> ranges) throws NetlinkException {
         Set<IpPrefix> subnets = ContainerEndConfigurer.addresses(host, bridge);
@@ -109,12 +115,58 @@ public final class ServiceRoutes {
         Map<IpPrefix, Route> wanted = new HashMap<>();
         for (IpPrefix range : ranges) {
             if (bridge.isUp() && subnets.stream().anyMatch(subnet -> isInside(range, subnet))) {
-                sourceWithoutBridge(range, routes)
-                        .ifPresent(source ->
-                                wanted.put(range, route(range, bridge, Optional.empty(), Optional.of(source))));
+                Optional<InetAddress> source = sourceWithoutBridge(range, routes);
+                if (source.isPresent()
+                        || routes.stream().anyMatch(other -> other.protocol() != PROTOCOL && leadsInto(other, range))) {
+                    wanted.put(range, route(range, bridge, Optional.empty(), source));
+                }
             }
         }
-        reconcile(host, bridge, wanted);
+        reconcileHost(routes, wanted);
+    }
+
+    /** The Service ranges that an agent has routed, according to the routes of its host. */
+    public static List<IpPrefix> rangesOf(List<Route> routes) {
+        return routes.stream()
+                .filter(route -> route.protocol() == PROTOCOL)
+                .map(Route::destination)
+                .toList();
+    }
+
+    /** Whether all destinations of a route lie in the range. */
+    public static boolean leadsInto(Route route, IpPrefix range) {
+        return route.destination().length() >= range.length()
+                && range.contains(route.destination().address());
+    }
+
+    /** Earlier releases used the default metric. Such a route is deleted only after its successor exists. */
+    private void reconcileHost(List<Route> routes, Map<IpPrefix, Route> wanted) throws NetlinkException {
+        List<RouteEntry> obsolete = ownEntries(routes).stream()
+                .filter(entry -> entry.priority() != HOST_METRIC || !wanted.containsKey(entry.destination()))
+                .toList();
+        for (Route next : wanted.values()) {
+            if (!obsolete.isEmpty() || !routes.contains(next)) {
+                host.routes().replace(next, HOST_METRIC);
+            }
+        }
+        for (RouteEntry entry : obsolete) {
+            host.routes()
+                    .delete(route(entry.destination(), bridge, Optional.empty(), Optional.empty()), entry.priority());
+        }
+    }
+
+    /** Reads the agent's routes on the host with their metrics, which a {@link Route} lacks. */
+    private List<RouteEntry> ownEntries(List<Route> routes) throws NetlinkException {
+        Map<Boolean, InetAddress> versions = new HashMap<>();
+        rangesOf(routes).forEach(range -> versions.put(range.isIpv6(), range.address()));
+        List<RouteEntry> own = new ArrayList<>();
+        for (InetAddress version : versions.values()) {
+            host.routes().entries(version).stream()
+                    .filter(entry -> entry.protocol() == PROTOCOL && entry.table() == Route.MAIN_TABLE)
+                    .filter(entry -> entry.link().equals(Optional.of(bridge.index())))
+                    .forEach(own::add);
+        }
+        return own;
     }
 
     /** The source address of the route that the host would take without the bridge; usually the default route. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.controller.addressing.RouteOverlap.HostRoute;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkDetails;
 import io.fastdp.netlink.route.LinkIndex;
@@ -42,6 +43,14 @@ class RouteOverlapTest {
     }
 
     @Test
+    void aRouteOverlapsOnlyIfItReachesBeyondTheServiceRange() {
+        assertThat(find(route("10.42.0.0/16", ETH0), route("10.42.0.1/32", ETH0)))
+                .isEmpty();
+        assertThat(find(route("10.42.0.0/16", ETH0), route("10.42.0.0/15", ETH0)))
+                .contains(new HostRoute(Cidr.parse("10.42.0.0/15"), Optional.of("eth0")));
+    }
+
+    @Test
     void aRouteWithoutADeviceOverlaps() {
         assertThat(find(Route.via(RANGE.prefix(), Cidr.parseAddress("192.0.2.1"))))
                 .contains(new HostRoute(RANGE, Optional.empty()));
@@ -62,7 +71,12 @@ class RouteOverlapTest {
     }
 
     private Optional<HostRoute> find(Route... routes) {
-        return RouteOverlap.find(RANGE, "weave", links, List.of(routes));
+        return RouteOverlap.find(
+                RANGE,
+                List.of(IpPrefix.parse("10.42.0.0/16"), IpPrefix.parse("fd00::/112")),
+                "weave",
+                links,
+                List.of(routes));
     }
 
     private static Route route(String destination, LinkIndex link) {

@@ -74,6 +74,25 @@ public final class Routes {
         socket.execute(operation, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, RouteCodec.write(route));
     }
 
+    /** Adds the route with a metric, or replaces one with the same destination and metric. */
+    public void replace(Route route, int metric) throws NetlinkException {
+        socket.execute(
+                "replace route to " + route.destination(),
+                RTM_NEWROUTE,
+                NLM_F_CREATE | NLM_F_REPLACE,
+                RouteCodec.write(route).u32(Rtnetlink.RTA_PRIORITY, metric));
+    }
+
+    /** Deletes the route that also has this route's protocol and scope, and this metric; returns whether it existed. */
+    public boolean delete(Route route, int metric) throws NetlinkException {
+        return socket.executeUnless(
+                Errno.ESRCH,
+                "delete route to " + route.destination(),
+                RTM_DELROUTE,
+                0,
+                RouteCodec.write(route).u32(Rtnetlink.RTA_PRIORITY, metric));
+    }
+
     /**
      * Deletes a route.
      *

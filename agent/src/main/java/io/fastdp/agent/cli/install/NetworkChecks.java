@@ -118,7 +118,7 @@ final class NetworkChecks {
         String bridge = config.datapath().bridge();
         try {
             Optional<HostRoute> overlap = host.live()
-                    ? RouteOverlap.onHost(range, bridge)
+                    ? RouteOverlap.onHost(range, List.of(), bridge)
                     : RouteOverlap.find(range, Set.of(bridge), proc.routes());
             return overlap.map(route -> InstallCheckResult.problem(
                     "the range " + range + " overlaps with the route to " + route.destination()

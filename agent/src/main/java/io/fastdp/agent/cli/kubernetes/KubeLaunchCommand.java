@@ -53,8 +53,8 @@ public final class KubeLaunchCommand {
 
     /** The operations on the host that precede the agent's start. */
     public interface Host {
-        /** Describes a route of the host that overlaps the range; empty if there is none. */
-        Optional<String> overlap(String bridge, Cidr range) throws IOException;
+        /** Describes a route of the host that overlaps the range outside the Service ranges; empty if there is none. */
+        Optional<String> overlap(String bridge, Cidr range, List<IpPrefix> services) throws IOException;
 
         /** Does the work of the init container, for manifests without one. */
         int prepare() throws IOException;
@@ -152,6 +152,7 @@ public final class KubeLaunchCommand {
         }
         flags.addAll(0, kubeadm.flags(values, log));
         ServiceRangeDiscovery services = services(flags, cluster, kubeadm, isApiServerDown);
+        checkRoutes(config, services.current().routed());
         // With --expect-npc the operator has a controller beside the agent.
         boolean enforces = variables.expectsPolicy() && config.datapath().hooks() != ExternalPolicyMode.ON;
         Path configurations = Path.of(variables.hostRoot() + SetupCniCommand.CONFIG_DIRECTORY);
@@ -245,9 +246,16 @@ public final class KubeLaunchCommand {
             throw FlagException.fatal(
                     "a secondary network cannot use WEAVE_EXPOSE_IP, because the host has no address in it");
         }
+        if (isSecondary) {
+            checkRoutes(config, List.of());
+        }
+    }
+
+    private void checkRoutes(LaunchConfig config, List<IpPrefix> services) throws FlagException, IOException {
+        boolean isSecondary = config.role() == NetworkRole.SECONDARY;
         Optional<Cidr> range = config.ipam().range();
         if (range.isPresent()) {
-            Optional<String> overlap = host.overlap(config.datapath().bridge(), range.get());
+            Optional<String> overlap = host.overlap(config.datapath().bridge(), range.get(), services);
             if (overlap.isPresent()) {
                 throw FlagException.fatal(overlap.get() + (isSecondary ? ": choose another with IPALLOC_RANGE" : ""));
             }

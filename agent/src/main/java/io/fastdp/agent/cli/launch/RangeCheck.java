@@ -4,6 +4,8 @@ import io.fastdp.controller.addressing.RouteOverlap;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.IpPrefix;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,9 +25,10 @@ public final class RangeCheck {
      * Returns Weave Net's error message for the first overlapping route, or empty if there is none.
      *
      * @param bridge the container bridge, whose own routes are ignored
+     * @param services the Kubernetes Service ranges, into which the host may have routes
      */
-    public static Optional<String> overlap(String bridge, Cidr range) throws NetlinkException {
-        return RouteOverlap.onHost(range, bridge)
+    public static Optional<String> overlap(String bridge, Cidr range, List<IpPrefix> services) throws NetlinkException {
+        return RouteOverlap.onHost(range, services, bridge)
                 .map(route -> "Network " + range + " overlaps with existing route " + route.destination() + " on host");
     }
 }

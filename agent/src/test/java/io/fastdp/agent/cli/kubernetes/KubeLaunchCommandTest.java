@@ -580,7 +580,7 @@ class KubeLaunchCommandTest {
 
     private final class FakeHost implements KubeLaunchCommand.Host {
         @Override
-        public Optional<String> overlap(String bridge, Cidr range) {
+        public Optional<String> overlap(String bridge, Cidr range, List<IpPrefix> services) {
             return overlap;
         }
 

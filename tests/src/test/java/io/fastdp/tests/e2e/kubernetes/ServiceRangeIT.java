@@ -44,6 +44,8 @@ class ServiceRangeIT {
     @Test
     void podReachesAServiceAndGetsNoneOfItsAddresses() throws IOException {
         putRange(first, "kubernetes", K3S);
+        // An operator's route into the Service range is no reason to refuse the start.
+        onNode("ip route add 10.43.0.1 dev eth0 metric 100");
         start(first);
         TestPod web = first.run("web");
         TestPod client = first.run("client");
@@ -117,6 +119,50 @@ class ServiceRangeIT {
                         .fastdp("ip", "allocate", "other", "10.44.0.0/28")
                         .errors())
                 .contains("reserved");
+    }
+
+    @Thorough
+    @Test
+    void operatorsRoutesWinOverThoseOfThisAndOfEarlierReleases() throws IOException {
+        String ipv6 = "fd00:32::a2c:0/112";
+        putRange(first, "kubernetes", K3S, ipv6);
+        onNode("ip link add private type veth peer name far; ip link set private up; ip link set far up");
+        onNode("ip route add " + K3S + " dev private metric 100; ip route add " + ipv6 + " dev private metric 2000");
+        Supplier<String> chosen = () -> onNode("ip route get 10.43.0.1; ip route get fd00:32::a2c:1");
+        Supplier<String> ours = () -> onNode("ip route show proto 119; ip -6 route show proto 119");
+
+        start(first, "IPALLOC_RANGE6=fd00:32::/64");
+
+        await("the agent's routes", ours, K3S, ipv6);
+        assertThat(chosen.get()).doesNotContain("weave");
+        assertThat(first.node().fastdp("doctor").output()).isNotEmpty().doesNotContain("overlaps");
+
+        first.agent().stop();
+        onNode("ip route flush proto 119; ip -6 route flush proto 119");
+        onNode("ip route add " + K3S + " dev weave proto 119; ip route add " + ipv6 + " dev weave proto 119");
+        assertThat(chosen.get()).doesNotContain("private");
+        start(first, "IPALLOC_RANGE6=fd00:32::/64");
+
+        Await.until(
+                "the operator's routes to win",
+                Lab.COMMAND_LIMIT,
+                ours,
+                () -> !chosen.get().contains("weave"));
+        assertThat(ours.get()).hasLineCount(2);
+        onNode("ip route add " + K3S + " dev far; ip route add " + ipv6 + " dev far");
+        assertThat(chosen.get()).doesNotContain("weave", "private");
+
+        putRange(first, "kubernetes", "10.96.0.0/16");
+        Await.until(
+                "no route of the agent",
+                Lab.COMMAND_LIMIT,
+                ours,
+                () -> ours.get().isBlank());
+        assertThat(chosen.get()).doesNotContain("weave", "private");
+    }
+
+    private String onNode(String commands) {
+        return first.node().run("sh", "-ec", commands).orFail().output();
     }
 
     @Thorough
