@@ -194,7 +194,7 @@ spec:
             requests:
               # Enough for 20 Mbit/s over sleeve next to a pod that uses a whole CPU. Without sleeve, 50m is enough.
               cpu: 200m
-              memory: 120Mi
+              memory: 180Mi
           securityContext:
             privileged: false
             readOnlyRootFilesystem: true
