@@ -1,3 +1,10 @@
+{{- /* "true" or "false" for the words that the agent accepts as booleans, and nothing for any other value. */ -}}
+{{- define "fastdp.boolean" }}
+{{- $text := lower (trim (toString .)) }}
+{{- if has $text (list "1" "t" "true" "y" "yes" "on") }}true{{ end }}
+{{- if has $text (list "0" "f" "false" "n" "no" "off") }}false{{ end }}
+{{- end }}
+
 {{- /* The settings of the host as YAML: those of the preset, overridden by the values. Fails on an invalid value. */ -}}
 {{- define "fastdp.settings" }}
 {{- $settings := dict "loadKernelModules" true "remove" false }}
@@ -9,7 +16,7 @@
 {{- $_ := set $settings "mode" $mode }}
 {{- $env := .Values.env | default dict }}
 {{- if hasKey $env "SECONDARY_NETWORK" }}{{ fail "env.SECONDARY_NETWORK is set: set the value mode instead" }}{{ end }}
-{{- if and (eq $mode "secondary") (has (lower (toString $env.DIRECT_ROUTING)) (list "1" "true" "yes" "on")) }}
+{{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString $env.DIRECT_ROUTING)) "true") }}
 {{- fail "env.DIRECT_ROUTING is on, but the nodes do not route a secondary network: remove it" }}
 {{- end }}
 
@@ -39,11 +46,14 @@
 {{- end }}
 {{- end }}
 
-{{- range $name, $value := pick .Values "loadKernelModules" "remove" }}
-{{- $text := lower (toString $value) }}
-{{- if has $text (list "true" "false") }}
+{{- range $name, $value := pick .Values "loadKernelModules" "remove" "hostPID" "monitoring" }}
+{{- $text := include "fastdp.boolean" (toString $value) }}
+{{- if $text }}
 {{- $_ := set $settings $name (eq $text "true") }}
-{{- else if not (or (kindIs "invalid" $value) (eq $text "")) }}
+{{- else if and (eq $name "monitoring") (kindIs "map" $value) }}
+{{- /* Many charts have monitoring.enabled. */}}
+{{- $_ := set $settings $name (and (not (empty $value)) (ne (include "fastdp.boolean" (toString $value.enabled)) "false")) }}
+{{- else if $value }}
 {{- fail (printf "%s is %q: set it to true or false" $name (toString $value)) }}
 {{- end }}
 {{- end }}

@@ -26,19 +26,19 @@
 {{- $key := dict "name" . "key" "password" }}
 {{- $env = append $env (dict "name" "WEAVE_PASSWORD" "valueFrom" (dict "secretKeyRef" $key)) }}
 {{- end }}
-{{- if and $.Values.monitoring (not $container.ports) }}
+{{- if and $settings.monitoring (not $container.ports) }}
 {{- $_ := set $container "ports" (list (dict "name" "metrics" "containerPort" 6782)) }}
 {{- end }}
 {{- with $.Values.args }}{{ $_ := set $container "args" . }}{{ end }}
 {{- with $.Values.resources }}{{ $_ := set $container "resources" . }}{{ end }}
-{{- if $.Values.hostPID }}
+{{- if $settings.hostPID }}
 {{- $capabilities := $container.securityContext.capabilities }}
 {{- $_ := set $capabilities "add" (append $capabilities.add "SYS_PTRACE") }}
 {{- end }}
 {{- end }}
 {{- with $env }}{{ $_ := set $container "env" . }}{{ end }}
 {{- end }}
-{{- if and $.Values.hostPID (not $settings.remove) }}{{ $_ := set $pod "hostPID" true }}{{ end }}
+{{- if and $settings.hostPID (not $settings.remove) }}{{ $_ := set $pod "hostPID" true }}{{ end }}
 {{- end }}
 ---
 {{ toYaml $object }}

@@ -1,6 +1,6 @@
 {{- /* deploy/monitoring as objects for the Prometheus operator and Grafana's sidecar. */ -}}
 {{- $settings := fromYaml (include "fastdp.settings" .) }}
-{{- if and .Values.monitoring (not $settings.remove) }}
+{{- if and $settings.monitoring (not $settings.remove) }}
 {{- $secondary := eq $settings.mode "secondary" }}
 {{- $name := ternary "fastdp-secondary" "weave-net" $secondary }}
 {{- $labels := merge (dict "name" $name) .Values.monitoringLabels }}

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,31 +88,43 @@ public final class EnvironmentFile {
     }
 
     /**
-     * Describes the first mistake that systemd would accept silently, with another result than the author intended.
+     * Describes the first syntax error that systemd would accept silently, with another result than the author intended.
      *
      * @param fileName how the message refers to this file
      */
     public Optional<String> firstError(String fileName) {
-        if (entries.stream().anyMatch(entry -> entry.source().indexOf(0) >= 0)) {
-            return Optional.of(fileName + " is UTF-16 text: save it as UTF-8");
-        }
-        return entries.stream()
-                .flatMap(
-                        entry -> error(entry).map(error -> fileName + ", line " + entry.line() + ": " + error).stream())
-                .findFirst();
+        return utf16(fileName)
+                .or(() -> entries.stream()
+                        .flatMap(entry -> EnvironmentFileMistake.ofSyntax(fileName, entry).stream())
+                        .findFirst())
+                .map(EnvironmentFileMistake::text);
     }
 
-    private static Optional<String> error(Entry entry) {
-        return switch (entry.kind()) {
-            case COMMENT, ASSIGNMENT -> Optional.empty();
-            case ASSIGNMENT_WITH_COMMENT ->
-                Optional.of(
-                        "systemd would read the comment as a part of " + entry.name() + ": move it to its own line");
-            case UNCLOSED_ASSIGNMENT -> Optional.of("a quote is not closed");
-            case INVALID ->
-                Optional.of(fromBytes(entry.source()).lines().findFirst().orElse("")
-                        + ": systemd would ignore this line because it is not NAME=VALUE; correct or remove it");
-        };
+    /**
+     * Returns all likely mistakes, including those in well-formed assignments.
+     *
+     * @param received the variables that systemd has made of this file
+     */
+    public List<EnvironmentFileMistake> mistakes(String fileName, Map<String, String> received) {
+        Map<String, Entry> effective = new HashMap<>();
+        entries.stream().filter(entry -> !entry.name().isEmpty()).forEach(entry -> effective.put(entry.name(), entry));
+        List<EnvironmentFileMistake> mistakes = new ArrayList<>();
+        for (Entry entry : entries) {
+            EnvironmentFileMistake.ofSyntax(fileName, entry)
+                    .or(() -> entry.name().isEmpty()
+                            ? Optional.empty()
+                            : EnvironmentFileMistake.ofMeaning(fileName, entry))
+                    .or(() -> entry.equals(effective.get(entry.name()))
+                            ? EnvironmentFileMistake.ofReceived(fileName, entry, received)
+                            : Optional.empty())
+                    .ifPresent(mistakes::add);
+        }
+        return utf16(fileName).map(List::of).orElse(mistakes);
+    }
+
+    private Optional<EnvironmentFileMistake> utf16(String fileName) {
+        String text = new String(content(), ISO_8859_1);
+        return text.indexOf(0) < 0 ? Optional.empty() : Optional.of(EnvironmentFileMistake.ofUtf16(fileName, text));
     }
 
     /** Sets a variable in place of its last assignment, and removes earlier ones. A new variable goes to the end. */
@@ -162,7 +175,7 @@ public final class EnvironmentFile {
         return new String(text.getBytes(UTF_8), ISO_8859_1);
     }
 
-    private static String fromBytes(String bytes) {
+    static String fromBytes(String bytes) {
         return new String(bytes.getBytes(ISO_8859_1), UTF_8);
     }
 }

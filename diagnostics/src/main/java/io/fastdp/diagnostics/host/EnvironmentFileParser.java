@@ -21,7 +21,7 @@ final class EnvironmentFileParser {
     private static final Pattern NAME = Pattern.compile("[ \t]*([A-Za-z_][A-Za-z0-9_]*)[ \t]*=");
 
     /** Its unquoted value may contain what looks like a comment. */
-    private static final String PASSWORD = "WEAVE_PASSWORD";
+    static final String PASSWORD = "WEAVE_PASSWORD";
 
     private final String text;
     private int position;

@@ -82,8 +82,10 @@ class EnvironmentFileTest {
     @ValueSource(strings = {"export WEAVE_MTU=1400", "WEAVE-MTU=1400", "--mtu=1400", "WEAVE_MTU: 1400"})
     void aLineThatSystemdIgnoresIsAnError(String line) {
         assertThat(parse("# comment\nA='1\n2'\n" + line).firstError("env"))
-                .contains("env, line 4: " + line
-                        + ": systemd would ignore this line because it is not NAME=VALUE; correct or remove it");
+                .get()
+                .asString()
+                .startsWith("env, line 4: systemd ignores this line because it is not NAME=VALUE: ")
+                .doesNotContain("1400");
     }
 
     @ParameterizedTest
@@ -119,7 +121,7 @@ class EnvironmentFileTest {
     void anUnclosedQuoteIsAnError() {
         assertThat(parse("WEAVE_MTU=1400\nFASTDP_FLAGS=\"--log-level=debug\nFASTDP_PEERS=192.0.2.1\n")
                         .firstError("env"))
-                .contains("env, line 2: a quote is not closed");
+                .contains("env, line 2: a quote is not closed: add the closing quote");
     }
 
     @Test

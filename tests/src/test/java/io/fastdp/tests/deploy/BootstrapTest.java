@@ -192,7 +192,7 @@ class BootstrapTest {
         assertThat(run.lines())
                 .singleElement()
                 .asString()
-                .startsWith("bootstrap-node: /etc/fastdp/fastdp.env, line 4: export WEAVE_MTU=1400: ");
+                .startsWith("bootstrap-node: /etc/fastdp/fastdp.env, line 4: systemd ignores this line");
         assertThat(config()).doesNotContain("192.0.2.7");
     }
 

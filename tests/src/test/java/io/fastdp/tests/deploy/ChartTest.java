@@ -7,6 +7,7 @@ import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import com.marcnuri.helm.TemplateCommand;
 import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fastdp.agent.cli.terminal.BooleanText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,9 +127,24 @@ class ChartTest {
                         "loadKernelModules=never", "loadKernelModules is \"never\": set it to true or false",
                         "mode=second", "mode is \"second\": set it to primary or secondary",
                         "env.SECONDARY_NETWORK=1", "env.SECONDARY_NETWORK is set: set the value mode instead",
-                        "remove=no", "remove is \"no\": set it to true or false")
+                        "remove=all", "remove is \"all\": set it to true or false")
                 .forEach((value, message) ->
                         assertThatThrownBy(() -> Manifest.renderChart(value)).hasMessageContaining(message));
+    }
+
+    @Test
+    void switchesTakeTheAgentsWords() {
+        for (String word : List.of("1", "t", "True", "y", "yes", "ON", "0", "f", "False", "n", "no", "OFF")) {
+            assertThat(Boolean.TRUE.equals(
+                            Manifest.renderChart("hostPID=" + word).pod().getHostPID()))
+                    .as(word)
+                    .isEqualTo(BooleanText.parse(word).orElseThrow());
+        }
+        for (String off : List.of("monitoring=off", "monitoring.enabled=false", "remove=no")) {
+            assertThat(Manifest.renderChart(off).pod())
+                    .as(off)
+                    .isEqualTo(Manifest.renderChart().pod());
+        }
     }
 
     private static List<String> hostPaths(Manifest manifest) {

@@ -7,6 +7,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.help.DiagnosticsHelp;
+import io.fastdp.agent.cli.install.InstalledSettings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Arguments;
@@ -197,6 +198,8 @@ public final class DoctorCommand {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
             }
             result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo(), Map.of())));
+            InstalledSettings.warnings(Path.of(options.option("--host-root").orElse("/")), environment, unseen::add)
+                    .forEach(warning -> advice.add(new DoctorNote(warning.what(), warning.fix(), Map.of())));
             advice.addAll(DoctorNote.ofDirectRouting(result.directRoutingCandidates()));
             result.lastingMulticast().map(DoctorNote::ofFloodedNodes).ifPresent(advice::addAll);
             flooded = result.flooded();

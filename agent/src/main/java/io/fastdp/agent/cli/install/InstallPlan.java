@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.install.InstallOptions.Feature;
 import io.fastdp.agent.cli.launch.FlagException;
+import io.fastdp.agent.cli.launch.SettingWarning;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import java.io.IOException;
@@ -30,7 +31,10 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
                 .updated(replace ? options.withDefaultRange(weave.range()) : options);
         LaunchConfig launch;
         try {
+            List<SettingWarning> warnings = new ArrayList<>(next.lineWarnings());
             launch = next.validate(options.passwordFile());
+            warnings.addAll(next.launchWarnings(host.root(), options.passwordFile()));
+            warnings.forEach(warning -> notices.add(InstallCheckResult.note(warning.what(), warning.fix())));
         } catch (FlagException e) {
             throw new IOException("the agent would not start: " + e.getMessage(), e);
         }

@@ -3,13 +3,18 @@ package io.fastdp.agent.cli.install;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.agent.cli.install.InstallOptions.Feature;
+import io.fastdp.agent.cli.launch.EnvironmentFileCheck;
 import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchFlag;
+import io.fastdp.agent.cli.launch.LaunchWarnings;
+import io.fastdp.agent.cli.launch.SettingWarning;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import io.fastdp.diagnostics.host.SystemdArgument;
+import java.io.File;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,13 +100,30 @@ record ServiceConfig(EnvironmentFile file) {
                 throw FlagException.fatal("a quote in " + variable + " is not closed");
             }
         }
-        List<String> arguments = new ArrayList<>();
-        newPasswordFile.ifPresent(path -> arguments.add(LaunchFlag.PASSWORD_FILE.dashed() + "=" + path));
-        arguments.addAll(arguments());
         Map<String, String> variables = new HashMap<>(file.variables());
         // The installed password file may not exist yet, may be in another root, or may be unreadable in a dry run.
         variables.remove(PASSWORD_FILE_VARIABLE);
-        return LaunchCommand.check(arguments, variables);
+        return LaunchCommand.check(arguments(newPasswordFile), variables);
+    }
+
+    /**
+     * Returns a warning for each line that systemd misreads.
+     *
+     * @throws FlagException if the agent would refuse to start because of one
+     */
+    List<SettingWarning> lineWarnings() throws FlagException {
+        return EnvironmentFileCheck.run(file, FILE, arguments(), file.variables());
+    }
+
+    /** Returns the likely mistakes in flags, variables and the password. */
+    List<SettingWarning> launchWarnings(Path root, Optional<String> newPasswordFile) throws FlagException {
+        Map<String, String> variables = new HashMap<>(file.variables());
+        variables.remove(PASSWORD_FILE_VARIABLE);
+        File installed = new File(root.toFile(), file.get(PASSWORD_FILE_VARIABLE));
+        if (installed.isFile() && installed.canRead()) {
+            variables.put(PASSWORD_FILE_VARIABLE, installed.getPath());
+        }
+        return LaunchWarnings.of(arguments(newPasswordFile), variables);
     }
 
     /** Returns the container address range as written. It is empty if the agent allocates no addresses. */
@@ -114,8 +136,9 @@ record ServiceConfig(EnvironmentFile file) {
         return !file.get(PASSWORD_FILE_VARIABLE).isEmpty();
     }
 
+    /** The variable holds flags, so a word such as "false" turns nothing on. */
     boolean servesDocker() {
-        return !file.get(DOCKER).isEmpty();
+        return file.get(DOCKER).contains("-");
     }
 
     /** Returns the address of the agent's control API, or of its status pages if that API is off. */
@@ -141,6 +164,13 @@ record ServiceConfig(EnvironmentFile file) {
 
     private Optional<String> flag(LaunchFlag flag) {
         return lastValue(arguments(), flag);
+    }
+
+    private List<String> arguments(Optional<String> newPasswordFile) {
+        return Stream.concat(
+                        newPasswordFile.map(path -> LaunchFlag.PASSWORD_FILE.dashed() + "=" + path).stream(),
+                        arguments().stream())
+                .toList();
     }
 
     private List<String> arguments() {

@@ -91,6 +91,7 @@ public final class KubeLaunchCommand {
     }
 
     public int run(List<String> arguments) throws IOException {
+        variables.warnings().forEach(warning -> console.err().println("fastdp: warning: " + warning.line()));
         if (!variables.isPrepared()) {
             int status = host.prepare();
             if (status != Console.OK) {

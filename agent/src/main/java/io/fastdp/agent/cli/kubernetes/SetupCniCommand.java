@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.kubernetes;
 import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.NetworkRole;
@@ -66,7 +67,8 @@ public final class SetupCniCommand {
         if (!read.words().isEmpty()) {
             throw new UsageException(KubernetesHelp.SETUP_CNI.usage());
         }
-        if (!List.of("true", "false").contains(hairpin)) {
+        Optional<Boolean> isHairpin = BooleanText.parse(hairpin);
+        if (isHairpin.isEmpty()) {
             return console.failed("HAIRPIN_MODE is \"" + hairpin + "\": neither true nor false");
         }
         if (!Files.isReadable(program)) {
@@ -85,7 +87,7 @@ public final class SetupCniCommand {
         Path configurations = Path.of(root + read.option("--conf-dir").orElse(CONFIG_DIRECTORY));
         installation.configuration(
                 configurations,
-                Boolean.parseBoolean(hairpin),
+                isHairpin.get(),
                 () -> canLimitBandwidth(standard),
                 variable("CNI_CONF").filter("agent"::equals).isPresent());
         installation.done().forEach(console.out()::println);

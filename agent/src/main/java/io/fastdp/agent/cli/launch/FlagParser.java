@@ -1,13 +1,13 @@
 package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.cli.launch.LaunchFlag.Kind;
+import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.cli.terminal.UnicodeDash;
 import io.fastdp.base.text.SpellingSuggestion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -18,8 +18,6 @@ import java.util.regex.Pattern;
  * {@code --} ends the flags.
  */
 public final class FlagParser {
-    private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
-    private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
     private static final List<String> NAMES =
             Arrays.stream(LaunchFlag.values()).map(LaunchFlag::dashed).toList();
     private static final Pattern DURATION = Pattern.compile("0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+");
@@ -43,6 +41,7 @@ public final class FlagParser {
 
     private FlagValues parse() throws FlagException {
         List<String> peers = new ArrayList<>();
+        Optional<LaunchFlag> precedingSwitch = Optional.empty();
         while (position < arguments.size()) {
             String argument = arguments.get(position++);
             if (argument.equals("--")) {
@@ -54,8 +53,11 @@ public final class FlagParser {
                 throw FlagException.badFlag(wrong.get());
             }
             if (argument.length() > 1 && argument.startsWith("-")) {
-                flag(argument);
+                precedingSwitch = Optional.of(flag(argument))
+                        .filter(flag -> flag.kind() == Kind.SWITCH && !argument.contains("="));
             } else {
+                warnIfBoolean(argument, precedingSwitch);
+                precedingSwitch = Optional.empty();
                 peers.add(argument);
             }
         }
@@ -63,7 +65,24 @@ public final class FlagParser {
         return values;
     }
 
-    private void flag(String argument) throws FlagException {
+    /** The word stays a peer, as in Weave Net. */
+    private void warnIfBoolean(String peer, Optional<LaunchFlag> precedingSwitch) {
+        String what = "\"" + peer + "\" is taken for the name of a peer";
+        BooleanText.parse(peer)
+                .ifPresent(
+                        value -> values.warn(
+                                precedingSwitch
+                                        .map(flag -> new SettingWarning(
+                                                flag.dashed() + " is on, and " + what,
+                                                "write " + flag.dashed() + "=" + value))
+                                        .orElseGet(
+                                                () -> new SettingWarning(
+                                                        what,
+                                                        "write a switch as --NAME=" + value
+                                                                + "; FASTDP_DOCKER, FASTDP_FLAGS and EXTRA_ARGS hold flags, and are empty for none"))));
+    }
+
+    private LaunchFlag flag(String argument) throws FlagException {
         int equals = argument.indexOf('=');
         String typed = equals < 0 ? argument : argument.substring(0, equals);
         LaunchFlag flag = LaunchFlag.named(typed.substring(typed.startsWith("--") ? 2 : 1))
@@ -81,6 +100,7 @@ public final class FlagParser {
             throw FlagException.badFlag("flag needs an argument: " + typed);
         }
         values.set(flag, checked(flag, value));
+        return flag;
     }
 
     /**
@@ -90,7 +110,8 @@ public final class FlagParser {
      */
     static String checked(LaunchFlag flag, String value) throws FlagException {
         return switch (flag.kind()) {
-            case SWITCH -> Boolean.toString(parseBoolean(flag, value));
+            case SWITCH ->
+                Boolean.toString(BooleanText.parse(value).orElseThrow(() -> invalid(flag, value, "not true or false")));
             case NUMBER -> Integer.toString(number(flag, value));
             case DURATION -> {
                 if (!DURATION.matcher(value).matches()) {
@@ -100,16 +121,6 @@ public final class FlagParser {
             }
             case TEXT, SECRET, LIST -> value;
         };
-    }
-
-    private static boolean parseBoolean(LaunchFlag flag, String value) throws FlagException {
-        if (TRUE.contains(value)) {
-            return true;
-        }
-        if (FALSE.contains(value)) {
-            return false;
-        }
-        throw invalid(flag, value, "not true or false");
     }
 
     private static int number(LaunchFlag flag, String value) throws FlagException {

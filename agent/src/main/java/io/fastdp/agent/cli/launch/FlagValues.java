@@ -26,6 +26,7 @@ public final class FlagValues {
 
     private final Map<LaunchFlag, List<String>> set = new EnumMap<>(LaunchFlag.class);
     private final Map<LaunchFlag, String> fallback = new EnumMap<>(LaunchFlag.class);
+    private final List<SettingWarning> warnings = new ArrayList<>();
     private List<String> peers = List.of();
     private List<String> variablesWithoutEffect = List.of();
 
@@ -49,6 +50,15 @@ public final class FlagValues {
 
     List<String> variablesWithoutEffect() {
         return variablesWithoutEffect;
+    }
+
+    void warn(SettingWarning warning) {
+        warnings.add(warning);
+    }
+
+    /** Returns the likely mistakes of the command line. */
+    List<SettingWarning> warnings() {
+        return List.copyOf(warnings);
     }
 
     void peers(List<String> given) {

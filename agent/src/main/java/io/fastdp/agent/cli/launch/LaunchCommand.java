@@ -45,6 +45,7 @@ public final class LaunchCommand {
             LogOutput.standardError().formatForJournal();
         }
         try {
+            EnvironmentFileCheck.ofService(arguments, environment).forEach(LaunchCommand::warn);
             FlagValues values = FlagParser.parse(arguments);
             LaunchVariable.apply(environment, values);
             if (values.on(LaunchFlag.HELP)) {
@@ -60,6 +61,9 @@ public final class LaunchCommand {
                 return 0;
             }
             if (values.on(LaunchFlag.CHECK)) {
+                Optional<PasswordFile> passwordFile = readPassword(values);
+                LaunchWarnings.of(values, environment, passwordFile)
+                        .forEach(warning -> err.println("warning: " + warning.line()));
                 check(values);
                 return 0;
             }
@@ -78,11 +82,11 @@ public final class LaunchCommand {
     public static LaunchConfig check(List<String> arguments, Map<String, String> environment) throws FlagException {
         FlagValues values = FlagParser.parse(arguments);
         LaunchVariable.apply(environment, values);
+        readPassword(values);
         return check(values);
     }
 
     private static LaunchConfig check(FlagValues values) throws FlagException {
-        readPassword(values);
         LaunchConfig config = LaunchConfigReader.read(values, new HostIdentity().hostName());
         LaunchConfigReader.checkFamilies(values);
         for (String peer : values.peers()) {
@@ -96,7 +100,7 @@ public final class LaunchCommand {
     }
 
     /** Reads the password file, if one applies, into {@code --password}. Returns that file. */
-    private static Optional<PasswordFile> readPassword(FlagValues values) throws FlagException {
+    static Optional<PasswordFile> readPassword(FlagValues values) throws FlagException {
         Optional<PasswordFile> file = PasswordFile.of(values);
         if (file.isPresent()) {
             values.set(LaunchFlag.PASSWORD, file.get().read());
@@ -118,15 +122,15 @@ public final class LaunchCommand {
             log.warn("--password is empty: traffic is not encrypted, and peers with a password cannot connect");
         }
         config.withoutEffect().forEach(line -> log.warn("{}", line));
-        passwordFile.ifPresent(file -> {
-            if (file.isWorldReadable()) {
-                log.warn("The password file is world-readable: chmod 600 {}", file.path());
-            }
-            PasswordFile.likelyMistake(values.text(LaunchFlag.PASSWORD))
-                    .ifPresent(mistake ->
-                            log.warn("The password in {} {}, which counts as part of it", file.path(), mistake));
-        });
+        passwordFile
+                .filter(PasswordFile::isWorldReadable)
+                .ifPresent(file -> log.warn("The password file is world-readable: chmod 600 {}", file.path()));
+        LaunchWarnings.of(values, environment, passwordFile).forEach(LaunchCommand::warn);
         return agent.applyAsInt(config);
+    }
+
+    private static void warn(SettingWarning warning) {
+        LoggerFactory.getLogger(LaunchCommand.class).warn("{}", warning.line());
     }
 
     private static LaunchConfig withPeerName(LaunchConfig config, String name) {

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
+import io.fastdp.agent.cli.terminal.BooleanText;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -82,13 +82,10 @@ public enum LaunchVariable {
             return "true";
         }
         if (flag.kind() == LaunchFlag.Kind.SWITCH) {
-            return switch (value.strip().toLowerCase(Locale.ROOT)) {
-                case "1", "true", "yes", "on" -> "true";
-                case "0", "false", "no", "off" -> "false";
-                default ->
-                    throw FlagException.badFlag(
-                            "environment variable " + name() + " is \"" + value + "\": set it to 1 or 0");
-            };
+            return BooleanText.parse(value)
+                    .orElseThrow(() -> FlagException.badFlag(
+                            "environment variable " + name() + " is \"" + value + "\": set it to 1 or 0"))
+                    .toString();
         }
         try {
             return FlagParser.checked(flag, value);

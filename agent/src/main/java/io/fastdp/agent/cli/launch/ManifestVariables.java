@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
+import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.route.IpPrefix;
@@ -9,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Translates the environment variables of Weave Net's Kubernetes manifest, such as {@code IPALLOC_RANGE}, into launch
@@ -59,7 +61,7 @@ public final class ManifestVariables {
         // default counts all nodes, and is added once they are known.
         given("IPALLOC_INIT").ifPresent(how -> flags.add("--ipalloc-init=" + how));
         flags.add("--conn-limit=" + text("CONN_LIMIT", "0"));
-        if (isOn("NO_MASQ_LOCAL")) {
+        if (isNotZero("NO_MASQ_LOCAL")) {
             flags.add("--no-masq-local");
         }
         given("WEAVE_MTU").ifPresent(mtu -> flags.add("--mtu=" + mtu));
@@ -101,7 +103,7 @@ public final class ManifestVariables {
      * them off.
      */
     public boolean expectsPolicy() {
-        return isOn("EXPECT_NPC");
+        return isNotZero("EXPECT_NPC");
     }
 
     /**
@@ -114,7 +116,7 @@ public final class ManifestVariables {
 
     /** Whether an init container has prepared the host. */
     public boolean isPrepared() {
-        return text("INIT_CONTAINER", "").equals("true");
+        return given("INIT_CONTAINER").flatMap(BooleanText::parse).orElse(false);
     }
 
     /** Returns whether {@code WEAVE_DEBUG} asks for a trace of each launch step. */
@@ -141,7 +143,22 @@ public final class ManifestVariables {
         }
     }
 
+    /** Returns a warning for each switch that is on although its value does not say so. */
+    public List<SettingWarning> warnings() {
+        return Stream.concat(
+                        Stream.of("EXPECT_NPC", "NO_MASQ_LOCAL").filter(this::isNotZero),
+                        Stream.of("IPV6_ONLY", "NO_MASQ6").filter(this::isOn))
+                .flatMap(name -> SettingWarning.ofEnabled(name, environment, "set it to 0").stream())
+                .toList();
+    }
+
+    /** A value that is not a boolean means "on", as in earlier releases. */
     private boolean isOn(String name) {
+        return BooleanText.parse(text(name, "0")).orElse(true);
+    }
+
+    /** Reads one of Weave Net's switches, which only {@code 0} turns off. */
+    private boolean isNotZero(String name) {
         return !text(name, "1").equals("0");
     }
 

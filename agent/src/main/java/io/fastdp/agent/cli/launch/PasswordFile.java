@@ -8,7 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A file whose first line is the mesh password. It keeps the password out of command lines and container environments.
@@ -16,6 +19,19 @@ import java.util.Optional;
  * @param path as the operator gave it
  */
 record PasswordFile(Path path) {
+    /** Regular expressions for likely mistakes, with their descriptions. The first match counts. */
+    private static final List<Map.Entry<String, String>> MISTAKES = List.of(
+            Map.entry("^\\s*(#|;\\s|//\\s)", "looks like a comment"),
+            Map.entry("^[\\s\\p{Z}]|[\\s\\p{Z}]$", "begins or ends with whitespace"),
+            Map.entry("^[\"'\u2018-\u201e].*[\"'\u2018-\u201e]$", "is in quotes"),
+            Map.entry("\\s#", "seems to end in a comment"),
+            Map.entry("(?i)^(export +)?\\w*password(_file)? *[=:]", "begins with the name of a setting"),
+            Map.entry(
+                    "^(\\$\\(.*\\)|\\$\\{.*}|\\$[A-Z_]+|`.*`|\\{\\{.*}})$",
+                    "looks like a variable or command that was not expanded"),
+            Map.entry("^-----BEGIN |^\\$ANSIBLE_VAULT;", "looks like the header of a key file"),
+            Map.entry("[\\p{Cc}\\p{Cf}]", "contains an invisible character"));
+
     /**
      * Returns the file to read, if any. Flags take precedence over variables, and {@code WEAVE_PASSWORD} over {@code
      * WEAVE_PASSWORD_FILE}.
@@ -68,13 +84,11 @@ record PasswordFile(Path path) {
 
     /** Describes a part of the password that is probably unintended, such as surrounding quotes. It still counts. */
     static Optional<String> likelyMistake(String password) {
-        if (!password.equals(password.strip())) {
-            return Optional.of("begins or ends with whitespace");
-        }
-        boolean quoted = password.length() > 1
-                && "\"'\u201c".indexOf(password.charAt(0)) >= 0
-                && "\"'\u201d".indexOf(password.charAt(password.length() - 1)) >= 0;
-        return quoted ? Optional.of("is in quotes") : Optional.empty();
+        return MISTAKES.stream()
+                .filter(mistake ->
+                        Pattern.compile(mistake.getKey()).matcher(password).find())
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     /** Returns whether every user of this host can read the file. */

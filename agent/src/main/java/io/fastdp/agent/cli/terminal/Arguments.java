@@ -3,7 +3,6 @@ package io.fastdp.agent.cli.terminal;
 import io.fastdp.base.text.SpellingSuggestion;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +16,7 @@ import java.util.TreeSet;
 public final class Arguments {
     private final List<String> words = new ArrayList<>();
     private final Map<String, String> options = new HashMap<>();
-    private final Set<String> switches = new HashSet<>();
+    private final Map<String, Boolean> switches = new HashMap<>();
 
     private Arguments() {}
 
@@ -40,10 +39,11 @@ public final class Arguments {
             }
             int equals = argument.indexOf('=');
             String name = equals < 0 ? argument : argument.substring(0, equals);
+            Optional<Boolean> isOn = equals < 0 ? Optional.of(true) : BooleanText.parse(argument.substring(equals + 1));
             if (!argument.startsWith("-") || argument.equals("-")) {
                 read.words.add(argument);
-            } else if (equals < 0 && switches.contains(argument)) {
-                read.switches.add(argument);
+            } else if (switches.contains(name) && isOn.isPresent()) {
+                read.switches.put(name, isOn.get());
             } else if (options.contains(name) && (equals >= 0 || i + 1 < arguments.size())) {
                 read.options.put(name, equals >= 0 ? argument.substring(equals + 1) : arguments.get(++i));
             } else {
@@ -58,7 +58,7 @@ public final class Arguments {
             return name + " needs a value";
         }
         if (switches.contains(name)) {
-            return name + " takes no value";
+            return name + " takes no value other than true or false";
         }
         Set<String> known = new TreeSet<>(options);
         known.addAll(switches);
@@ -75,8 +75,8 @@ public final class Arguments {
         return Optional.ofNullable(options.get(name));
     }
 
-    /** Whether a switch was given. */
+    /** Whether a switch is on. */
     public boolean has(String name) {
-        return switches.contains(name);
+        return switches.getOrDefault(name, false);
     }
 }

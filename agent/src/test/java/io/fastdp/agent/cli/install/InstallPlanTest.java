@@ -54,6 +54,24 @@ class InstallPlanTest {
         commands.put("modprobe -q -n vxlan", "");
     }
 
+    @Test
+    void aDoubtfulPasswordIsANoteOfTheInstallerAndTheDoctor() throws Exception {
+        write("etc/fastdp/password", "# office");
+        assertThat(notices("--password-file=" + root.resolve("etc/fastdp/password")))
+                .singleElement()
+                .asString()
+                .contains("looks like a comment")
+                .doesNotContain("office");
+
+        write("etc/fastdp/fastdp.env", "WEAVE_PASSWORD_FILE=/etc/fastdp/password");
+        assertThat(plan().hasProblems()).isFalse();
+        assertThat(notices()).singleElement().asString().contains("looks like a comment");
+        assertThat(InstalledSettings.warnings(root, Map.of(), line -> {}))
+                .singleElement()
+                .asString()
+                .contains("looks like a comment");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -79,6 +79,13 @@ class PasswordFileTest {
 
     @ParameterizedTest
     @CsvSource({
+        "'# of the office', looks like a comment",
+        "secret # office, seems to end in a comment",
+        "WEAVE_PASSWORD=secret, begins with the name of a setting",
+        "$(cat secret), looks like a variable or command that was not expanded",
+        "-----BEGIN KEY-----, looks like the header of a key file",
+        "sec\u200bret, contains an invisible character",
+        "//a#b$c=, ''",
         "'secret ', begins or ends with whitespace",
         "'\"secret\"', is in quotes",
         "\u201csecret\u201d, is in quotes",
