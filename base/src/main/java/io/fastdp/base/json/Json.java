@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,11 @@ public final class Json {
     /** Returns a number in the form that the parser produces and {@link #number} reads. */
     public static Object numeral(long value) {
         return new Numeral(Long.toString(value));
+    }
+
+    /** Returns a finite number as a value of a tree. A whole number is written without a fraction. */
+    public static Object decimal(double value) {
+        return new Numeral(BigDecimal.valueOf(value).stripTrailingZeros().toPlainString());
     }
 
     /** The parser only creates maps with string keys. */

@@ -135,15 +135,12 @@ class ChartTest {
     @Test
     void switchesTakeTheAgentsWords() {
         for (String word : List.of("1", "t", "True", "y", "yes", "ON", "0", "f", "False", "n", "no", "OFF")) {
-            assertThat(Boolean.TRUE.equals(
-                            Manifest.renderChart("hostPID=" + word).pod().getHostPID()))
+            assertThat(Manifest.renderChart("hostPID=" + word).contains("hostPID: true"))
                     .as(word)
                     .isEqualTo(BooleanText.parse(word).orElseThrow());
         }
         for (String off : List.of("monitoring=off", "monitoring.enabled=false", "remove=no")) {
-            assertThat(Manifest.renderChart(off).pod())
-                    .as(off)
-                    .isEqualTo(Manifest.renderChart().pod());
+            assertThat(Manifest.renderChart(off)).as(off).isEqualTo(Manifest.renderChart());
         }
     }
 

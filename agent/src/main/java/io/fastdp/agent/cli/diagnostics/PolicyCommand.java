@@ -98,6 +98,7 @@ public final class PolicyCommand {
         String namespace =
                 options.option("-n").or(() -> options.option("--namespace")).orElse("default");
         PolicyFile file = PolicyFile.read(name, standardInput, namespace);
+        file.warnings().forEach(warning -> console.err().println("fastdp: warning: " + warning));
         List<String> skipped = file.skipped();
         if (!skipped.isEmpty()) {
             console.err()

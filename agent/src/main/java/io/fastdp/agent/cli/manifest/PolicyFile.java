@@ -2,11 +2,12 @@ package io.fastdp.agent.cli.manifest;
 
 import io.fastdp.agent.cli.manifest.ManifestParser.Document;
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.netlink.IoReason;
+import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param policies JSON trees with the name, namespace and spec of each policy
  * @param skipped the kind and name of every other object in the file
+ * @param warnings the parts of the file that kubectl drops silently, each with its line
  */
-public record PolicyFile(List<Map<String, Object>> policies, List<String> skipped) {
+public record PolicyFile(List<Map<String, Object>> policies, List<String> skipped, List<String> warnings) {
     private static final String STANDARD_INPUT = "-";
     private static final int MAX_FILE_SIZE = 16 << 20;
     private static final int MAX_DEPTH = 100;
@@ -31,7 +34,10 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
     private static final int MAX_VALUES = 1_000_000;
 
     private static final String KIND = "NetworkPolicy";
-    private static final String GROUP = "networking.k8s.io/";
+    private static final String VERSION = "networking.k8s.io/v1";
+    /** Custom resources have a dot in their group, and some network plugins call theirs NetworkPolicy too. */
+    private static final Pattern CUSTOM_VERSION =
+            Pattern.compile("(?!network(ing)?\\.k8s\\.io/)[a-z0-9-]+\\.[a-z0-9.-]+/\\w+");
 
     /**
      * Reads a manifest.
@@ -48,10 +54,11 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
         } catch (IOException e) {
             throw new IOException("cannot read " + shown + ": " + IoReason.of(e), e);
         }
+        List<String> warnings = new ArrayList<>();
         PolicyCollector collector = new PolicyCollector(namespace);
         try {
-            for (Document document : ManifestParser.read(text)) {
-                collector.object(document.value(), document.line(), "");
+            for (Document document : ManifestParser.read(text, warning -> warnings.add(shown + ":" + warning))) {
+                collector.object(document.value(), document.line(), "", "", 0);
             }
         } catch (IOException e) {
             boolean isTemplate = text.contains("{{");
@@ -60,7 +67,7 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                             + (isTemplate ? ". For a Helm template, pass the output of 'helm template'" : ""),
                     e);
         }
-        return new PolicyFile(collector.policies, collector.skipped);
+        return new PolicyFile(collector.policies, collector.skipped, warnings);
     }
 
     private static String text(String file) throws IOException {
@@ -75,16 +82,9 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             throw new IOException("it is larger than " + (MAX_FILE_SIZE >> 20) + " MB");
         }
         boolean isUtf16 = octets.length > 1 && (octets[0] & 0xff) + (octets[1] & 0xff) == 0xff + 0xfe;
-        String text = decoded(octets, isUtf16);
+        // Like kubectl, replaces malformed bytes, which do no harm in a comment.
+        String text = new String(octets, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
         return text.startsWith("\uFEFF") ? text.substring(1) : text;
-    }
-
-    /** Decodes UTF-8, or UTF-16 with a byte order mark, which some Windows editors and PowerShell write. */
-    private static String decoded(byte[] octets, boolean isUtf16) throws CharacterCodingException {
-        return (isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-                .newDecoder()
-                .decode(ByteBuffer.wrap(octets))
-                .toString();
     }
 
     /** Collects the objects of one file. Confined to one thread. */
@@ -98,27 +98,36 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             this.namespace = namespace;
         }
 
-        /** @param kind the default kind, for the items of a typed list */
-        void object(@Nullable Object value, int line, String kind) throws IOException {
+        /** The kind and the API version are the defaults for the items of a typed list. */
+        void object(@Nullable Object value, int line, String kind, String apiVersion, int depth) throws IOException {
+            count(line, depth);
             if (!(value instanceof Map<?, ?> object)) {
                 throw new IOException(line + ": expected a Kubernetes object with a kind");
             }
             String own = object.get("kind") instanceof String text ? text : kind;
-            String version = object.get("apiVersion") instanceof String text ? text : GROUP;
+            String version = object.get("apiVersion") instanceof String text ? text : apiVersion;
             if (own.isEmpty()) {
                 throw new IOException(line + ": the object that begins here has no kind");
             }
+            if (version.isEmpty()) {
+                throw new IOException(line + ": the " + own + " that begins here has no apiVersion");
+            }
             if (own.endsWith("List") && object.get("items") instanceof List<?> items) {
                 for (Object item : items) {
-                    object(item, line, own.equals("List") ? "" : own.substring(0, own.length() - "List".length()));
+                    object(item, line, own.substring(0, own.length() - "List".length()), version, depth + 1);
                 }
                 return;
             }
             Map<?, ?> metadata = object.get("metadata") instanceof Map<?, ?> map ? map : Map.of();
             String name = text(metadata, "name", "", line);
-            if (!own.equals(KIND) || !version.startsWith(GROUP)) {
+            if (!own.matches("(?i)network.?polic(y|ies)|netpol")
+                    || CUSTOM_VERSION.matcher(version).matches()) {
                 skipped.add(((own.equals(KIND) ? own + " of " + version : own) + " " + name).strip());
                 return;
+            }
+            if (!own.equals(KIND) || !version.equals(VERSION)) {
+                throw new IOException(line + ": Kubernetes has no " + own + " in " + version + ": write kind: " + KIND
+                        + " and apiVersion: " + VERSION);
             }
             if (name.isEmpty()) {
                 throw new IOException(line + ": the " + KIND + " that begins here has no metadata.name");
@@ -132,44 +141,57 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
                 throw new IOException(
                         line + ": the object that begins here has a metadata." + field + " that is not a string");
             }
-            return value == null ? otherwise : value.toString();
+            return value == null || value.equals("") ? otherwise : value.toString();
         }
 
         private Map<String, Object> policy(Map<?, ?> object, String name, String of, int line) throws IOException {
             Map<String, Object> policy = new LinkedHashMap<>();
             policy.put("metadata", Map.of("name", name, "namespace", of));
-            Object spec = object.get("spec");
-            policy.put("spec", spec == null ? Map.of() : tree(spec, line, 0));
+            JsonField whole = JsonField.root(tree(object, "", line, 0));
+            policy.put("spec", whole.has("spec") ? whole.get("spec").value() : Map.of());
+            try {
+                // The agent reports the reader's errors itself, together with their effect on connections.
+                if (PolicyReader.read(policy).problems().isEmpty()) {
+                    PolicyValidator.validate(whole);
+                }
+            } catch (JsonFieldException e) {
+                throw new IOException(
+                        line + ": Kubernetes would refuse the " + KIND + " " + name + ": " + e.getMessage(), e);
+            }
             return policy;
         }
 
-        /** Converts a value to a JSON tree; null fields are omitted. */
-        private Object tree(Object value, int line, int depth) throws IOException {
+        private void count(int line, int depth) throws IOException {
             if (depth > MAX_DEPTH || ++values > MAX_VALUES) {
-                throw new IOException(line + ": the " + KIND + " that begins here is too deep or too large");
+                throw new IOException(line + ": the object that begins here is too deep or too large");
             }
+        }
+
+        /** Converts the value of a field to a JSON tree. Null fields are omitted, and null items become empty values. */
+        private Object tree(Object value, String field, int line, int depth) throws IOException {
+            count(line, depth);
             if (value instanceof Map<?, ?> map) {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 for (Map.Entry<?, ?> each : map.entrySet()) {
-                    if (each.getKey() instanceof Map<?, ?> || each.getKey() instanceof List<?>) {
-                        throw new IOException(line + ": the " + KIND + " that begins here has a field without a name");
-                    }
+                    String key = String.valueOf(each.getKey());
                     if (each.getValue() != null) {
-                        fields.put(String.valueOf(each.getKey()), tree(each.getValue(), line, depth + 1));
+                        fields.put(key, tree(each.getValue(), key, line, depth + 1));
                     }
                 }
                 return fields;
             }
             if (value instanceof List<?> list) {
                 List<Object> items = new ArrayList<>();
+                Object empty = field.equals("values") ? "" : Map.of();
                 for (Object each : list) {
-                    items.add(each == null ? Map.of() : tree(each, line, depth + 1));
+                    items.add(each == null ? empty : tree(each, field, line, depth + 1));
                 }
                 return items;
             }
-            return value instanceof Integer || value instanceof Long
-                    ? Json.numeral(((Number) value).longValue())
-                    : value instanceof Boolean ? value : value.toString();
+            if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
+                return Json.decimal(number.doubleValue());
+            }
+            return value instanceof Boolean ? value : value.toString();
         }
     }
 }

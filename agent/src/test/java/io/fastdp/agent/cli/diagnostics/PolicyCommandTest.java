@@ -66,7 +66,7 @@ class PolicyCommandTest {
         agent.on("POST /policy/check", 200, "blocked: 1 of 1 connection\n");
 
         int status = run(
-                "kind: NetworkPolicy\nmetadata: {name: a}\n---\nkind: Service\nmetadata: {name: web}\n",
+                "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: a}\n---\napiVersion: v1\nkind: Service\nmetadata: {name: web}\n",
                 "check",
                 "-",
                 "-n",
@@ -85,7 +85,9 @@ class PolicyCommandTest {
 
     @Test
     void tooManyPoliciesAreRefusedBeforeTheyAreSent() {
-        String large = "kind: NetworkPolicy\nmetadata: {name: a}\nspec: {x: " + "y".repeat(1 << 20) + "}\n";
+        String large =
+                "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: a}\nspec: {ingress: [{ports: ["
+                        + "{port: 80},".repeat(50_000) + "]}]}\n";
 
         assertThat(run(large, "check", "-")).isEqualTo(2);
         assertThat(agent.err()).contains("too large");

@@ -4,18 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.policy.model.PolicyReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyFileTest {
@@ -74,11 +78,11 @@ class PolicyFileTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{\"kind\": \"List\", \"items\": [{\"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"a\"}},\n"
-                        + "\t{\"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"b\", \"namespace\": \"test\"}}]}",
-                "{\"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"a\"}}\n"
-                        + "{\"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"b\", \"namespace\": \"test\"}}",
-                "kind: NetworkPolicyList\nitems:\n- metadata: {name: a}\n- metadata: {name: b, namespace: test}\n",
+                "{\"apiVersion\": \"v1\", \"kind\": \"List\", \"items\": [{\"apiVersion\": \"networking.k8s.io/v1\", \"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"a\"}},\n"
+                        + "\t{\"apiVersion\": \"networking.k8s.io/v1\", \"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"b\", \"namespace\": \"test\"}}]}",
+                "{\"apiVersion\": \"networking.k8s.io/v1\", \"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"a\"}}\n"
+                        + "{\"apiVersion\": \"networking.k8s.io/v1\", \"kind\": \"NetworkPolicy\", \"metadata\": {\"name\": \"b\", \"namespace\": \"test\"}}",
+                "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicyList\nitems:\n- metadata: {name: a}\n- metadata: {name: b, namespace: test}\n",
             })
     void listsAndJsonAreRead(String text) throws IOException {
         assertThat(names(read(text))).containsExactly("shop/a", "test/b");
@@ -97,15 +101,16 @@ class PolicyFileTest {
     void mistakesAreNamedWithTheirLine() {
         assertThatThrownBy(() -> read(POLICY.replace("  name: db", "\tname: db")))
                 .hasMessage("standard input:4: a tab, which YAML does not allow for indentation: use spaces");
-        assertThatThrownBy(() -> read(POLICY + "spec: {}\n")).hasMessageStartingWith("standard input:11: ");
-        assertThatThrownBy(() -> read("{\n\"kind\": }")).hasMessageStartingWith("standard input:2: ");
+        assertThatThrownBy(() -> read("{\n\"kind\": ]")).hasMessageStartingWith("standard input:2: ");
         assertThatThrownBy(() -> read(POLICY.replace("name: db", "label: db")))
                 .hasMessageContaining("standard input:1: ")
                 .hasMessageContaining("no metadata.name");
         assertThatThrownBy(() -> read(POLICY + "---\n- a\n")).hasMessageStartingWith("standard input:12: ");
         assertThatThrownBy(() -> read("a: b\nc: \u0007"))
                 .hasMessageStartingWith("standard input:2: a control character");
-        assertThatThrownBy(() -> read(new byte[] {'a', (byte) 0xc3, 'b'})).hasMessageContaining("not UTF-8 text");
+        assertThatThrownBy(() -> read(POLICY + "  policyType: [Egress]\n"))
+                .hasMessageStartingWith("standard input:1: ")
+                .hasMessageContaining("policyType");
     }
 
     @Test
@@ -138,11 +143,14 @@ class PolicyFileTest {
             text.append("a" + i + ": &a" + i + " [*a" + (i - 1) + ", *a" + (i - 1) + "]\n");
         }
 
-        assertThatThrownBy(() -> read("kind: NetworkPolicy\nmetadata: {name: a}\nspec:\n  "
-                        + text.toString().replace("\n", "\n  ")))
+        assertThatThrownBy(() ->
+                        read("apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: a}\nspec:\n  "
+                                + text.toString().replace("\n", "\n  ")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("too deep or too large");
-        assertThatThrownBy(() -> read("kind: NetworkPolicy\nmetadata: {name: a}\nspec: &a {b: *a}\n"))
+        assertThatThrownBy(
+                        () -> read(
+                                "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: a}\nspec: &a {b: *a}\n"))
                 .isInstanceOf(IOException.class);
     }
 
@@ -159,6 +167,41 @@ class PolicyFileTest {
             } catch (IOException e) {
                 assertThat(e).hasMessageContaining("standard input:");
             }
+        }
+    }
+
+    @Test
+    void aRepeatedFieldIsAWarning() throws IOException {
+        PolicyFile file = read(POLICY + "metadata: {name: last}\n");
+
+        assertThat(names(file)).containsExactly("shop/last");
+        assertThat(file.warnings())
+                .containsExactly("standard input:11: metadata is repeated, and only its last value counts");
+    }
+
+    static Stream<String> recordedVerdicts() throws IOException {
+        return Files.readAllLines(Path.of("src/test/resources/kubectl-verdicts.txt")).stream()
+                .filter(line -> !line.startsWith("#"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("recordedVerdicts")
+    void agreesWithKubectl(String line) {
+        String[] fields = line.translateEscapes().split("\\|", 3);
+        String text = fields[1].equals("*") ? fields[2] : POLICY.replace(fields[1], fields[2]);
+
+        assertThat(verdict(text.getBytes(StandardCharsets.ISO_8859_1))).as(line).startsWith(fields[0]);
+    }
+
+    private static String verdict(byte[] text) {
+        try {
+            return read(text).policies().stream()
+                    .flatMap(policy -> PolicyReader.read(policy).problems().stream())
+                    .findFirst()
+                    .map(error -> "refused: " + error)
+                    .orElse("applied");
+        } catch (IOException e) {
+            return "refused: " + e.getMessage();
         }
     }
 }

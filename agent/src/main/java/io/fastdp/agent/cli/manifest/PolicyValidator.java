@@ -1,0 +1,148 @@
+package io.fastdp.agent.cli.manifest;
+
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.model.AddressParser;
+import io.fastdp.policy.model.PolicyError;
+import io.fastdp.policy.model.PolicyReader;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The checks of the Kubernetes API server that {@link PolicyReader} leaves out, because it must enforce whatever a
+ * cluster of any version has stored. Stateless.
+ */
+final class PolicyValidator {
+    private static final String DNS_LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
+    private static final String DNS_NAME = "(?=[^/]{1,253}(/|$))" + DNS_LABEL + "(\\." + DNS_LABEL + ")*";
+    private static final String WORD = "[A-Za-z0-9]([-\\w.]{0,61}[A-Za-z0-9])?";
+    private static final String WORD_RULE = "at most 63 of A-Z, a-z, 0-9 and inner '-', '_' and '.'";
+
+    private static final Pattern NAME = Pattern.compile(DNS_NAME);
+    private static final Pattern NAMESPACE = Pattern.compile("(?=.{0,63}$)(" + DNS_LABEL + ")?");
+    private static final Pattern KEY = Pattern.compile("(" + DNS_NAME + "/)?" + WORD);
+    private static final Pattern VALUE = Pattern.compile("(" + WORD + ")?");
+
+    private static final Set<String> METADATA = Set.of(
+            "name",
+            "generateName",
+            "namespace",
+            "selfLink",
+            "uid",
+            "resourceVersion",
+            "generation",
+            "creationTimestamp",
+            "deletionTimestamp",
+            "deletionGracePeriodSeconds",
+            "labels",
+            "annotations",
+            "ownerReferences",
+            "finalizers",
+            "managedFields");
+
+    private PolicyValidator() {}
+
+    /** @throws JsonFieldException for the first field that the API server would refuse */
+    static void validate(JsonField policy) {
+        policy.rejectUnknown(Set.of("apiVersion", "kind", "metadata", "spec"));
+        metadata(policy.get("metadata"));
+        JsonField spec = policy.get("spec");
+        if (spec.isMissing()) {
+            return;
+        }
+        spec.rejectUnknown(Set.of("podSelector", "policyTypes", "ingress", "egress"));
+        if (spec.get("policyTypes").listOrEmpty().size() > 2) {
+            throw spec.get("policyTypes").invalid("has more than two entries");
+        }
+        rulesOfBothDirections(policy);
+        selector(spec.get("podSelector"));
+        for (JsonField rule : spec.get("ingress").listOrEmpty()) {
+            rule.get("from").listOrEmpty().forEach(PolicyValidator::peer);
+        }
+        for (JsonField rule : spec.get("egress").listOrEmpty()) {
+            rule.get("to").listOrEmpty().forEach(PolicyValidator::peer);
+        }
+    }
+
+    /** Rules must be valid even if {@code policyTypes} does not list their direction. */
+    private static void rulesOfBothDirections(JsonField policy) {
+        Map<String, Object> spec = new HashMap<>(policy.get("spec").members());
+        spec.remove("policyTypes");
+        List<PolicyError> errors = PolicyReader.read(
+                        Map.of("metadata", policy.get("metadata").value(), "spec", spec))
+                .problems();
+        if (!errors.isEmpty()) {
+            throw policy.get(errors.get(0).field()).invalid(errors.get(0).text());
+        }
+    }
+
+    private static void metadata(JsonField metadata) {
+        metadata.rejectUnknown(METADATA);
+        require(metadata.get("name"), NAME, "a name: at most 253 of a-z, 0-9 and inner '-' and '.'");
+        if (metadata.has("namespace")) {
+            require(metadata.get("namespace"), NAMESPACE, "a namespace: at most 63 of a-z, 0-9 and inner '-'");
+        }
+        metadata.get("generation").optional(JsonField::longValue);
+        metadata.get("resourceVersion").optional(JsonField::string);
+        metadata.get("finalizers").listOrEmpty(JsonField::string);
+        metadata.get("ownerReferences").listOrEmpty(JsonField::members);
+        labels(metadata.get("labels"));
+        JsonField annotations = metadata.get("annotations");
+        for (String key : annotations.keys()) {
+            key(annotations, key.toLowerCase(Locale.ROOT));
+            if (!annotations.get(key).isString()) {
+                throw annotations.get(key).wrong("a string: put it in quotes");
+            }
+        }
+    }
+
+    private static void peer(JsonField peer) {
+        selector(peer.get("podSelector"));
+        selector(peer.get("namespaceSelector"));
+        JsonField block = peer.get("ipBlock");
+        for (JsonField except : block.get("except").listOrEmpty()) {
+            IpPrefix outer = AddressParser.prefix(block.get("cidr").string()).orElseThrow();
+            IpPrefix inner = AddressParser.prefix(except.string()).orElseThrow();
+            if (!outer.contains(inner.address()) || inner.length() <= outer.length()) {
+                throw except.wrong("a smaller network inside " + outer);
+            }
+        }
+    }
+
+    private static void selector(JsonField selector) {
+        labels(selector.get("matchLabels"));
+        for (JsonField expression : selector.get("matchExpressions").listOrEmpty()) {
+            key(expression, expression.get("key").string());
+            expression.get("values").listOrEmpty().forEach(PolicyValidator::value);
+        }
+    }
+
+    private static void labels(JsonField labels) {
+        for (String key : labels.keys()) {
+            key(labels, key);
+            value(labels.get(key));
+        }
+    }
+
+    private static void key(JsonField parent, String key) {
+        if (!KEY.matcher(key).matches()) {
+            throw parent.invalid("has the invalid key \"" + key
+                    + "\": write an optional prefix such as example.com/, and " + WORD_RULE);
+        }
+    }
+
+    private static void value(JsonField value) {
+        require(value, VALUE, "a label value: " + WORD_RULE);
+    }
+
+    private static void require(JsonField field, Pattern syntax, String expected) {
+        if (!syntax.matcher(field.string()).matches()) {
+            throw field.wrong(expected);
+        }
+    }
+}
