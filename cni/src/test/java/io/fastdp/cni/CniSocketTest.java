@@ -3,6 +3,7 @@ package io.fastdp.cni;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.base.socket.LocalSocket;
 import io.fastdp.controller.testing.FakeBridge;
 import java.io.ByteArrayOutputStream;
@@ -76,7 +77,7 @@ class CniSocketTest {
                 },
                 call -> {});
 
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(LocalSocket.ACCEPT_RETRY_DELAY);
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(ReceiveLoop.FIRST_DELAY);
         assertThat(failures.hasNext()).isFalse();
     }
 

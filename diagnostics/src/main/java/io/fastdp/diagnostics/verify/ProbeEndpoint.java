@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.verify;
 
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.attach.AttachRequest;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.GatewaySelector;
@@ -198,15 +199,7 @@ final class ProbeEndpoint implements Closeable {
     }
 
     private void serveThroughput() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                throughput.serve();
-            } catch (ClosedChannelException e) {
-                return;
-            } catch (IOException e) {
-                LOG.debug("A connection to the test endpoint failed", e);
-            }
-        }
+        ReceiveLoop.run("Accepting a connection to the test endpoint", ClosedChannelException.class, throughput::serve);
     }
 
     Cidr address() {

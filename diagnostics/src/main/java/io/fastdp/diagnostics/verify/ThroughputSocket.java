@@ -9,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Measures TCP throughput between two {@code fastdp verify} endpoints. The server side reads from one sender at a time
@@ -19,6 +21,7 @@ final class ThroughputSocket implements Closeable {
     private static final int BUFFER_SIZE = 256 << 10;
     private static final int CONNECT_MILLIS = 3000;
     private static final Duration MAX_DURATION = Duration.ofSeconds(5);
+    private static final Logger LOG = LoggerFactory.getLogger(ThroughputSocket.class);
 
     private final NetworkNamespace namespace;
     private final ServerSocketChannel server;
@@ -46,9 +49,11 @@ final class ThroughputSocket implements Closeable {
      * Accepts one sender, reads to the end of its stream, and sends it the byte count.
      *
      * @throws java.nio.channels.ClosedChannelException if this socket was closed
+     * @throws IOException if accepting fails; the failure of an accepted connection is only logged
      */
     void serve() throws IOException {
-        try (SocketChannel sender = server.accept()) {
+        SocketChannel sender = server.accept();
+        try (sender) {
             ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_SIZE);
             long received = 0;
             long end = System.nanoTime() + 2 * MAX_DURATION.toNanos();
@@ -62,6 +67,8 @@ final class ThroughputSocket implements Closeable {
                 }
             }
             sender.write(ByteBuffer.allocate(Long.BYTES).putLong(0, received));
+        } catch (IOException e) {
+            LOG.debug("A connection to the test endpoint failed", e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.fastdp.controller.bridge;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
@@ -25,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class UnderlayWatch implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(UnderlayWatch.class);
     private static final Duration RECEIVE_TIMEOUT = Duration.ofHours(1);
-    private static final Duration RETRY = Duration.ofSeconds(1);
 
     /** The most unanswered neighbours that are remembered; the oldest is forgotten first. */
     private static final int MAX_FAILED = 1024;
@@ -82,22 +81,21 @@ public final class UnderlayWatch implements Closeable {
     }
 
     private void run() {
-        while (true) {
-            try {
-                for (RoutingEvents.Event event : events.receive(stale ? Duration.ZERO : RECEIVE_TIMEOUT)) {
-                    onEvent(event).ifPresent(this::report);
-                }
-                if (stale) {
-                    readLinks();
-                    report("events were lost");
-                }
-            } catch (NetlinkClosedException e) {
-                return;
-            } catch (NetlinkException e) {
-                LOG.warn("Watching the host's network failed; retrying: {}", e.getMessage());
-                stale = true;
-                LockSupport.parkNanos(RETRY.toNanos());
+        ReceiveLoop.run("Watching the host's network", NetlinkClosedException.class, this::receive);
+    }
+
+    private void receive() throws NetlinkException {
+        try {
+            for (RoutingEvents.Event event : events.receive(stale ? Duration.ZERO : RECEIVE_TIMEOUT)) {
+                onEvent(event).ifPresent(this::report);
             }
+        } catch (NetlinkException e) {
+            stale = true;
+            throw e;
+        }
+        if (stale) {
+            readLinks();
+            report("events were lost");
         }
     }
 

@@ -1,13 +1,10 @@
 package io.fastdp.controller.kernel;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.netlink.NetlinkClosedException;
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.xfrm.PolicyRemovals;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Watches for the removal of IPsec policies, for example by {@code ip xfrm policy flush}, and triggers an immediate
@@ -15,8 +12,6 @@ import org.slf4j.LoggerFactory;
  */
 final class IpsecPolicyWatch implements AutoCloseable {
     private static final Duration RECEIVE_TIMEOUT = Duration.ofHours(1);
-    private static final Duration RETRY = Duration.ofSeconds(1);
-    private static final Logger LOG = LoggerFactory.getLogger(IpsecPolicyWatch.class);
 
     private final PolicyRemovals removals;
     private final Runnable repair;
@@ -40,18 +35,11 @@ final class IpsecPolicyWatch implements AutoCloseable {
     }
 
     private void run() {
-        while (true) {
-            try {
-                if (removals.await(RECEIVE_TIMEOUT)) {
-                    repair.run();
-                }
-            } catch (NetlinkClosedException e) {
-                return;
-            } catch (NetlinkException e) {
-                LOG.warn("Watching IPsec policies failed; retrying: {}", e.getMessage());
-                LockSupport.parkNanos(RETRY.toNanos());
+        ReceiveLoop.run("Watching IPsec policies", NetlinkClosedException.class, () -> {
+            if (removals.await(RECEIVE_TIMEOUT)) {
+                repair.run();
             }
-        }
+        });
     }
 
     @Override

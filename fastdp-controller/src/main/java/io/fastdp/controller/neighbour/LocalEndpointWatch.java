@@ -1,6 +1,7 @@
 package io.fastdp.controller.neighbour;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.netlink.NetlinkClosedException;
@@ -20,7 +21,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +44,6 @@ public final class LocalEndpointWatch implements Closeable {
     /** That interval grows by as much again for each multiple of this many forwarding entries, as its cost does. */
     private static final int ENTRIES_PER_REREAD = 2_000;
 
-    private static final Duration RETRY = Duration.ofSeconds(1);
-
     private final RouteEvents events;
     private final RouteNetlink route;
     private final LinkIndex bridge;
@@ -58,6 +56,11 @@ public final class LocalEndpointWatch implements Closeable {
 
     /** The size of the bridge's forwarding table when it was last read, adjusted by the remote endpoints since then. */
     private int entries;
+
+    /** Whether events may have been lost since the complete state was read. */
+    private boolean stale = true;
+
+    private long lastRead;
 
     private LocalEndpointWatch(
             RouteEvents events,
@@ -110,32 +113,24 @@ public final class LocalEndpointWatch implements Closeable {
     }
 
     private void read() {
-        boolean stale = true;
-        long lastRead = System.nanoTime();
-        while (true) {
-            try {
-                if (stale || System.nanoTime() - lastRead > REREAD.toNanos() * (1 + entries / ENTRIES_PER_REREAD)) {
-                    notifications.onMissed();
-                    reload();
-                    stale = false;
-                    lastRead = System.nanoTime();
-                }
-                List<RouteEvent> batch = events.receive(REREAD);
-                stale = batch.stream().anyMatch(RouteEvent.EventsLost.class::isInstance);
-                if (stale) {
-                    LOG.warn("Events of the bridge were lost; reading its state again");
-                } else {
-                    batch.forEach(event -> event.accept(handler));
-                }
-            } catch (NetlinkClosedException e) {
-                LOG.debug("bridge events end: {}", e.getMessage());
-                close();
-                return;
-            } catch (NetlinkException e) {
-                LOG.warn("Reading the bridge failed; retrying: {}", e.getMessage());
-                stale = true;
-                LockSupport.parkNanos(RETRY.toNanos());
-            }
+        ReceiveLoop.run("Reading the bridge", NetlinkClosedException.class, this::receive);
+        close();
+    }
+
+    private void receive() throws NetlinkException {
+        stale |= System.nanoTime() - lastRead > REREAD.toNanos() * (1 + entries / ENTRIES_PER_REREAD);
+        if (stale) {
+            notifications.onMissed();
+            reload();
+            lastRead = System.nanoTime();
+        }
+        stale = true; // It stays set if receiving fails.
+        List<RouteEvent> batch = events.receive(REREAD);
+        stale = batch.stream().anyMatch(RouteEvent.EventsLost.class::isInstance);
+        if (stale) {
+            LOG.warn("Events of the bridge were lost; reading its state again");
+        } else {
+            batch.forEach(event -> event.accept(handler));
         }
     }
 

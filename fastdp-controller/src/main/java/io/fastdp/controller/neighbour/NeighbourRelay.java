@@ -1,6 +1,7 @@
 package io.fastdp.controller.neighbour;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.device.BestEffort;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.mesh.connection.RateLimit;
@@ -99,22 +100,23 @@ public final class NeighbourRelay implements Closeable {
     }
 
     private void run() {
-        while (true) {
-            try {
-                int ready = poll.await(-1);
-                for (int i = 0; i < sockets.size(); i++) {
-                    Optional<byte[]> frame = (ready & 1 << i) == 0
-                            ? Optional.empty()
-                            : sockets.get(i).receive();
-                    if (frame.isPresent()) {
-                        handle(sockets.get(i), frame.get());
-                    }
+        ReceiveLoop.run("Reading address announcements", NetlinkClosedException.class, () -> {
+            int ready = poll.await(-1);
+            for (int i = 0; i < sockets.size(); i++) {
+                if ((ready & 1 << i) != 0) {
+                    NeighbourSocket socket = sockets.get(i);
+                    socket.receive().ifPresent(frame -> handleOrDrop(socket, frame));
                 }
-            } catch (NetlinkClosedException e) {
-                return;
-            } catch (IOException e) {
-                LOG.debug("Unable to relay an address announcement: {}", e.getMessage());
             }
+        });
+    }
+
+    /** The failure of one frame must not delay the following ones. */
+    private void handleOrDrop(NeighbourSocket socket, byte[] frame) {
+        try {
+            handle(socket, frame);
+        } catch (IOException e) {
+            LOG.debug("Unable to relay an address announcement: {}", e.getMessage());
         }
     }
 

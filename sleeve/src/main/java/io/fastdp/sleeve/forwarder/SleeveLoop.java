@@ -5,6 +5,7 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.DatagramBatch;
 import io.fastdp.netlink.packet.FrameBatch;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,11 @@ final class SleeveLoop implements Runnable {
     /** The maximum number of send rounds per iteration: refused packets cause new probes, which may be refused too. */
     private static final int MAX_ROUNDS = 4;
 
+    /** After this many consecutive failed iterations, the error is not that of a single frame. */
+    private static final int LASTING_FAILURES = 100;
+
+    private static final Duration FAILURE_PAUSE = Duration.ofMillis(10);
+
     private final SleeveSockets sockets;
     private final SleeveInbox inbox;
     private final Supplier<Duration> clock;
@@ -43,6 +49,7 @@ final class SleeveLoop implements Runnable {
     private final FrameBatch frames = new FrameBatch(BATCH);
     private final DatagramBatch packets = new DatagramBatch(BATCH);
     private Duration nextStatistics = Duration.ZERO;
+    private long failures;
 
     /** Sockets that filled a batch, and so probably have more. */
     private int pending;
@@ -94,11 +101,17 @@ final class SleeveLoop implements Runnable {
             }
             paths.tick();
             finish();
+            failures = 0;
             return true;
         } catch (NetlinkClosedException e) {
             return false;
         } catch (NetlinkException e) {
-            LOG.warn("Sleeve continues after an error: {}", e.getMessage());
+            if (failures == 0) {
+                LOG.warn("Sleeve continues after an error: {}", e.getMessage());
+            }
+            if (++failures >= LASTING_FAILURES) {
+                LockSupport.parkNanos(FAILURE_PAUSE.toNanos());
+            }
         } catch (RuntimeException e) {
             LOG.error("Sleeve continues after an internal error", e);
             // Waiting frames are in memory that the next batch overwrites.

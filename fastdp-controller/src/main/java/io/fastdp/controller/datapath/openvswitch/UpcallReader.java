@@ -2,11 +2,11 @@ package io.fastdp.controller.datapath.openvswitch;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.MissedFrame;
 import io.fastdp.netlink.NetlinkClosedException;
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.Upcall;
 import io.fastdp.odp.UpcallSocket;
@@ -14,8 +14,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the openvswitch datapath's upcalls (frames that the kernel passes to user space) and posts them as events to
@@ -30,8 +28,6 @@ final class UpcallReader implements AutoCloseable {
      * of the cost of reading it.
      */
     private static final double MAX_RATE = 5_000;
-
-    private static final Logger LOG = LoggerFactory.getLogger(UpcallReader.class);
 
     private final UpcallSocket socket;
     private final DatapathIndex datapath;
@@ -69,17 +65,11 @@ final class UpcallReader implements AutoCloseable {
     }
 
     private void run() {
-        while (true) {
-            try {
-                List<Upcall> upcalls = socket.receive(IDLE);
-                upcalls.forEach(this::post);
-                limiter.acquire(Math.max(upcalls.size(), 1));
-            } catch (NetlinkClosedException e) {
-                return;
-            } catch (NetlinkException e) {
-                LOG.warn("Reading upcalls failed; retrying: {}", e.getMessage());
-            }
-        }
+        ReceiveLoop.run("Reading upcalls", NetlinkClosedException.class, () -> {
+            List<Upcall> upcalls = socket.receive(IDLE);
+            upcalls.forEach(this::post);
+            limiter.acquire(Math.max(upcalls.size(), 1));
+        });
     }
 
     private void post(Upcall upcall) {

@@ -1,6 +1,7 @@
 package io.fastdp.controller.datapath.openvswitch;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.datapath.DatapathState;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
@@ -14,7 +15,6 @@ import io.fastdp.odp.OdpEvent;
 import io.fastdp.odp.OdpEvents;
 import io.fastdp.odp.UpcallDispatch;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,17 +73,10 @@ final class UpcallReconciler implements AutoCloseable {
     }
 
     private void run() {
-        while (true) {
-            try {
-                List<OdpEvent> batch = notices.receive(POLL_INTERVAL);
-                batch.forEach(event -> event.handle(new Notices()));
-                restoreIfChanged();
-            } catch (NetlinkClosedException e) {
-                return;
-            } catch (NetlinkException e) {
-                LOG.warn("Watching the datapath failed; retrying: {}", e.getMessage());
-            }
-        }
+        ReceiveLoop.run("Watching the datapath", NetlinkClosedException.class, () -> {
+            notices.receive(POLL_INTERVAL).forEach(event -> event.handle(new Notices()));
+            restoreIfChanged();
+        });
     }
 
     private void restoreIfChanged() throws NetlinkException {
