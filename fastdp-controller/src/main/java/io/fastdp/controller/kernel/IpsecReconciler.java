@@ -113,7 +113,7 @@ final class IpsecReconciler {
      */
     void audit() throws NetlinkException {
         int before = size();
-        if (before == 0 && current.equals(EncryptionPlan.NOTHING)) {
+        if (before == 0 && current.isEmpty()) {
             return; // Nothing is encrypted here, as on most nodes.
         }
         InstalledIpsec installed = InstalledIpsec.read(ipsec);
@@ -203,8 +203,10 @@ final class IpsecReconciler {
             if (!current.policies().contains(policy)) {
                 still.add(policy);
                 // Policies that drop plaintext follow from this node's configuration and ports, so no peer has to
-                // agree.
-                if (isDue(policy, now, policy.isBetweenHosts() ? GRACE : Duration.ZERO)) {
+                // agree. A superseded policy would block the cleartext to which the peer has already agreed.
+                boolean awaitsPeer =
+                        policy.isBetweenHosts() && !current.superseded().contains(policy);
+                if (isDue(policy, now, awaitsPeer ? GRACE : Duration.ZERO)) {
                     remove(policy);
                 }
             }

@@ -72,11 +72,12 @@ class IpsecReconcilerTest {
                         Policy.between(Direction.OUT, US, PEER, 6784, ConnectionEncryption.REQ_ID),
                         Policy.between(Direction.IN, PEER, US, 6784, ConnectionEncryption.REQ_ID)),
                 keys.buildOrThrow(),
+                ImmutableSet.of(),
                 ImmutableSet.of());
     }
 
     private static EncryptionPlan kept() {
-        return new EncryptionPlan(plan().policies(), ImmutableMap.of(), ImmutableSet.of(PAIR));
+        return new EncryptionPlan(plan().policies(), ImmutableMap.of(), ImmutableSet.of(PAIR), ImmutableSet.of());
     }
 
     private List<Association> inKernel() throws NetlinkException {
@@ -129,6 +130,21 @@ class IpsecReconcilerTest {
 
         assertThat(inKernel()).isEmpty();
         assertThat(ipsec.policies()).isEmpty();
+    }
+
+    @Test
+    void onlySupersededPoliciesAreRemovedWithoutAGracePeriod() throws NetlinkException {
+        table.want(plan(in(0x1000), out(0x1001)));
+        table.want(EncryptionPlan.NOTHING);
+
+        assertThat(ipsec.policies()).hasSize(2);
+
+        table.want(new EncryptionPlan(ImmutableSet.of(), ImmutableMap.of(), ImmutableSet.of(), plan().policies())
+                .with(ImmutableSet.of())
+                .betweenHosts());
+
+        assertThat(ipsec.policies()).isEmpty();
+        assertThat(inKernel()).as("ESP packets may still arrive").contains(in(0x1000));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.fastdp.controller.forwarding.plan;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
@@ -14,6 +15,8 @@ import io.fastdp.netlink.xfrm.Policy;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The IPsec state that the kernel should have, so that frames on encrypted paths travel in ESP and both ends drop
@@ -27,13 +30,18 @@ import java.util.Map;
  * @param associations the security associations of the connections, with their keys
  * @param kept pairs of hosts whose existing associations must stay, because the other end's agent is down while its
  *     kernel still forwards
+ * @param superseded policies that must be removed at once if the kernel has them, because both ends of their path have
+ *     negotiated cleartext; none of them is in {@code policies}
  */
 public record EncryptionPlan(
-        ImmutableSet<Policy> policies, ImmutableMap<Association, AeadKey> associations, ImmutableSet<Hosts> kept) {
+        ImmutableSet<Policy> policies,
+        ImmutableMap<Association, AeadKey> associations,
+        ImmutableSet<Hosts> kept,
+        ImmutableSet<Policy> superseded) {
 
     /** Nothing encrypted. */
     public static final EncryptionPlan NOTHING =
-            new EncryptionPlan(ImmutableSet.of(), ImmutableMap.of(), ImmutableSet.of());
+            new EncryptionPlan(ImmutableSet.of(), ImmutableMap.of(), ImmutableSet.of(), ImmutableSet.of());
 
     /**
      * The two ends of a path.
@@ -49,8 +57,14 @@ public record EncryptionPlan(
         ImmutableSet.Builder<Policy> policies = ImmutableSet.builder();
         ImmutableSet.Builder<Hosts> kept = ImmutableSet.builder();
         Map<Association, AeadKey> associations = new HashMap<>();
+        Set<VxlanPath> cleartext = links.connections().values().stream()
+                .filter(EncryptionPlan::negotiatedCleartext)
+                .map(NeighbourConnection::link)
+                .collect(Collectors.toSet());
         links.kept().values().stream().filter(NeighbourPaths.Kept::encrypted).forEach(each -> {
-            protect(each.link(), policies);
+            if (!cleartext.contains(each.link())) {
+                protect(each.link(), policies);
+            }
             kept.add(new Hosts(each.link().local(), each.link().remote()));
         });
         for (NeighbourConnection neighbour : links.connections().values()) {
@@ -61,14 +75,36 @@ public record EncryptionPlan(
                 }
             });
         }
-        return new EncryptionPlan(policies.build(), ImmutableMap.copyOf(associations), kept.build());
+        ImmutableSet<Policy> wanted = policies.build();
+        ImmutableSet.Builder<Policy> superseded = ImmutableSet.builder();
+        cleartext.forEach(link -> protect(link, superseded));
+        return new EncryptionPlan(
+                wanted,
+                ImmutableMap.copyOf(associations),
+                kept.build(),
+                Sets.difference(superseded.build(), wanted).immutableCopy());
+    }
+
+    /**
+     * Whether the handshake agreed on unencrypted VXLAN over the connection's path. A path that has moved does not count,
+     * since a replayed heartbeat can move it.
+     */
+    private static boolean negotiatedCleartext(NeighbourConnection neighbour) {
+        return neighbour.encryption().isEmpty()
+                && neighbour.excluded().isEmpty()
+                && neighbour.link().remote().equals(neighbour.home());
+    }
+
+    /** Whether the kernel needs no IPsec state. */
+    public boolean isEmpty() {
+        return policies.isEmpty() && associations.isEmpty() && kept.isEmpty();
     }
 
     /** The plan with further policies. */
     public EncryptionPlan with(ImmutableSet<Policy> more) {
         ImmutableSet<Policy> all =
                 ImmutableSet.<Policy>builder().addAll(policies).addAll(more).build();
-        return new EncryptionPlan(all, associations, kept);
+        return new EncryptionPlan(all, associations, kept, superseded);
     }
 
     /** The plan without the policies that only refuse or permit senders of cleartext. */
@@ -76,7 +112,8 @@ public record EncryptionPlan(
         return new EncryptionPlan(
                 policies.stream().filter(Policy::isBetweenHosts).collect(ImmutableSet.toImmutableSet()),
                 associations,
-                kept);
+                kept,
+                superseded);
     }
 
     private static void protect(VxlanPath link, ImmutableSet.Builder<Policy> policies) {

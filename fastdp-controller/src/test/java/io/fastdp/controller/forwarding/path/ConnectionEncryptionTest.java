@@ -153,6 +153,61 @@ public class ConnectionEncryptionTest {
         assertThat(plan()).isEqualTo(EncryptionPlan.NOTHING);
     }
 
+    @Test
+    void aCleartextConnectionSupersedesThePoliciesOfTheKeptPath() {
+        scene.state = resumed(new NeighbourPaths.Kept(link, true));
+        ImmutableSet<Policy> before = plan().policies();
+
+        on(new AgentEvent.ConnectionPrepared(cleartext(link)));
+
+        assertThat(plan().policies()).isEmpty();
+        assertThat(plan().superseded()).hasSize(2).isEqualTo(before);
+    }
+
+    @Test
+    void aConnectionWithoutTheFastDatapathSupersedesNothing() {
+        assertKeptPathStaysProtected(cleartext(link)
+                .excluding(new FallbackReason(FallbackReason.Kind.NO_DATAPATH, "disabled"))
+                .with(SleeveState.prepared(true)));
+    }
+
+    @Test
+    void anotherPeerAtTheSameAddressSupersedesNothing() {
+        assertKeptPathStaysProtected(
+                cleartext(new VxlanPath(scene.linkTo(3).peer(), link.local(), link.remote(), link.udpPort())));
+    }
+
+    @Test
+    void aPathThatAHeartbeatMovedSupersedesNothing() {
+        VxlanPath elsewhere =
+                new VxlanPath(link.peer(), link.local(), scene.linkTo(3).remote(), link.udpPort());
+
+        assertKeptPathStaysProtected(cleartext(elsewhere).heartbeatHeard(link.remote(), scene.now));
+    }
+
+    @Test
+    void thePoliciesOfAnEncryptedConnectionAreNeverSuperseded() {
+        prepare(PEER);
+
+        on(new AgentEvent.ConnectionPrepared(cleartext(link)));
+
+        assertThat(plan().policies()).hasSize(2);
+        assertThat(plan().superseded()).isEmpty();
+    }
+
+    private void assertKeptPathStaysProtected(NeighbourConnection connection) {
+        scene.state = resumed(new NeighbourPaths.Kept(link, true));
+
+        on(new AgentEvent.ConnectionPrepared(connection));
+
+        assertThat(plan().policies()).hasSize(2);
+        assertThat(plan().superseded()).isEmpty();
+    }
+
+    private static NeighbourConnection cleartext(VxlanPath path) {
+        return NeighbourConnection.prepared(9, 9, new PeerId(path.peer(), "trusted"), Optional.empty(), path);
+    }
+
     private ForwardingState resumed(NeighbourPaths.Kept path) {
         return ForwardingState.adopted(
                 scene.state.self(),
@@ -188,6 +243,6 @@ public class ConnectionEncryptionTest {
         scene.connect(3);
 
         assertThat(on(new AgentEvent.KeyAgreed(3, THEIRS))).isEmpty();
-        assertThat(plan()).isEqualTo(EncryptionPlan.NOTHING);
+        assertThat(plan().isEmpty()).isTrue();
     }
 }
