@@ -118,6 +118,7 @@ final class GroupState {
     /** A local host has reported that it is a member. */
     void onJoined(Port port, MacAddress mac, Version version, State state, long now) {
         Member member = members.computeIfAbsent(new Key(port, mac), Member::new);
+        port.onReported(group);
         boolean timely = member.asked && version.suppressesReports();
         if (timely) {
             member.timelyReports++;
@@ -156,6 +157,12 @@ final class GroupState {
             member.suspect = true;
             member.left |= certain;
         }
+    }
+
+    /** Whether a host is a known subscriber that has answered its latest query. */
+    boolean isAnswering(Port port, MacAddress mac) {
+        Member member = members.get(new Key(port, mac));
+        return member != null && member.unanswered == 0;
     }
 
     /** A listing of a host's groups lacks this one. That is trusted only where queries and reports cannot tell. */
@@ -263,6 +270,7 @@ final class GroupState {
         for (Member member : members.values()) {
             if (member.asked && !contested) {
                 member.unanswered++;
+                member.port.wantsListing |= member.unanswered == 1 && !member.left;
                 fellSilent |= member.unanswered == 1 && member.isPolled();
             }
             member.asked = false;
@@ -287,7 +295,7 @@ final class GroupState {
         }
         for (Member member : members.values()) {
             if (member.isGone() && !member.left) {
-                member.port.refreshBy(now + Timers.SECOND_CHANCE);
+                member.port.onSilent(group, now);
             }
         }
         members.values().removeIf(Member::isGone);

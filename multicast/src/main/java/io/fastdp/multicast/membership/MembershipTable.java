@@ -15,12 +15,14 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -46,6 +48,9 @@ public final class MembershipTable {
     /** The timers run at most this often, in milliseconds, since each run visits the whole table. */
     private static final long RESOLUTION = 20;
 
+    /** The most containers that one audit lists, since no reports are read meanwhile. */
+    private static final int AUDITED_PORTS = 16;
+
     private final Map<LinkIndex, Port> ports = new LinkedHashMap<>();
     private final Map<Group, GroupState> groups = new HashMap<>();
     private int joinedGroups;
@@ -64,6 +69,7 @@ public final class MembershipTable {
     private boolean recounting;
 
     private long earliestListing;
+    private long nextAudit = Timers.AUDIT;
     private long earliestRun;
     private long nextRun;
     private boolean membersChanged;
@@ -106,6 +112,15 @@ public final class MembershipTable {
         learn();
     }
 
+    /** A MAC address has appeared behind a port. Its host may have joined groups elsewhere. */
+    public void onNewHost(LinkIndex behind) {
+        Port port = ports.get(behind);
+        if (port != null) {
+            port.askAll();
+            runSoon();
+        }
+    }
+
     private void learn() {
         learning = true;
         ports.values().forEach(Port::learn);
@@ -127,6 +142,10 @@ public final class MembershipTable {
         } else if (message instanceof QuerierSeen query) {
             port.querierUntil = now + Timers.ROUTER;
             onQuery(query);
+        } else if (message instanceof Message.GuestArrived) {
+            // The guest was receiving a moment ago, so the node needs all groups until it has answered.
+            learning = true;
+            port.learn();
         } else {
             port.routerUntil = now + Timers.ROUTER;
         }
@@ -134,7 +153,7 @@ public final class MembershipTable {
 
     /**
      * The containers whose groups the caller should now read without queries and pass to {@link #onListed}, if it can.
-     * The table asks for that shortly before the learning ends, and when a silence has more than one explanation.
+     * The table asks for that shortly before the learning ends, when a subscriber falls silent, and periodically.
      */
     public Set<LinkIndex> takeListingRequests(Duration now) {
         Set<LinkIndex> requests = new HashSet<>();
@@ -162,6 +181,10 @@ public final class MembershipTable {
                 state.onUnlisted(port, member);
             }
         });
+        joined.stream()
+                .filter(group ->
+                        !groups.containsKey(group) || !groups.get(group).isAnswering(port, member))
+                .forEach(group -> port.onUnreported(member, group));
         List<GroupRecord> unknown = joined.stream()
                 .filter(group -> !isMember(group, port, member))
                 .map(group -> new GroupRecord(group, State.JOINED))
@@ -277,6 +300,9 @@ public final class MembershipTable {
             recounting = true;
             learn();
         }
+        if (now >= nextAudit) {
+            audit(now);
+        }
         List<Query> queries = new ArrayList<>();
         learning = false;
         for (Port port : ports.values()) {
@@ -285,8 +311,22 @@ public final class MembershipTable {
         }
         recounting &= learning;
         earliestRun = now + RESOLUTION;
-        nextRun = Math.max(earliestRun, Math.min(next, recountAt));
+        nextRun = Math.max(earliestRun, Math.min(next, Math.min(recountAt, nextAudit)));
         return queries;
+    }
+
+    /** Has the host's groups read from the kernel, and those of the containers whose turn it is. */
+    private void audit(long now) {
+        nextAudit = now + Timers.AUDIT;
+        Objects.requireNonNull(ports.get(HOST)).refreshBy(now);
+        ports.values().stream()
+                .filter(port -> !port.index.equals(HOST))
+                .sorted(Comparator.comparingLong(port -> port.audited))
+                .limit(AUDITED_PORTS)
+                .forEach(port -> {
+                    port.audited = now;
+                    port.wantsListing = true;
+                });
     }
 
     private long advanceGroups(long now) {

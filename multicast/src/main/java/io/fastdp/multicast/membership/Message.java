@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a frame of IGMP, MLD or a multicast routing protocol says about its sender. Immutable. */
+/** What a frame of IGMP, MLD, RARP or a multicast routing protocol says about its sender. Immutable. */
 public sealed interface Message {
     /** The versions of IGMP and MLD, grouped by how their hosts behave. */
     enum Version {
@@ -80,4 +80,7 @@ public sealed interface Message {
 
     /** A PIM hello, a DVMRP message, or a multicast router advertisement (RFC 4286). */
     record RouterSeen() implements Message {}
+
+    /** A RARP broadcast, with which a hypervisor announces a guest that has just been migrated or restored. */
+    record GuestArrived() implements Message {}
 }

@@ -15,6 +15,7 @@ final class Port {
     private static final int MAX_SPECIFIC_QUERIES = 8;
 
     private static final int MAX_ANSWERING = 64;
+    private static final int MAX_SILENT_GROUPS = 64;
 
     final LinkIndex index;
 
@@ -26,6 +27,14 @@ final class Port {
 
     /** Whether the container's groups should be read from its kernel. */
     boolean wantsListing;
+
+    /** When the periodic audit last chose this port. */
+    long audited;
+
+    /** The groups whose subscribers fell silent without a leave, in the order in which they are next asked for. */
+    private final Set<Group> silent = new LinkedHashSet<>();
+
+    private long nextSilentPoll;
 
     private final Set<Stack> answering = new HashSet<>();
     private final Set<Group> askedIpv4 = new LinkedHashSet<>();
@@ -46,6 +55,11 @@ final class Port {
     /** Asks for all memberships, which count as unknown until the answers are due. */
     void learn() {
         learning = true;
+        askAll();
+    }
+
+    /** Starts a series of general queries. */
+    void askAll() {
         generalQueriesLeft = Timers.ATTEMPTS;
         nextGeneralQuery = earliestGeneralQuery;
     }
@@ -70,6 +84,40 @@ final class Port {
         }
     }
 
+    /** A host has joined a group that it does not report, so its silence no longer has a meaning. */
+    void onUnreported(MacAddress mac, Group group) {
+        answering.remove(new Stack(mac, group.isIpv4()));
+    }
+
+    /**
+     * A subscriber was removed for its silence. It may be a paused guest, which resumes without a report, so the port
+     * is asked for the group until it answers. Unanswered queries cause no traffic between nodes.
+     */
+    void onSilent(Group group, long now) {
+        if (silent.isEmpty()) {
+            nextSilentPoll = now + Timers.SILENT_POLL;
+        }
+        if (silent.add(group) && silent.size() > MAX_SILENT_GROUPS) {
+            silent.remove(silent.iterator().next());
+        }
+    }
+
+    /** A host has reported a group. If that ends a silence, its other groups are back too. */
+    void onReported(Group group) {
+        if (silent.remove(group)) {
+            askAll();
+        }
+    }
+
+    /** Asks for one group only, since any answer leads to a general query. */
+    private void pollSilent(long now) {
+        Group group = silent.iterator().next();
+        silent.remove(group);
+        silent.add(group);
+        ask(group);
+        nextSilentPoll = now + Timers.SILENT_POLL;
+    }
+
     /** Has the next call of {@link #advance} ask for a group. */
     void ask(Group group) {
         Set<Group> asked = group.isIpv4() ? askedIpv4 : askedIpv6;
@@ -80,6 +128,9 @@ final class Port {
 
     /** Adds the queries that are due to a list, and returns the time of the next timer. */
     long advance(long now, List<Query> queries) {
+        if (!silent.isEmpty() && now >= nextSilentPoll) {
+            pollSilent(now);
+        }
         boolean general = now >= nextGeneralQuery && isGeneralQueryDue(now);
         flush(true, askedIpv4, general, queries);
         flush(false, askedIpv6, general, queries);
@@ -87,7 +138,7 @@ final class Port {
         routerUntil = routerUntil > now ? routerUntil : 0;
         long expiry =
                 Math.min(querierUntil > 0 ? querierUntil : Timers.NEVER, routerUntil > 0 ? routerUntil : Timers.NEVER);
-        return Math.min(nextGeneralQuery, expiry);
+        return Math.min(Math.min(nextGeneralQuery, expiry), silent.isEmpty() ? Timers.NEVER : nextSilentPoll);
     }
 
     private boolean isGeneralQueryDue(long now) {

@@ -31,8 +31,8 @@ final class Timers {
     /** How long a membership lasts without a report before it is checked. */
     static final long MEMBERSHIP = REFRESH + 5_000;
 
-    /** When a port is asked once more after one of its hosts has fallen silent. */
-    static final long SECOND_CHANCE = 5_000;
+    /** The interval of the queries for the groups of a host that has fallen silent. */
+    static final long SILENT_POLL = 5_000;
 
     /** How long a querier or router counts as present: RFC 3376's group membership interval. */
     static final long ROUTER = 260_000;
@@ -42,6 +42,9 @@ final class Timers {
 
     /** The least time between two listings of containers' groups, outside the learning. */
     static final long LISTING = 2_000;
+
+    /** The interval of the listings that find subscribers whose reports a firewall drops. */
+    static final long AUDIT = 10_000;
 
     private Timers() {}
 }

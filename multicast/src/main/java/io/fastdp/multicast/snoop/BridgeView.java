@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Follows a Linux bridge and its ports through link notifications, and keeps the membership table's list of ports
- * current. Confined to one thread; blocks on the kernel.
+ * Follows a Linux bridge and its ports through notifications, and reports its ports and the new hosts behind them to
+ * the membership table. Confined to one thread; blocks on the kernel.
  */
 final class BridgeView {
     private final RouteNetlink route;
@@ -30,7 +30,7 @@ final class BridgeView {
     private final Set<LinkIndex> foreign = new HashSet<>();
     private Link bridge;
 
-    /** @param events a subscription to links that is older than {@code bridge} */
+    /** @param events a subscription to links and forwarding entries that is older than {@code bridge} */
     BridgeView(RouteNetlink route, RouteEvents events, Link bridge, MembershipTable table) {
         this.route = route;
         this.events = events;
@@ -68,6 +68,12 @@ final class BridgeView {
                     forget(left.port());
                 } else if (event instanceof RouteEvent.EventsLost) {
                     load();
+                    containers.forEach(table::onNewHost);
+                } else {
+                    if (event instanceof RouteEvent.FdbChanged changed && changed.present()) {
+                        table.onNewHost(changed.entry().port());
+                    }
+                    continue;
                 }
                 // After each event, so that the table asks a port again that has stopped and returned meanwhile.
                 publish();

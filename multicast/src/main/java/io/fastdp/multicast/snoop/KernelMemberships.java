@@ -19,8 +19,8 @@ final class KernelMemberships {
 
     /**
      * Tells the table the groups of the containers on some ports, if their network namespaces can be found. A container
-     * whose firewall drops queries never repeats its reports, and an IGMPv1 host answers only after the learning has
-     * ended.
+     * whose firewall drops queries never repeats its reports, a firewall may drop the reports themselves, and an IGMPv1
+     * host answers only after the learning has ended.
      */
     static void listContainers(
             RouteNetlink route, Link bridge, Set<LinkIndex> wanted, MembershipTable table, Duration now)

@@ -76,6 +76,8 @@ public final class Snooper implements Closeable {
     /** Whether a failure has been logged, and snooping has not worked since. */
     private boolean failing;
 
+    private boolean listingFails;
+
     private Snooper(NetlinkKernel kernel, String bridgeName, int receiveBytes, Consumer<LocalMembers> listener) {
         this.kernel = kernel;
         this.bridgeName = bridgeName;
@@ -121,7 +123,7 @@ public final class Snooper implements Closeable {
 
     /** Returns when the snooper is closed. If the bridge goes down or is removed, the socket throws. */
     private void listen() throws IOException {
-        try (RouteEvents events = RouteEvents.open(kernel, Set.of(RouteGroup.LINK));
+        try (RouteEvents events = RouteEvents.open(kernel, Set.of(RouteGroup.LINK, RouteGroup.NEIGHBOUR));
                 RouteNetlink route = RouteNetlink.open(kernel)) {
             Link bridge = route.links()
                     .get(bridgeName)
@@ -212,8 +214,14 @@ public final class Snooper implements Closeable {
     private void listContainers(RouteNetlink route, Link bridge, Set<LinkIndex> ports) {
         try {
             KernelMemberships.listContainers(route, bridge, ports, table, now());
+            listingFails = false;
         } catch (IOException e) {
-            LOG.warn("Unable to read the containers' multicast groups, so only queries find them: {}", e.getMessage());
+            if (!listingFails) {
+                LOG.warn(
+                        "Unable to read the containers' multicast groups, so only queries find them: {}",
+                        e.getMessage());
+            }
+            listingFails = true;
         }
     }
 

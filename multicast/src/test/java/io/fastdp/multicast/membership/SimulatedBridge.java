@@ -90,6 +90,9 @@ final class SimulatedBridge {
         Version version;
         boolean firewall;
 
+        /** Whether a firewall drops the container's reports. */
+        boolean mute;
+
         private final Map<Group, Long> due = new LinkedHashMap<>();
         private final Set<Group> lastReporter = new HashSet<>();
 
@@ -128,7 +131,7 @@ final class SimulatedBridge {
         }
 
         void send(Message message) {
-            if (!losing) {
+            if (!losing && !mute) {
                 table.onLocal(port, mac, message, Duration.ofMillis(now));
             }
         }

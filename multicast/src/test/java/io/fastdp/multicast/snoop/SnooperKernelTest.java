@@ -30,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The snooper with the IGMP and MLD of real kernels. Most tests wait for its timers, and so cover several cases. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -139,6 +141,34 @@ class SnooperKernelTest {
 
         assertThat(subscribers("239.1.1.1")).containsExactly(MacAddress.parse("02:00:00:00:01:01"));
         assertThat(pod.run("bridge -d mdb show")).doesNotContain("router");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aGuestThatArrivesWithItsGroupIsAsked(boolean hasKnownAddress) throws Exception {
+        Host pod = bridge.container();
+        String guest = hasKnownAddress ? pod.mac.toString() : "02:00:00:00:01:01";
+        pod.run("echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6; ip link set eth0 address 02:00:00:00:02:02;"
+                + "ip link add inner up type bridge mcast_snooping 0; ip link set eth0 master inner;"
+                + "ip link add tap up type veth peer name guest address " + guest + "; ip link set guest up;"
+                + "ip address add 239.1.1.1 dev guest autojoin");
+        bridge.node.run("bridge fdb replace " + pod.mac + " dev vethwepl0 master static");
+        start();
+        await(this::isSettled);
+        assertThat(subscribers("239.1.1.1")).isEmpty();
+
+        pod.run("ip link set tap master inner");
+        // Only RARP reveals a guest whose address the bridge knows. Any frame reveals another.
+        byte[] frame = HexFormat.of()
+                .parseHex("ffffffffffff" + guest.replace(":", "") + (hasKnownAddress ? "8035" : "88b5")
+                        + "00".repeat(46));
+        LinkIndex link = new LinkIndex(Integer.parseInt(pod.run("ip -o link show guest | cut -d: -f1")));
+        try (MembershipSocket socket = pod.namespace.call(() -> MembershipSocket.open(link, "guest", 4096))) {
+            assertThat(socket.send(frame, link)).isTrue();
+        }
+
+        await(now -> !now.members().isEmpty());
+        assertThat(subscribers("239.1.1.1")).containsExactly(MacAddress.parse(guest));
     }
 
     @Test

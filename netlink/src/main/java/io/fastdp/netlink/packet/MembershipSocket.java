@@ -10,8 +10,9 @@ import java.util.Optional;
 
 /**
  * A packet socket that receives the multicast control traffic of one link, in both directions: IGMP (which includes
- * DVMRP), MLD, multicast router advertisements, and PIM to all routers. The kernel filters out all other traffic. The
- * socket can send frames on any link.
+ * DVMRP), MLD, multicast router advertisements, and PIM to all routers. It also receives the RARP broadcasts with
+ * which a hypervisor announces a migrated guest. The kernel filters out all other traffic. The socket can send frames on
+ * any link.
  */
 public final class MembershipSocket extends PacketSocket {
     private static final int SOL_PACKET = 263;
@@ -30,6 +31,7 @@ public final class MembershipSocket extends PacketSocket {
     private static final int ETHER_TYPE = 12;
     private static final int IPV4 = 0x0800;
     private static final int IPV6 = 0x86dd;
+    private static final int RARP = 0x8035;
     private static final int IPV4_PROTOCOL = 9;
     private static final int IPV4_DESTINATION = 16;
     private static final int IPV6_NEXT_HEADER = 6;
@@ -88,6 +90,7 @@ public final class MembershipSocket extends PacketSocket {
         // The filter is written from its end to its beginning. Each alternative falls back to the one written before.
         SocketFilter.Writer program = new SocketFilter.Writer().drop();
         int refused = program.here();
+        int rarp = program.accept().requireHalf(ETHER_TYPE, RARP, refused).here();
         int next = refused;
         for (int type : ICMPV6_TYPES) {
             next = program.accept().requireIpOctet(IPV6_PAYLOAD, type, next).here();
@@ -97,7 +100,7 @@ public final class MembershipSocket extends PacketSocket {
         int ipv6 = program.accept()
                 .requireIpOctet(IPV6_PAYLOAD, ICMPV6, refused)
                 .requireIpOctet(IPV6_NEXT_HEADER, HOP_BY_HOP, next)
-                .requireHalf(ETHER_TYPE, IPV6, refused)
+                .requireHalf(ETHER_TYPE, IPV6, rarp)
                 .here();
         int pim = program.accept()
                 .requireIpWord(IPV4_DESTINATION, ALL_PIM_ROUTERS, refused)
