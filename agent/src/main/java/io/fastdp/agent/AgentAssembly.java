@@ -164,7 +164,7 @@ final class AgentAssembly {
     /** Sets up the devices of a secondary network. Its bridge never exists without the isolating tables. */
     private BridgeState selectIsolated(DeviceSetupContext node) throws IOException {
         HostIsolation installed = parts.add(
-                HostIsolation.install(kernel, node.route(), config.datapath().bridge()));
+                HostIsolation.install(kernel, node.route(), config.datapath().bridge(), problems));
         BridgeState bridge = node.selector().select(node.plan());
         installed.sealBridge();
         isolation = Optional.of(installed);

@@ -11,6 +11,7 @@ import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.DeviceAddress;
 import io.fastdp.controller.device.DockerBridges;
 import io.fastdp.controller.gateway.HostGateway;
+import io.fastdp.controller.secondary.FirewallHook;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
 import io.fastdp.firewall.HostRulesReconciler;
@@ -20,6 +21,7 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.Sysctl;
 import java.net.Inet4Address;
 import java.net.SocketException;
 import java.util.List;
@@ -73,7 +75,11 @@ final class FirewallAssembly {
                 options.hooks(),
                 () -> gateway.facts(owned.get(), docker.dnsAccess())
                         .withServices(Cidr.ipv4(services.ranges()))
-                        .withDirect(direct.receivingRanges()));
+                        .withDirect(direct.receivingRanges())
+                        // Guests and link-local traffic use IPv6 addresses that the agent does not allocate.
+                        .withIpv6Rules(config.role() != NetworkRole.PRIMARY
+                                && Sysctl.hasIpv6()
+                                && FirewallHook.FORWARD6.seesBridgedPackets()));
         gateway.onChange(firewall::changed);
         direct.useFirewall(firewall);
         return Optional.of(firewall);

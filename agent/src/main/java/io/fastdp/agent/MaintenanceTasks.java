@@ -63,6 +63,8 @@ record MaintenanceTasks(
                             host.node().mtu().restore(host.node().links().mtu(), mtuBackoff);
                             return false;
                         })));
+        isolation.ifPresent(
+                it -> programmer.every(LIST_INTERVAL, "the way through the host's firewall", it::checkFirewall));
         programmer.every(LIST_INTERVAL, "attached interfaces", host::search);
         programmer.every(
                 LIST_INTERVAL,

@@ -328,6 +328,20 @@ public final class HostRulesReconciler implements AutoCloseable {
             return new State(exposures, owned, joined, ipv6, dns, ranges, direct);
         }
 
+        /** The same state, with IPv6 rules even if the host has no IPv6 network, if they are needed. */
+        public State withIpv6Rules(boolean areNeeded) {
+            return areNeeded && ipv6.isEmpty()
+                    ? new State(
+                            exposures,
+                            owned,
+                            joined,
+                            Optional.of(new Ipv6State(List.of(), List.of(), false)),
+                            dns,
+                            services,
+                            direct)
+                    : this;
+        }
+
         /** The same state with direct routing in these ranges. */
         public State withDirect(List<IpPrefix> ranges) {
             return new State(exposures, owned, joined, ipv6, dns, services, ranges);

@@ -53,6 +53,8 @@ public enum ProblemCode {
     CLOCK_SKEW,
     /** The host's firewall rules are missing or ineffective. */
     HOST_RULES,
+    /** The host's firewall drops packets between containers of a secondary network. */
+    BRIDGED_PACKETS_DROPPED,
     /** The state file cannot be written. */
     STATE_NOT_SAVED,
     /** Network policies exist but are not enforced. */

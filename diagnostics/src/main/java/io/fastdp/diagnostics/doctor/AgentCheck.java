@@ -31,7 +31,9 @@ final class AgentCheck implements Check {
     private static final Set<ProblemCode> ABOUT_SERVICES =
             Set.of(ProblemCode.SERVICE_ADDRESS_IN_USE, ProblemCode.SERVICE_RANGE_COVERS_PODS);
 
-    private static final Map<ProblemCode, String> GUARD_ADVICE = Map.of(
+    private static final Map<ProblemCode, String> WARNING_ADVICE = Map.of(
+            ProblemCode.BRIDGED_PACKETS_DROPPED,
+            "unless that is intended, accept the bridge's packets there; see docs/firewall.md#rules-of-a-secondary-network",
             ProblemCode.ADDRESS_CLAIM_REFUSED,
             "the source guard refuses the claim; correct or remove that container, or see docs/security.md#the-source-guard",
             ProblemCode.SOURCE_GUARD_UNAVAILABLE,
@@ -190,8 +192,8 @@ final class AgentCheck implements Check {
             } else if (ABOUT_SERVICES.contains(problem.code())) {
                 findings.add(Finding.of(
                         Severity.ERROR, problem.text(), "see docs/kubernetes.md#services-inside-the-address-range"));
-            } else if (GUARD_ADVICE.containsKey(problem.code())) {
-                findings.add(Finding.of(Severity.WARNING, problem.text(), GUARD_ADVICE.get(problem.code())));
+            } else if (WARNING_ADVICE.containsKey(problem.code())) {
+                findings.add(Finding.of(Severity.WARNING, problem.text(), WARNING_ADVICE.get(problem.code())));
             } else if (!DIAGNOSED_ELSEWHERE.contains(problem.code())) {
                 boolean devices = problem.code() == ProblemCode.DEVICES_CHANGED;
                 findings.add(Finding.of(

@@ -20,6 +20,7 @@ import io.fastdp.controller.kernel.SenderFilter;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.ProbeReplyFilter;
 import io.fastdp.controller.secondary.IsolationTables;
+import io.fastdp.controller.secondary.ReturnRoutes;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -80,6 +81,7 @@ public final class NetworkTeardown {
             removed.addAll(HairpinBroadcastFilter.remove(kernel));
             removed.addAll(ProbeReplyFilter.remove(kernel));
             removed.addAll(IsolationTables.remove(kernel));
+            removed.addAll(ReturnRoutes.remove(route));
             return removed;
         } catch (IOException e) {
             throw new BridgeException("unable to remove bridge \"" + bridge + "\": " + e.getMessage(), e);

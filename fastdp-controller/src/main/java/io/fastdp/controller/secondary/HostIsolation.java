@@ -1,5 +1,6 @@
 package io.fastdp.controller.secondary;
 
+import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -31,11 +32,18 @@ public final class HostIsolation implements Closeable {
     private final IsolationTables tables;
     private final RouteNetlink route;
     private final String bridge;
+    private final ReturnRoutes returnRoutes;
+    private final FirewallDrops drops;
 
-    private HostIsolation(IsolationTables tables, RouteNetlink route, String bridge) {
+    /** Whether the tables were restored since the last check of the firewall. */
+    private boolean wasRestored;
+
+    private HostIsolation(IsolationTables tables, RouteNetlink route, String bridge, OpenProblems problems) {
         this.tables = tables;
         this.route = route;
         this.bridge = bridge;
+        this.returnRoutes = new ReturnRoutes(route);
+        this.drops = new FirewallDrops(problems);
     }
 
     /**
@@ -44,7 +52,7 @@ public final class HostIsolation implements Closeable {
      * @param route not closed by this object
      * @throws BridgeException if the kernel refuses the tables, without which the agent must not run
      */
-    public static HostIsolation install(NetlinkKernel kernel, RouteNetlink route, String bridge)
+    public static HostIsolation install(NetlinkKernel kernel, RouteNetlink route, String bridge, OpenProblems problems)
             throws BridgeException {
         try {
             IsolationTables tables = new IsolationTables(NftNetlink.open(kernel), bridge);
@@ -54,7 +62,7 @@ public final class HostIsolation implements Closeable {
                 tables.close();
                 throw e;
             }
-            return new HostIsolation(tables, route, bridge);
+            return new HostIsolation(tables, route, bridge, problems);
         } catch (NetlinkException e) {
             throw BridgeException.of(
                     "unable to isolate the secondary network from this host, which needs a kernel with nftables for"
@@ -78,15 +86,39 @@ public final class HostIsolation implements Closeable {
      */
     public boolean repair() throws IOException {
         try {
-            if (tables.ensure()) {
-                LOG.warn("Another program changed the nftables tables that isolate the secondary network; they have"
-                        + " been restored");
-            }
+            restoreTables();
         } catch (NetlinkException e) {
             sealAndLog();
             throw e;
         }
         return sealAndLog();
+    }
+
+    /** Helps the bridged packets through the host's firewall, and reports whether it drops some all the same. */
+    public void checkFirewall() throws IOException {
+        Map<String, Long> first = tables.counters();
+        Map<String, Long> second = tables.counters();
+        restoreTables(); // the counters of a damaged table mean nothing
+        for (FirewallHook hook : FirewallHook.values()) {
+            if (hook.seesBridgedPackets() && !wasRestored) {
+                drops.check(hook, first, second);
+            } else {
+                drops.reset(hook);
+            }
+        }
+        wasRestored = false;
+        Optional<Link> link = route.links().get(bridge);
+        if (link.isPresent()) {
+            returnRoutes.ensure(link.get());
+        }
+    }
+
+    private void restoreTables() throws NetlinkException {
+        if (tables.ensure()) {
+            wasRestored = true;
+            LOG.warn("Another program changed the nftables tables that isolate the secondary network; they have"
+                    + " been restored");
+        }
     }
 
     private boolean sealAndLog() throws IOException {

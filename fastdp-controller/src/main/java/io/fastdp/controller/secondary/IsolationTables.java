@@ -7,6 +7,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftCounter;
 import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
@@ -21,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The nftables tables that keep a secondary network's packets out of the host's IP stack, its connection tracking and
@@ -35,6 +38,9 @@ public final class IsolationTables implements Closeable {
 
     /** Before reassembly (-400), connection tracking (-200) and the rules of other programs. */
     private static final int PRIORITY = -500;
+
+    /** After the rules of other programs. */
+    private static final int LAST_PRIORITY = 10_000;
 
     private static final int PACKET_HOST = 0; // linux/if_packet.h
 
@@ -61,7 +67,8 @@ public final class IsolationTables implements Closeable {
 
     IsolationTables(NftNetlink nft, String bridge) {
         this.nft = nft;
-        this.wanted = chains(bridge);
+        this.wanted = Stream.concat(chains(bridge).stream(), lastChains(bridge).stream())
+                .toList();
     }
 
     /** With {@code bridge-nf-call-iptables}, the IP hooks also see bridged frames, from the bridge to the bridge. */
@@ -71,8 +78,14 @@ public final class IsolationTables implements Closeable {
                         PACKETS,
                         NftHook.PREROUTING,
                         "prerouting",
+                        FirewallHook.PREROUTING4.countEntered(bridge),
+                        FirewallHook.PREROUTING6.countEntered(bridge),
                         // NAT applies only to tracked packets.
-                        NftRule.builder().incoming(bridge, true).untracked().accept(),
+                        NftRule.builder()
+                                .incoming(bridge, true)
+                                .untracked()
+                                .markBits(~0, ReturnRoutes.MARK)
+                                .accept(),
                         // A port that another program has taken out of the bridge.
                         fromOwnLink().drop()),
                 new Chain(
@@ -91,7 +104,9 @@ public final class IsolationTables implements Closeable {
                         NftRule.builder()
                                 .outgoing(bridge, true)
                                 .incoming(bridge, false)
-                                .drop()),
+                                .drop(),
+                        FirewallHook.FORWARD4.countEntered(bridge),
+                        FirewallHook.FORWARD6.countEntered(bridge)),
                 new Chain(
                         FRAMES,
                         NftHook.INPUT,
@@ -103,6 +118,25 @@ public final class IsolationTables implements Closeable {
                         fromOwnLink()
                                 .between(PacketField.link(0, MacAddress.BYTES), FIRST_RESERVED, LAST_RESERVED, true)
                                 .drop()));
+    }
+
+    /** The chains that see what the host's firewall has let through. */
+    private static List<Chain> lastChains(String bridge) {
+        return List.of(
+                new Chain(
+                        PACKETS,
+                        NftChain.at(NftHook.PREROUTING, LAST_PRIORITY, false, "after-prerouting"),
+                        List.of(
+                                FirewallHook.PREROUTING4.countPassed(bridge),
+                                FirewallHook.PREROUTING6.countPassed(bridge),
+                                NftRule.builder()
+                                        .incoming(bridge, true)
+                                        .markBits(~0, 0)
+                                        .goOn())),
+                new Chain(
+                        PACKETS,
+                        NftChain.at(NftHook.FORWARD, LAST_PRIORITY, false, "after-forward"),
+                        List.of(FirewallHook.FORWARD4.countPassed(bridge), FirewallHook.FORWARD6.countPassed(bridge))));
     }
 
     /** A value without the terminating NUL matches all names that begin with it. */
@@ -126,6 +160,11 @@ public final class IsolationTables implements Closeable {
         return !isIntact;
     }
 
+    /** The packets in each counter of the {@link FirewallHook}s, by its name. */
+    Map<String, Long> counters() throws NetlinkException {
+        return nft.counters(PACKETS).stream().collect(Collectors.toMap(NftCounter::name, NftCounter::packets));
+    }
+
     private void write() throws NetlinkException {
         try {
             nft.commit(changes(false));
@@ -141,6 +180,10 @@ public final class IsolationTables implements Closeable {
         for (TableName table : TABLES) {
             TableChanges make = new TableChanges(table);
             changes.addAll(replace ? make.emptyTable() : List.of(make.addTable()));
+        }
+        for (FirewallHook hook : FirewallHook.values()) {
+            TableChanges make = new TableChanges(PACKETS);
+            changes.addAll(List.of(make.addCounter(hook.entered()), make.addCounter(hook.passed())));
         }
         for (Chain chain : wanted) {
             TableChanges make = new TableChanges(chain.table());

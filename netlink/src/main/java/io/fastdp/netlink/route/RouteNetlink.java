@@ -47,6 +47,10 @@ public final class RouteNetlink implements Closeable {
         return routes;
     }
 
+    public Nexthops nexthops() {
+        return new Nexthops(socket);
+    }
+
     public Neighbours neighbours() {
         return neighbours;
     }

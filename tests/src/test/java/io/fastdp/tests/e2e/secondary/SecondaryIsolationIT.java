@@ -108,7 +108,7 @@ class SecondaryIsolationIT {
         return node.run(
                         "sh",
                         "-c",
-                        "nft list table inet fastdp-secondary; nft list table bridge fastdp-secondary;"
+                        "nft -s list table inet fastdp-secondary; nft list table bridge fastdp-secondary;"
                                 + " ip -o address show weave; ip link show weave | grep alias; cd /proc/sys/net;"
                                 + " cat ipv4/conf/weave/arp_ignore ipv4/conf/weave/rp_filter ipv6/conf/weave/disable_ipv6")
                 .output();
