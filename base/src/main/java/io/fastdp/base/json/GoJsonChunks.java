@@ -1,11 +1,11 @@
 package io.fastdp.base.json;
 
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
@@ -85,7 +85,10 @@ final class GoJsonChunks implements Iterator<String> {
         chunk.append(container.newLine);
         Object member = container.members.next();
         if (container.isObject && member instanceof Map.Entry<?, ?> entry) {
-            name(String.valueOf(entry.getKey()));
+            name(
+                    entry.getKey() instanceof String key
+                            ? key
+                            : JsonWriter.convert(entry.getKey()).toString());
             member = entry.getValue();
         }
         begin(member);
@@ -122,12 +125,12 @@ final class GoJsonChunks implements Iterator<String> {
             open(object.entries().entrySet().iterator(), true);
         } else if (value instanceof Map<?, ?> map) {
             open(map.entrySet().iterator(), true);
-        } else if (value instanceof List<?> list) {
+        } else if (value instanceof Collection<?> list) {
             open(list.iterator(), false);
         } else if (value == null || Json.NULL.equals(value)) {
             chunk.append("null");
         } else {
-            quote(value.toString());
+            begin(JsonWriter.convert(value));
         }
     }
 

@@ -115,6 +115,24 @@ public final class JsonField {
         return value instanceof Map<?, ?>;
     }
 
+    /** Reads a {@link JsonRecord}, or a type that its components may have. */
+    public <T> T as(Class<T> type) {
+        return type.cast(JsonBinder.STRICT.readRequired(this, type));
+    }
+
+    /**
+     * Like {@link #as}, but a missing or invalid member reads as false, 0 or empty, and an invalid element of a
+     * collection is skipped. It still throws for a required type that has no empty value, such as an enum or an address.
+     */
+    public <T> T asLenient(Class<T> type) {
+        return type.cast(JsonBinder.LENIENT.readRequired(this, type));
+    }
+
+    /** Returns another value with the same path. */
+    JsonField withValue(Object replacement) {
+        return new JsonField(parent, name, index, replacement);
+    }
+
     /** Reads an optional field: empty if it is missing, otherwise the reader's result. */
     public <T> Optional<T> optional(Function<JsonField, T> reader) {
         return value == null ? Optional.empty() : Optional.of(reader.apply(this));

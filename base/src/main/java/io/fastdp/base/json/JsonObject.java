@@ -14,6 +14,11 @@ public final class JsonObject {
     private final Map<String, Object> members = new LinkedHashMap<>();
     private final Map<String, Object> omitted = new HashMap<>();
 
+    /** Returns the members of a record, to which more can be added. */
+    public static JsonObject of(JsonRecord record) {
+        return RecordLayout.addMembers(record, new JsonObject());
+    }
+
     public JsonObject with(String name, Object value) {
         members.put(name, value);
         return this;
@@ -32,6 +37,10 @@ public final class JsonObject {
     public JsonObject withListUnlessEmpty(String name, List<?> list) {
         (list.isEmpty() ? omitted : members).put(name, list);
         return this;
+    }
+
+    void withOmitted(String name, Object value) {
+        omitted.put(name, value);
     }
 
     public Optional<Object> value(String name) {

@@ -2,20 +2,23 @@ package io.fastdp.base.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.base.Joiner;
+import com.google.common.net.InetAddresses;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serializes {@link JsonObject}s, maps, lists, numbers, booleans and {@link Json#NULL}. Any other value is written as
- * a string. Lists are iterated once and not copied, so a lazy view of a large table costs no memory.
+ * Serializes {@link JsonRecord}s and their components, {@link JsonObject}s and {@link Json#NULL}. Any other value is
+ * written as a string. Lists are iterated once and not copied, so a lazy view of a large table costs no memory.
  *
  * <p>The {@code go...} methods match Go's {@code encoding/json} byte for byte, because scripts written for Weave Net
  * compare its responses as text.
@@ -71,7 +74,7 @@ public final class JsonWriter {
         if (members.hasNext()) {
             Object member = members.next();
             if (inObject && member instanceof Map.Entry<?, ?> entry) {
-                generator.writeFieldName(String.valueOf(entry.getKey()));
+                generator.writeFieldName(convert(entry.getKey()).toString());
                 member = entry.getValue();
             }
             begin(member);
@@ -91,7 +94,7 @@ public final class JsonWriter {
         } else if (value instanceof Map<?, ?> map) {
             generator.writeStartObject();
             open.push(map.entrySet().iterator());
-        } else if (value instanceof List<?> list) {
+        } else if (value instanceof Collection<?> list) {
             generator.writeStartArray();
             open.push(list.iterator());
         } else if (value instanceof Boolean flag) {
@@ -100,8 +103,24 @@ public final class JsonWriter {
             generator.writeNumber(value.toString());
         } else if (value == null || Json.NULL.equals(value)) {
             generator.writeNull();
+        } else if (value instanceof String text) {
+            generator.writeString(text);
         } else {
-            generator.writeString(value.toString());
+            begin(convert(value));
         }
+    }
+
+    /** Returns what to write for a value that is not one of JSON's own types. */
+    static Object convert(Object value) {
+        if (value instanceof JsonRecord.Custom custom) {
+            return custom.toJson();
+        } else if (value instanceof JsonRecord record) {
+            return JsonObject.of(record);
+        } else if (value instanceof JsonField field) {
+            return field.value();
+        } else if (value instanceof Optional<?> optional) {
+            return optional.isPresent() ? optional.get() : Json.NULL;
+        }
+        return value instanceof InetAddress address ? InetAddresses.toAddrString(address) : value.toString();
     }
 }
