@@ -4,6 +4,7 @@ import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.policy.AgentPolicyHost;
 import io.fastdp.agent.status.CounterCollector;
 import io.fastdp.agent.status.StatusCollector;
+import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
@@ -15,7 +16,6 @@ import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.HairpinBroadcastFilter;
 import io.fastdp.controller.bridge.DeviceReconciler;
-import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
@@ -52,10 +52,8 @@ import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateWriter;
 import io.fastdp.diagnostics.events.ForwardingChangeLogger;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
-import io.fastdp.guard.table.GuardTable;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.ipam.service.AllocatorService;
@@ -173,10 +171,8 @@ final class AgentAssembly {
 
     /** Removes everything after a failed first start. A failure to do so is added to {@code reason}. */
     private void rollBack(BridgePlan plan, Exception reason) {
-        NetworkTeardown.rollBack(kernel, plan, reason);
         try {
-            DirectRouting.remove(kernel);
-            GuardTable.remove(kernel);
+            NodeTeardown.removeNetwork(kernel, plan.bridge(), plan.datapath());
         } catch (IOException e) {
             reason.addSuppressed(e);
         }
@@ -317,11 +313,11 @@ final class AgentAssembly {
                 forwarder.overlay()::renewals);
     }
 
-    private AttachedContainers attached(DataPath dataPath) throws NetlinkException {
+    private AttachedContainers attached(DataPath dataPath) {
         AttachedContainers attached = new AttachedContainers(queue, guard.ownership());
-        attached.follow(parts.add(HairpinBroadcastFilter.open(kernel))::update);
+        attached.follow(parts.add(HairpinBroadcastFilter.open(kernel)));
         if (dataPath.devices().routerPort().isPresent()) {
-            attached.follow(parts.add(ProbeReplyFilter.open(kernel, MacAddress.of(self.value())))::update);
+            attached.follow(parts.add(ProbeReplyFilter.open(kernel, MacAddress.of(self.value()))));
         }
         dataPath.follow(attached);
         return attached;

@@ -7,12 +7,12 @@ import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.http.InProcessDoctorClient;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionLine;
+import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.cni.CniSocket;
 import io.fastdp.cni.StaleAddressCleaner;
 import io.fastdp.controller.bridge.HostResourceNames;
-import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.controller.config.LaunchConfig;
@@ -36,12 +36,10 @@ import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.diagnostics.trace.NextHopRpcHandler;
 import io.fastdp.diagnostics.trace.TraceRpcHandler;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler;
-import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.docker.DockerIntegration;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.firewall.RulesRemoval;
-import io.fastdp.guard.table.GuardTable;
 import io.fastdp.ipam.journal.WeaveNetExport;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.mesh.Mesh;
@@ -463,9 +461,7 @@ public final class AgentLifecycle {
             }
             WeaveNetHandBackResult back = WeaveNetHandBackResult.of(parts(config), self(), (bridge, datapath) -> {
                 List<String> all = new ArrayList<>(removed);
-                all.addAll(NetworkTeardown.handBack(kernel, bridge, datapath));
-                DirectRouting.remove(kernel);
-                all.addAll(GuardTable.remove(kernel));
+                all.addAll(NodeTeardown.handBackNetwork(kernel, bridge, datapath));
                 return all;
             });
             back.done().forEach(line -> LOG.info("{}", line));

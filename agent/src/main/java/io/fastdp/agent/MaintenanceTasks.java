@@ -59,6 +59,10 @@ record MaintenanceTasks(
                                 () -> isolation.isPresent() && isolation.get().repair()),
                         new Repair(
                                 "the bridge's addresses", () -> host.gateway().repair(host.attacher(), addressBackoff)),
+                        new Repair("the filters of the containers' ports", () -> {
+                            host.attached().repair();
+                            return false;
+                        }),
                         new Repair("the bridge's MTU", () -> {
                             host.node().mtu().restore(host.node().links().mtu(), mtuBackoff);
                             return false;

@@ -2,10 +2,10 @@ package io.fastdp.agent;
 
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.multicast.MulticastSnooping;
 import io.fastdp.multicast.MulticastStatus;
-import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import java.util.Optional;
@@ -36,7 +36,7 @@ final class MulticastAssembly {
 
     private void removeLeftovers() {
         try {
-            var unused = VxlanFilter.remove(kernel);
+            AgentTable.MULTICAST.remove(kernel);
         } catch (NetlinkException e) {
             LOG.debug("Unable to look for an earlier agent's multicast filter, which ends with its lease", e);
         }

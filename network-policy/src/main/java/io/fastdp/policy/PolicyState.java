@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.NodePolicyCompiler.NodeInputs;
@@ -32,12 +33,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PolicyState {
     /** The table that filters connections. */
-    public static final TableName FILTER = new TableName(NftFamily.INET, "fastdp-policy");
+    public static final TableName FILTER = AgentTable.POLICY.in(NftFamily.INET);
     /** The anti-spoofing table, which stops pods from using other source addresses than their own. */
-    public static final TableName GUARD = new TableName(NftFamily.BRIDGE, "fastdp-policy");
+    public static final TableName GUARD = AgentTable.POLICY.in(NftFamily.BRIDGE);
 
     /** The names of all possible tables. */
-    public static final Set<TableName> TABLES = Set.of(FILTER, GUARD);
+    public static final Set<TableName> TABLES = Set.copyOf(AgentTable.POLICY.names());
 
     /** The kinds of objects to watch, in all namespaces. */
     public enum Kind {

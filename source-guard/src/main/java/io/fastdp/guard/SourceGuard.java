@@ -13,12 +13,12 @@ import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.state.BootId;
 import io.fastdp.controller.state.StateFile;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.guard.GuardStatus.State;
 import io.fastdp.guard.gossip.OwnerGossip;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Owners;
 import io.fastdp.guard.owner.RankedAddresses;
-import io.fastdp.guard.table.GuardTable;
 import io.fastdp.guard.table.PortAddress;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.gossip.GossipChannel;
@@ -141,7 +141,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
      */
     public void start(Agent parts, List<Attachment> found) throws NetlinkException {
         if (enforcer.isEmpty()) {
-            GuardTable.remove(kernel);
+            AgentTable.SOURCES.remove(kernel);
         }
         parts.gateway().followAddresses(this::onBridgeAddresses);
         synchronized (this) {

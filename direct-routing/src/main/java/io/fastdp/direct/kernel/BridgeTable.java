@@ -1,6 +1,8 @@
 package io.fastdp.direct.kernel;
 
 import io.fastdp.direct.path.DirectPaths;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -13,6 +15,7 @@ import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Builds the nftables table that diverts frames from the bridge to the host's routing. A frame is diverted only if it
@@ -20,7 +23,7 @@ import java.util.List;
  * expired. The agent's probes renew that lease as they enter the bridge. Stateless.
  */
 final class BridgeTable {
-    static final TableChanges TABLE = TableLayout.changes(NftFamily.BRIDGE);
+    static final TableChanges TABLE = new TableChanges(AgentTable.DIRECT.in(NftFamily.BRIDGE));
 
     static final PacketField DESTINATION_MAC = PacketField.link(0, MacAddress.BYTES);
 
@@ -64,17 +67,17 @@ final class BridgeTable {
         return NftSet.of("receivers" + version.suffix(), FieldType.MAC_ADDRESS, version.address());
     }
 
-    static TableLayout layout(NodeSettings node) {
-        TableLayout table = TableLayout.empty(NftFamily.BRIDGE);
-        table.objects().add(TABLE.addExpiringSet(LEASE, DirectPaths.SEND_LEASE, LEASE_SIZE));
+    static TableContent layout(NodeSettings node) {
+        TableContent table = new TableContent();
+        table.set(LEASE, (make, set) -> make.addExpiringSet(set, DirectPaths.SEND_LEASE, LEASE_SIZE));
         for (IpVersion version : IpVersion.values()) {
-            table.objects().addAll(List.of(TABLE.addSet(senders(version)), TABLE.addCounterMap(receivers(version))));
+            table.fill(senders(version), Stream::empty).set(receivers(version), TableChanges::addCounterMap);
         }
         List<NftRule> prerouting = new ArrayList<>();
         for (NodeSettings.Network network : node.networks()) {
             String chain = "divert" + network.version().suffix();
             prerouting.add(fromContainer(network.version()).goTo(chain));
-            table.chains().put(NftChain.of(chain), divert(node, network));
+            table.chain(NftChain.of(chain), divert(node, network));
         }
         prerouting.add(NftRule.builder()
                 .equal(
@@ -82,16 +85,15 @@ final class BridgeTable {
                         FieldValue.u32(node.probePort().value()),
                         true)
                 .goTo(PROBES));
-        table.chains().put(NftChain.at(NftHook.PREROUTING, PRIORITY, false, "prerouting"), prerouting);
-        table.chains()
-                .put(
-                        NftChain.of(PROBES),
-                        List.of(
-                                toBridge(node)
-                                        .renew(LEASE.name(), PacketField.ETHER_TYPE)
-                                        .markBits(PacketMarks.MASK, PacketMarks.SEND)
-                                        .accept(),
-                                NftRule.builder().drop()));
+        table.chain(NftChain.at(NftHook.PREROUTING, PRIORITY, false, "prerouting"), prerouting);
+        table.chain(
+                NftChain.of(PROBES),
+                List.of(
+                        toBridge(node)
+                                .renew(LEASE.name(), PacketField.ETHER_TYPE)
+                                .markBits(PacketMarks.MASK, PacketMarks.SEND)
+                                .accept(),
+                        NftRule.builder().drop()));
         return table;
     }
 

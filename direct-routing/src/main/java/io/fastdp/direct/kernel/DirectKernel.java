@@ -8,6 +8,7 @@ import io.fastdp.direct.path.DestinationPlanner;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Probe;
 import io.fastdp.direct.path.Segment;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftErrors;
@@ -255,8 +256,8 @@ public final class DirectKernel implements Closeable {
                 for (LinkIndex link : DirectTables.validMarkLinks(nft)) {
                     ReversePathFilter.useMark(route, link, false);
                 }
-                DirectTables.remove(nft);
             });
+            AgentTable.DIRECT.remove(kernel);
             ProbePort.remove(route);
             DirectRoutes.remove(route);
         }

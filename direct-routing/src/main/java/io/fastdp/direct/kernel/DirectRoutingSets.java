@@ -1,5 +1,6 @@
 package io.fastdp.direct.kernel;
 
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -38,10 +39,10 @@ public final class DirectRoutingSets {
     /** Reads the sets. Returns empty if the kernel has no tables of direct routing for this IP version. */
     public static Optional<DirectRoutingSets> read(boolean ipv6) throws NetlinkException {
         IpVersion version = IpVersion.of(ipv6);
-        TableName host = TableLayout.name(version.family());
+        TableName host = AgentTable.DIRECT.in(version.family());
         Map<String, Set<FieldValue>> sets = new HashMap<>();
         try (NftNetlink nft = NftNetlink.open(NetlinkKernel.host())) {
-            for (TableName table : new TableName[] {host, TableLayout.name(NftFamily.BRIDGE)}) {
+            for (TableName table : new TableName[] {host, AgentTable.DIRECT.in(NftFamily.BRIDGE)}) {
                 for (NftSet set : nft.sets(table)) {
                     sets.put(
                             set.name(),

@@ -1,10 +1,14 @@
 package io.fastdp.direct.kernel;
 
-import com.google.common.collect.Sets;
+import com.google.common.collect.Maps;
 import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.DestinationPlanner.Receiver;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Segment;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.ManagedTable;
+import io.fastdp.firewall.table.SetContent;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.FieldValue;
@@ -15,7 +19,6 @@ import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftSet;
-import io.fastdp.netlink.nft.RefusedChangeException;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
@@ -28,26 +31,26 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Installs the nftables tables of direct routing ({@link BridgeTable}, {@link HostTable}), and keeps their sets up to
- * date. It commits nothing while nothing changes, because every commit makes other programs read their tables again.
- * After an exception, the caller must install the tables anew. Not thread-safe.
+ * date. After an exception, the caller must install the tables anew. Not thread-safe.
  */
 final class DirectTables {
-    private static final List<NftFamily> FAMILIES = List.of(NftFamily.BRIDGE, NftFamily.IP, NftFamily.IP6);
-
     /** An address of a local container, and the bridge port from which it may send. */
     record Sender(LinkIndex port, InetAddress address) {}
 
     private record SetId(NftFamily family, NftSet set) {}
 
+    private record Table(NftFamily family, ManagedTable managed, TableContent layout) {}
+
     private final NftNetlink nft;
     private final List<IpVersion> versions;
-    private final List<TableLayout> layouts = new ArrayList<>();
+    private final List<Table> tables = new ArrayList<>();
     private final Map<SetId, Set<FieldValue>> elements = new HashMap<>();
+
     /** One key of each map of receivers. The maps are too large to be read after every commit of another program. */
     private final Map<SetId, FieldValue> samples = new HashMap<>();
 
@@ -58,46 +61,47 @@ final class DirectTables {
         this.nft = nft;
         this.versions =
                 node.networks().stream().map(NodeSettings.Network::version).toList();
-        layouts.add(BridgeTable.layout(node));
-        node.networks().forEach(network -> layouts.add(HostTable.layout(node, network)));
     }
 
     /** Installs the tables. Nothing is sent directly afterwards, but peers that were accepted before still are. */
     static DirectTables install(NftNetlink nft, NodeSettings node) throws NetlinkException {
         DirectTables tables = new DirectTables(nft, node);
-        try {
-            tables.rewrite();
-        } catch (RefusedChangeException e) {
-            // Another release or program may have left sets of the same names and other types.
-            remove(nft);
-            tables.rewrite();
+        tables.install(
+                NftFamily.BRIDGE,
+                BridgeTable.layout(node),
+                Stream.of(IpVersion.values()).map(BridgeTable::receivers));
+        for (NodeSettings.Network network : node.networks()) {
+            IpVersion version = network.version();
+            tables.install(version.family(), HostTable.layout(node, network), Stream.of(HostTable.receivers(version)));
         }
         return tables;
     }
 
-    private void rewrite() throws NetlinkException {
-        List<NftChange> changes = new ArrayList<>();
-        for (TableLayout layout : layouts) {
-            changes.addAll(layout.install(nft.chains(TableLayout.name(layout.family()))));
-        }
-        for (IpVersion version : IpVersion.values()) {
-            changes.add(BridgeTable.TABLE.flushSet(BridgeTable.senders(version).name()));
-            changes.add(
-                    BridgeTable.TABLE.flushSet(BridgeTable.receivers(version).name()));
-        }
-        for (IpVersion version : versions) {
-            TableChanges table = TableLayout.changes(version.family());
-            changes.add(table.flushSet(HostTable.PEERS.name()));
-            changes.add(table.flushSet(HostTable.receivers(version).name()));
-        }
-        for (TableLayout layout : layouts) {
-            for (NftCounter counter : nft.counters(TableLayout.name(layout.family()))) {
-                if (!Set.of(HostTable.RECEIVED, HostTable.REFUSED).contains(counter.name())) {
-                    changes.add(TableLayout.changes(layout.family()).deleteCounter(counter.name()));
+    private void install(NftFamily family, TableContent layout, Stream<NftSet> receivers) throws NetlinkException {
+        ManagedTable table = new ManagedTable(nft, AgentTable.DIRECT, family);
+        // The first write adopts the counters of an earlier session's paths, so that the second one deletes them.
+        TableContent adopted = layout.copy();
+        receivers.forEach(map -> adopted.fill(map, Stream::empty));
+        table.packets().keySet().forEach(adopted::counter);
+        table.write(adopted);
+        table.write(layout);
+        tables.add(new Table(family, table, layout));
+    }
+
+    /** Commits the changes of {@link #elements} and {@link #counters}. */
+    private void write() throws NetlinkException {
+        for (Table table : tables) {
+            TableContent content = table.layout().copy();
+            Maps.filterKeys(elements, id -> id.family() == table.family())
+                    .forEach((id, keys) -> content.fill(id.set(), SetContent.of(keys, key -> key)));
+            counters.forEach((name, path) -> {
+                if (table.family() == NftFamily.BRIDGE
+                        || table.family() == IpVersion.of(path.ipv6()).family()) {
+                    content.counter(name);
                 }
-            }
+            });
+            table.managed().change(content);
         }
-        nft.commit(changes);
     }
 
     /** Whether the tables are as this object has written them. Of the receivers, only a sample is checked. */
@@ -106,19 +110,14 @@ final class DirectTables {
         if (generation == checkedGeneration) {
             return true;
         }
-        for (TableLayout layout : layouts) {
-            if (!layout.matches(nft.rules(TableLayout.name(layout.family())))) {
-                return false;
-            }
-        }
-        for (Map.Entry<SetId, Set<FieldValue>> set : elements.entrySet()) {
-            if (!read(nft, set.getKey().family(), set.getKey().set()).equals(set.getValue())) {
+        for (Table table : tables) {
+            if (!table.managed().isIntact()) {
                 return false;
             }
         }
         for (Map.Entry<SetId, FieldValue> sample : samples.entrySet()) {
             SetId map = sample.getKey();
-            if (!nft.contains(TableLayout.name(map.family()), map.set(), sample.getValue())) {
+            if (!nft.contains(AgentTable.DIRECT.in(map.family()), map.set(), sample.getValue())) {
                 return false;
             }
         }
@@ -127,63 +126,44 @@ final class DirectTables {
     }
 
     void setSenders(Collection<Sender> senders) throws NetlinkException {
-        List<NftChange> changes = new ArrayList<>();
         for (IpVersion version : versions) {
-            replace(
+            elements.put(
                     new SetId(NftFamily.BRIDGE, BridgeTable.senders(version)),
                     senders.stream()
                             .filter(each -> IpVersion.of(each.address()) == version)
                             .map(each -> FieldValue.joined(
                                     FieldValue.u32(each.port().value()), FieldValue.address(each.address())))
-                            .collect(Collectors.toSet()),
-                    changes);
+                            .collect(Collectors.toSet()));
         }
-        nft.commit(changes);
+        write();
     }
 
     /** Sets the peers whose probes are accepted, and gives each path a counter. Ended paths must have no receivers. */
     void setAgreed(Map<PathId, Agreement> agreed) throws NetlinkException {
-        List<NftChange> changes = new ArrayList<>();
         for (IpVersion version : versions) {
             List<Agreement> all = agreed.values().stream()
                     .filter(each -> IpVersion.of(each.probeAddress()) == version)
                     .toList();
-            replace(
+            elements.put(
                     new SetId(version.family(), HostTable.PEERS),
                     all.stream()
                             .map(each -> key(each.segment().link(), each.mac()))
-                            .collect(Collectors.toSet()),
-                    changes);
+                            .collect(Collectors.toSet()));
         }
-        Map<String, PathId> wanted =
-                agreed.keySet().stream().collect(Collectors.toMap(DirectTables::counter, Function.identity()));
-        Map<String, PathId> before = counters;
-        wanted.forEach((name, path) -> tablesOf(path).stream()
-                .filter(table -> !before.containsKey(name))
-                .forEach(table -> changes.add(table.addCounter(name))));
-        before.forEach((name, path) -> tablesOf(path).stream()
-                .filter(table -> !wanted.containsKey(name))
-                .forEach(table -> changes.add(table.deleteCounter(name))));
-        counters = wanted;
-        nft.commit(changes);
+        counters = Maps.uniqueIndex(agreed.keySet(), DirectTables::counter);
+        write();
     }
 
     /** Adds interfaces on which only agreed peers may send from container addresses. Those of earlier agents stay. */
     void addLinks(Set<Segment> segments) throws NetlinkException {
-        List<NftChange> changes = new ArrayList<>();
         for (IpVersion version : versions) {
             SetId links = new SetId(version.family(), HostTable.LINKS);
             Set<FieldValue> wanted = new HashSet<>(read(nft, links.family(), links.set()));
             wanted.addAll(elements.getOrDefault(links, Set.of()));
             segments.forEach(each -> wanted.add(key(each.link(), each.mac())));
-            replace(links, wanted, changes);
+            elements.put(links, wanted);
         }
-        nft.commit(changes);
-    }
-
-    private static List<TableChanges> tablesOf(PathId path) {
-        return List.of(
-                BridgeTable.TABLE, TableLayout.changes(IpVersion.of(path.ipv6()).family()));
+        write();
     }
 
     private static String counter(PathId path) {
@@ -193,14 +173,6 @@ final class DirectTables {
 
     static FieldValue key(LinkIndex link, MacAddress mac) {
         return FieldValue.joined(FieldValue.u32(link.value()), FieldValue.mac(mac));
-    }
-
-    private void replace(SetId id, Set<FieldValue> wanted, List<NftChange> changes) {
-        Set<FieldValue> installed = elements.getOrDefault(id, Set.of());
-        TableChanges table = TableLayout.changes(id.family());
-        changes.add(table.deleteElements(id.set(), elements(Sets.difference(installed, wanted))));
-        changes.add(table.addElements(id.set(), elements(Sets.difference(wanted, installed))));
-        elements.put(id, wanted);
     }
 
     private static List<NftElement> elements(Collection<FieldValue> keys) {
@@ -239,7 +211,7 @@ final class DirectTables {
     }
 
     private static NftChange change(SetId map, Map<FieldValue, String> keys, boolean add) {
-        TableChanges table = TableLayout.changes(map.family());
+        TableChanges table = new TableChanges(AgentTable.DIRECT.in(map.family()));
         return add
                 ? table.addCounterElements(map.set(), keys)
                 : table.deleteElements(map.set(), elements(keys.keySet()));
@@ -249,8 +221,8 @@ final class DirectTables {
         Map<PathId, TrafficCounts.Count> sent = new HashMap<>();
         TrafficCounts.Count received = TrafficCounts.Count.ZERO;
         long refused = 0;
-        for (TableLayout layout : layouts) {
-            for (NftCounter counter : nft.counters(TableLayout.name(layout.family()))) {
+        for (Table table : tables) {
+            for (NftCounter counter : nft.counters(AgentTable.DIRECT.in(table.family()))) {
                 TrafficCounts.Count count = new TrafficCounts.Count(counter.packets(), counter.octets());
                 PathId path = counters.get(counter.name());
                 if (path != null) {
@@ -273,7 +245,7 @@ final class DirectTables {
     /** Records that the agent turns on {@code src_valid_mark} for these interfaces. */
     void recordValidMark(Set<LinkIndex> links) throws NetlinkException {
         if (!validMarkLinks(nft).containsAll(links)) {
-            nft.commit(List.of(TableLayout.changes(NftFamily.IP)
+            nft.commit(List.of(new TableChanges(AgentTable.DIRECT.in(NftFamily.IP))
                     .addElements(
                             HostTable.VALID_MARK,
                             links.stream()
@@ -289,7 +261,7 @@ final class DirectTables {
     }
 
     private static Set<FieldValue> read(NftNetlink nft, NftFamily family, NftSet set) throws NetlinkException {
-        return nft.elements(TableLayout.name(family), set).stream()
+        return nft.elements(AgentTable.DIRECT.in(family), set).stream()
                 .map(NftElement::first)
                 .collect(Collectors.toSet());
     }
@@ -311,18 +283,6 @@ final class DirectTables {
         } catch (NetlinkException e) {
             if (!NftErrors.isAbsent(e)) {
                 throw e;
-            }
-        }
-    }
-
-    static void remove(NftNetlink nft) throws NetlinkException {
-        for (NftFamily family : FAMILIES) {
-            try {
-                nft.commit(List.of(TableLayout.changes(family).deleteTable()));
-            } catch (NetlinkException e) {
-                if (!NftErrors.isAbsent(e)) {
-                    throw e;
-                }
             }
         }
     }

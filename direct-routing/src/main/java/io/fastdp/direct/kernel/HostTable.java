@@ -1,6 +1,7 @@
 package io.fastdp.direct.kernel;
 
 import io.fastdp.direct.path.DirectPaths;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -12,6 +13,7 @@ import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.nft.TableChanges;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Builds the nftables table, one for each IP version, that handles direct packets on their way through the host. It
@@ -66,18 +68,15 @@ final class HostTable {
         return NftSet.of("receivers", version.address());
     }
 
-    static TableLayout layout(NodeSettings node, NodeSettings.Network network) {
-        TableLayout table = TableLayout.empty(network.version().family());
-        TableChanges make = TableLayout.changes(table.family());
-        table.objects()
-                .addAll(List.of(
-                        make.addSet(PEERS),
-                        make.addExpiringSet(ACCEPTED, DirectPaths.ACCEPT_LEASE, ACCEPTED_SIZE),
-                        make.addSet(LINKS),
-                        make.addSet(VALID_MARK),
-                        make.addCounterMap(receivers(network.version())),
-                        make.addCounter(RECEIVED),
-                        make.addCounter(REFUSED)));
+    static TableContent layout(NodeSettings node, NodeSettings.Network network) {
+        TableContent table = new TableContent()
+                .fill(PEERS, Stream::empty)
+                .set(ACCEPTED, (make, set) -> make.addExpiringSet(set, DirectPaths.ACCEPT_LEASE, ACCEPTED_SIZE))
+                .set(LINKS, TableChanges::addSet)
+                .set(VALID_MARK, TableChanges::addSet)
+                .set(receivers(network.version()), TableChanges::addCounterMap)
+                .counter(RECEIVED)
+                .counter(REFUSED);
         addInbound(table, node, network);
         if (network.tracked()) {
             addNat(table, node, network.version());
@@ -85,7 +84,7 @@ final class HostTable {
         return table;
     }
 
-    private static void addInbound(TableLayout table, NodeSettings node, NodeSettings.Network network) {
+    private static void addInbound(TableContent table, NodeSettings node, NodeSettings.Network network) {
         NftChain probes = NftChain.of("probes");
         NftChain underlay = NftChain.of("from-underlay");
         List<NftRule> inbound = new ArrayList<>(List.of(
@@ -99,26 +98,21 @@ final class HostTable {
         if (!network.tracked()) {
             inbound.add(marked(PacketMarks.SEND).untracked().accept());
         }
-        table.chains().put(NftChain.at(NftHook.PREROUTING, INBOUND_PRIORITY, false, "inbound"), inbound);
-        table.chains()
-                .put(
-                        probes,
-                        List.of(
-                                receive(
-                                        from(PEERS).renew(ACCEPTED.name(), PacketField.INCOMING_INDEX, SOURCE_MAC),
-                                        network),
-                                NftRule.builder().drop()));
-        table.chains()
-                .put(
-                        underlay,
-                        List.of(
-                                receive(from(ACCEPTED).count(RECEIVED), network),
-                                // If the interface is a bridge itself, frames between other machines pass this hook,
-                                // too.
-                                fromEthernet()
-                                        .in(LINKS.name(), true, PacketField.INCOMING_INDEX, BridgeTable.DESTINATION_MAC)
-                                        .count(REFUSED)
-                                        .drop()));
+        table.chain(NftChain.at(NftHook.PREROUTING, INBOUND_PRIORITY, false, "inbound"), inbound);
+        table.chain(
+                probes,
+                List.of(
+                        receive(from(PEERS).renew(ACCEPTED.name(), PacketField.INCOMING_INDEX, SOURCE_MAC), network),
+                        NftRule.builder().drop()));
+        table.chain(
+                underlay,
+                List.of(
+                        receive(from(ACCEPTED).count(RECEIVED), network),
+                        // If the interface is a bridge itself, frames between other machines pass this hook, too.
+                        fromEthernet()
+                                .in(LINKS.name(), true, PacketField.INCOMING_INDEX, BridgeTable.DESTINATION_MAC)
+                                .count(REFUSED)
+                                .drop()));
     }
 
     private static NftRule.Builder from(NftSet peers) {
@@ -135,37 +129,32 @@ final class HostTable {
         return (network.tracked() ? rule : rule.untracked()).accept();
     }
 
-    private static void addNat(TableLayout table, NodeSettings node, IpVersion version) {
+    private static void addNat(TableContent table, NodeSettings node, IpVersion version) {
         NftChain translated = NftChain.of("translated");
-        table.chains()
-                .put(
-                        NftChain.at(NftHook.PREROUTING, OUTBOUND_PRIORITY, false, OUTBOUND),
-                        List.of(fromBridge(node, true)
-                                .anyBit(PacketField.CONNECTION_STATUS, FieldValue.u32(SNAT | DNAT), true)
-                                .goTo(translated.name())));
-        table.chains()
-                .put(
-                        translated,
-                        List.of(
-                                // NAT will give this packet a source that is not its container's.
-                                marked(PacketMarks.SEND)
-                                        .markBits(PacketMarks.MASK, 0)
-                                        .accept(),
-                                // Whether a connection is masqueraded is known only once its first packet has left.
-                                marked(PacketMarks.TO_HOST)
-                                        .masked(
-                                                PacketField.CONNECTION_STATUS,
-                                                FieldValue.u32(CONFIRMED | SNAT | DNAT),
-                                                FieldValue.u32(CONFIRMED | DNAT))
-                                        .equal(PacketField.CONNECTION_DIRECTION, FieldValue.u8(0), true)
-                                        .countIn(receivers(version).name(), version.destination())
-                                        .markBits(PacketMarks.MASK, PacketMarks.SEND)
-                                        .accept()));
+        table.chain(
+                NftChain.at(NftHook.PREROUTING, OUTBOUND_PRIORITY, false, OUTBOUND),
+                List.of(fromBridge(node, true)
+                        .anyBit(PacketField.CONNECTION_STATUS, FieldValue.u32(SNAT | DNAT), true)
+                        .goTo(translated.name())));
+        table.chain(
+                translated,
+                List.of(
+                        // NAT will give this packet a source that is not its container's.
+                        marked(PacketMarks.SEND).markBits(PacketMarks.MASK, 0).accept(),
+                        // Whether a connection is masqueraded is known only once its first packet has left.
+                        marked(PacketMarks.TO_HOST)
+                                .masked(
+                                        PacketField.CONNECTION_STATUS,
+                                        FieldValue.u32(CONFIRMED | SNAT | DNAT),
+                                        FieldValue.u32(CONFIRMED | DNAT))
+                                .equal(PacketField.CONNECTION_DIRECTION, FieldValue.u8(0), true)
+                                .countIn(receivers(version).name(), version.destination())
+                                .markBits(PacketMarks.MASK, PacketMarks.SEND)
+                                .accept()));
         // Other programs masquerade what leaves through the uplink, which the tunnel's inner packets never do.
-        table.chains()
-                .put(
-                        NftChain.at(NftHook.POSTROUTING, BEFORE_SOURCE_NAT, false, "keep-source"),
-                        List.of(marked(PacketMarks.SEND).keepSource(version == IpVersion.V6)));
+        table.natChain(
+                NftChain.at(NftHook.POSTROUTING, BEFORE_SOURCE_NAT, false, "keep-source"),
+                List.of(marked(PacketMarks.SEND).keepSource(version == IpVersion.V6)));
     }
 
     private static NftRule.Builder fromBridge(NodeSettings node, boolean is) {

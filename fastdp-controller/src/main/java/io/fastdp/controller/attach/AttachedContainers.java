@@ -38,6 +38,9 @@ public final class AttachedContainers {
     /** Receives the list after each change, in order. */
     public interface Listener {
         void listed(List<Attachment> all) throws IOException;
+
+        /** Restores the kernel state that follows from the list, if another program has changed it. */
+        default void repair() {}
     }
 
     /** Scans the kernel for all attached containers. */
@@ -73,6 +76,11 @@ public final class AttachedContainers {
     /** Subscribes a listener to all further changes. */
     public synchronized void follow(Listener listener) {
         listeners.add(listener);
+    }
+
+    /** Has each listener repair its kernel state. */
+    public synchronized void repair() {
+        listeners.forEach(Listener::repair);
     }
 
     synchronized void attached(Attachment one) {

@@ -1,90 +1,50 @@
 package io.fastdp.controller.attach;
 
-import io.fastdp.netlink.NetlinkException;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.ManagedTable;
+import io.fastdp.firewall.table.SetContent;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.nft.NftErrors;
-import io.fastdp.netlink.nft.ReflectionFilter;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.route.LinkIndex;
-import java.io.Closeable;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the bridge from reflecting a container's own broadcasts back to it, as hairpin mode would. The reflection harms
  * a container that runs a virtual machine behind a bridge of its own: that inner bridge would learn the machine's MAC
  * address on the wrong port. The filter is an nftables table, and has no effect if the kernel does not support it.
- * Thread-safe; blocks on the kernel.
  */
-public final class HairpinBroadcastFilter implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(HairpinBroadcastFilter.class);
+public final class HairpinBroadcastFilter {
+    /** Pairs of ingress and egress port in which both are the same. */
+    private static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX, FieldType.INTERFACE_INDEX);
 
-    private final Optional<ReflectionFilter> filter;
-    private Set<LinkIndex> ports = Set.of();
-    private boolean fresh = true;
-    private boolean failing;
+    private static final int NF_BR_PRI_FILTER_BRIDGED = -200;
+    private static final NftChain CHAIN = NftChain.at(NftHook.FORWARD, NF_BR_PRI_FILTER_BRIDGED, false, "forward");
+    private static final NftRule RULE = NftRule.builder()
+            // The lowest bit of the first octet is set for multicast and broadcast.
+            .anyBit(PacketField.link(0, 1), FieldValue.u8(1), true)
+            .in(PORTS.name(), true, PacketField.INCOMING_INDEX, PacketField.OUTGOING_INDEX)
+            .drop();
 
-    private HairpinBroadcastFilter(Optional<ReflectionFilter> filter) {
-        this.filter = filter;
-    }
+    private HairpinBroadcastFilter() {}
 
     /** Opens the filter without changing it. */
-    public static HairpinBroadcastFilter open(NetlinkKernel kernel) {
-        try {
-            return new HairpinBroadcastFilter(Optional.of(ReflectionFilter.open(kernel)));
-        } catch (NetlinkException e) {
-            LOG.debug("Unable to filter reflected broadcasts of containers: {}", e.getMessage());
-            return new HairpinBroadcastFilter(Optional.empty());
-        }
+    public static PortFilter open(NetlinkKernel kernel) {
+        return new PortFilter(
+                new ManagedTable(kernel, AgentTable.REFLECTED, NftFamily.BRIDGE),
+                attached -> new TableContent()
+                        .fill(PORTS, SetContent.of(PortFilter.ports(attached), HairpinBroadcastFilter::key))
+                        .chain(CHAIN, List.of(RULE)));
     }
 
-    /** Replaces the list of attached interfaces. */
-    public synchronized void update(Collection<Attachment> attached) {
-        Set<LinkIndex> wanted = attached.stream().map(Attachment::hostIndex).collect(Collectors.toSet());
-        if (filter.isEmpty() || (!fresh && wanted.equals(ports))) {
-            return;
-        }
-        Set<LinkIndex> added = new HashSet<>(wanted);
-        added.removeAll(ports);
-        Set<LinkIndex> removed = new HashSet<>(ports);
-        removed.removeAll(wanted);
-        try {
-            if (fresh) {
-                filter.get().replace(wanted);
-            } else {
-                filter.get().change(added, removed);
-            }
-            fresh = false;
-            failing = false;
-            ports = wanted;
-        } catch (NetlinkException e) {
-            if (!failing) {
-                LOG.debug("Unable to filter reflected broadcasts of containers: {}", e.getMessage());
-            }
-            failing = true;
-            fresh = true; // another program removed the table
-        }
-    }
-
-    /** Removes the filter of an agent; returns what was removed, for the operator. */
-    public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
-        try (ReflectionFilter filter = ReflectionFilter.open(kernel)) {
-            return filter.delete() ? List.of("filter of the bridge") : List.of();
-        } catch (NetlinkException e) {
-            if (NftErrors.isUnsupported(e)) {
-                return List.of();
-            }
-            throw e;
-        }
-    }
-
-    @Override
-    public void close() {
-        filter.ifPresent(ReflectionFilter::close);
+    private static FieldValue key(LinkIndex port) {
+        return FieldValue.joined(FieldValue.u32(port.value()), FieldValue.u32(port.value()));
     }
 }

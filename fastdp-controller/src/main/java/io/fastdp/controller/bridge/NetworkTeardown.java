@@ -1,6 +1,5 @@
 package io.fastdp.controller.bridge;
 
-import io.fastdp.controller.attach.HairpinBroadcastFilter;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeSetupSteps;
 import io.fastdp.controller.datapath.openvswitch.DatapathRelease;
@@ -16,10 +15,7 @@ import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.controller.device.UndoLog;
 import io.fastdp.controller.device.VethPair;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
-import io.fastdp.controller.kernel.SenderFilter;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
-import io.fastdp.controller.neighbour.ProbeReplyFilter;
-import io.fastdp.controller.secondary.IsolationTables;
 import io.fastdp.controller.secondary.ReturnRoutes;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
@@ -59,8 +55,7 @@ public final class NetworkTeardown {
 
     /**
      * Removes the containers' interfaces, the bridge, the datapath and the devices between them, with all flows,
-     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies, and its
-     * nftables filters.
+     * vports, neighbours and forwarding entries. Then removes the agent's IPsec associations and policies.
      *
      * @return names of the removed items, for the operator
      */
@@ -77,10 +72,6 @@ public final class NetworkTeardown {
             }
             removed.addAll(OpenvswitchSetup.remove(kernel, List.of(datapath, bridge)));
             removeEncryption(kernel, removed);
-            removed.addAll(SenderFilter.remove(kernel));
-            removed.addAll(HairpinBroadcastFilter.remove(kernel));
-            removed.addAll(ProbeReplyFilter.remove(kernel));
-            removed.addAll(IsolationTables.remove(kernel));
             removed.addAll(ReturnRoutes.remove(route));
             return removed;
         } catch (IOException e) {
@@ -88,19 +79,10 @@ public final class NetworkTeardown {
         }
     }
 
-    /** Removes all devices after a failed first start. A failure to do so is added to {@code reason}. */
-    public static void rollBack(NetlinkKernel kernel, BridgePlan plan, Exception reason) {
-        try {
-            removeAll(kernel, plan.bridge(), plan.datapath());
-        } catch (BridgeException e) {
-            reason.addSuppressed(e);
-        }
-    }
-
     /**
      * Keeps all devices with their containers, and prepares them for Weave Net's router: see {@link DatapathRelease}
      * and {@link CaptureOffloads}. No agent may run. Removes what only the agent would keep up to date: its
-     * neighbour entries, its filters and IPsec. The flows that would then send unencrypted frames are removed first.
+     * neighbour entries and IPsec. The flows that would then send unencrypted frames are removed first.
      *
      * @return removed items, for the operator
      * @throws BridgeException with the line for the operator
@@ -140,9 +122,6 @@ public final class NetworkTeardown {
                 // Without the module no datapath exists.
             }
             removeEncryption(kernel, encryption);
-            removed.addAll(SenderFilter.remove(kernel));
-            removed.addAll(HairpinBroadcastFilter.remove(kernel));
-            removed.addAll(ProbeReplyFilter.remove(kernel));
         } catch (IOException e) {
             throw new BridgeException("unable to hand the devices back: " + e.getMessage(), e);
         }

@@ -1,6 +1,7 @@
 package io.fastdp.controller.secondary;
 
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
@@ -29,7 +30,7 @@ public final class NodeRole {
     public static boolean hasSecondary(NetlinkKernel kernel) throws NetlinkException {
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             return route.links().ofKind("bridge").stream().anyMatch(NodeRole::isSecondary)
-                    || IsolationTables.exist(kernel);
+                    || !AgentTable.SECONDARY.present(kernel).isEmpty();
         }
     }
 

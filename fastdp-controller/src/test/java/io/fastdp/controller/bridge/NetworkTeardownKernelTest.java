@@ -3,11 +3,8 @@ package io.fastdp.controller.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.neighbour.BridgeNeighbours;
-import io.fastdp.controller.neighbour.ProbeReplyFilter;
-import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.TestNamespace;
-import io.fastdp.netlink.nft.ReflectionFilter;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -38,20 +35,6 @@ class NetworkTeardownKernelTest {
 
     private List<String> handBack() throws IOException {
         return host.call(() -> NetworkTeardown.handBack(NetlinkKernel.host(), "weave", "datapath"));
-    }
-
-    @Test
-    void handBackLeavesNoTable() throws IOException {
-        try (ReflectionFilter filter = ReflectionFilter.open(host.kernel())) {
-            filter.replace(List.of());
-        }
-        try (ProbeReplyFilter filter = ProbeReplyFilter.open(host.kernel(), MacAddress.of(1))) {
-            filter.update(List.of());
-        }
-
-        handBack();
-
-        assertThat(sh("nft list tables")).isEmpty();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -120,12 +121,13 @@ class SenderFilterKernelTest {
             try (SenderFilter filter = new SenderFilter(kernel)) {
                 filter.allowOnly(senders(PORT));
 
-                assertThatThrownBy(() -> SenderFilter.remove(kernel)).isInstanceOf(NetlinkException.class);
+                assertThatThrownBy(() -> AgentTable.VXLAN.remove(kernel)).isInstanceOf(NetlinkException.class);
                 assertThat(passing(PORT)).isEmpty();
             }
 
-            assertThat(SenderFilter.remove(kernel)).containsExactly("table ip fastdp-vxlan", "table ip6 fastdp-vxlan");
-            assertThat(SenderFilter.remove(kernel)).isEmpty();
+            assertThat(AgentTable.VXLAN.remove(kernel))
+                    .containsExactly("table ip fastdp-vxlan", "table ip6 fastdp-vxlan");
+            assertThat(AgentTable.VXLAN.remove(kernel)).isEmpty();
             assertThat(passing(PORT)).hasSize(4);
         });
     }

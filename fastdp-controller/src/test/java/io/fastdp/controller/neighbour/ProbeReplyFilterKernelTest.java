@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.PortFilter;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.TestNode;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -44,7 +46,7 @@ class ProbeReplyFilterKernelTest {
 
     private TestNode node;
     private NftNetlink nft;
-    private ProbeReplyFilter filter;
+    private PortFilter filter;
     private long process;
     private Attachment prober;
     private Attachment local;
@@ -62,7 +64,7 @@ class ProbeReplyFilterKernelTest {
         node.neighbours()
                 .converge(List.of(new BridgeEndpoint(
                         MacAddress.parse("02:00:00:00:00:04"), Set.of(InetAddresses.forString(REMOTE)))));
-        filter.update(List.of(prober, local));
+        filter.listed(List.of(prober, local));
     }
 
     @AfterEach
@@ -87,23 +89,23 @@ class ProbeReplyFilterKernelTest {
     @Test
     void aContainerThatIsAttachedAgainIsFiltered() throws IOException {
         node.route.links().delete(prober.hostIndex());
-        filter.update(List.of(local));
+        filter.listed(List.of(local));
 
         prober = attach(process, PROBER);
-        filter.update(List.of(prober, local));
+        filter.listed(List.of(prober, local));
 
         assertThat(answered("0.0.0.0")).containsExactlyInAnyOrder(HOST, LOCAL);
-        assertThat(nft.rules(TABLE).get(prober.hostLink())).hasSize(1);
+        assertThat(nft.rules(TABLE).get(proberChain())).hasSize(1);
     }
 
     @Test
-    void theChainOfADetachedContainerIsDeletedAtTheNextScan() throws IOException {
+    void theChainOfADetachedContainerIsDeletedAtTheNextRepair() throws IOException {
         node.route.links().delete(local.hostIndex());
 
-        filter.update(List.of(prober));
-        filter.update(List.of(prober));
+        filter.listed(List.of(prober));
+        filter.repair();
 
-        assertThat(nft.chains(TABLE)).map(NftChain::name).containsExactlyInAnyOrder("local", prober.hostLink());
+        assertThat(nft.chains(TABLE)).map(NftChain::name).containsExactlyInAnyOrder("local", proberChain());
     }
 
     @Test
@@ -111,14 +113,18 @@ class ProbeReplyFilterKernelTest {
         Object before = nft.rules(TABLE);
         TableChanges table = new TableChanges(TABLE);
 
-        nft.commit(List.of(table.flushChain("local"), table.flushChain(prober.hostLink())));
-        filter.update(List.of(prober, local));
+        nft.commit(List.of(table.flushChain("local"), table.flushChain(proberChain())));
+        filter.repair();
         assertThat(nft.rules(TABLE)).isEqualTo(before);
 
-        assertThat(ProbeReplyFilter.remove(node.kernel())).containsExactly("table netdev fastdp-probes");
-        assertThat(ProbeReplyFilter.remove(node.kernel())).isEmpty();
-        filter.update(List.of(prober, local));
+        assertThat(AgentTable.PROBES.remove(node.kernel())).containsExactly("table netdev fastdp-probes");
+        assertThat(AgentTable.PROBES.remove(node.kernel())).isEmpty();
+        filter.repair();
         assertThat(nft.rules(TABLE)).isEqualTo(before);
+    }
+
+    private String proberChain() {
+        return prober.hostLink() + "-" + prober.hostIndex().value();
     }
 
     private void requireEgressHook() {

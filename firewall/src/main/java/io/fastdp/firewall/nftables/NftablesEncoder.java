@@ -1,39 +1,32 @@
 package io.fastdp.firewall.nftables;
 
-import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.fastdp.firewall.backend.FilterMatch;
 import io.fastdp.firewall.backend.FilterMatch.ConnectionState;
 import io.fastdp.firewall.backend.FilterMatch.Protocol;
 import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
-import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
-import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.netlink.route.IpPrefix;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /** Converts the agent's rules to the chains, sets and rules of its nftables table. Pure. */
 final class NftablesEncoder implements FilterMatch.Visitor {
-    static final TableName TABLE = new TableName(NftFamily.IP, "fastdp");
+    static final TableName TABLE = AgentTable.HOST_RULES.in(NftFamily.IP);
     static final NftSet OWNED =
             NftSet.of(HostRules.OWNED, FieldType.IPV4_ADDRESS).ofRanges();
 
@@ -44,58 +37,20 @@ final class NftablesEncoder implements FilterMatch.Visitor {
 
     private NftablesEncoder() {}
 
-    static TableName table(IpFamily family) {
-        return new TableName(family.nft(), TABLE.name());
-    }
-
-    /** The chains, sets and owned ranges that a table has. */
-    record Parts(List<NftChain> chains, List<NftSet> sets, List<NftElement> owned) {
-        static final Parts NONE = new Parts(List.of(), List.of(), List.of());
-    }
-
-    /** Returns the changes that install the desired rules in place. Owned ranges that remain are not touched. */
-    static List<NftChange> changes(TableChanges make, Parts have, HostRules wanted) {
-        List<NftChange> changes = new ArrayList<>(List.of(make.addTable()));
-        have.chains().forEach(chain -> changes.add(make.flushChain(chain.name())));
-        wanted.owned().map(NftablesEncoder::ranges).ifPresent(owned -> {
-            changes.add(make.addSet(OWNED));
-            changes.add(make.deleteElements(OWNED, without(have.owned(), owned)));
-            changes.add(make.addElements(OWNED, without(owned, have.owned())));
-        });
-        Map<NftChain, List<FilterRule>> chains = chains(wanted);
-        chains.forEach((chain, rules) -> add(make, changes, chain, rules));
-        have.sets().stream()
-                .filter(set -> wanted.owned().isEmpty() || !set.name().equals(OWNED.name()))
-                .forEach(set -> changes.add(make.deleteSet(set.name())));
-        have.chains().stream()
-                .map(NftChain::name)
-                .filter(name ->
-                        chains.keySet().stream().noneMatch(chain -> chain.name().equals(name)))
-                .forEach(name -> changes.add(make.deleteChain(name)));
-        return changes;
-    }
-
-    /** Returns the chains, each before those that jump to it. */
-    private static Map<NftChain, List<FilterRule>> chains(HostRules wanted) {
-        Map<NftChain, List<FilterRule>> chains = new LinkedHashMap<>();
-        wanted.expose().ifPresent(rules -> chains.put(NftChain.of(HostRules.EXPOSE), rules));
+    static TableContent content(HostRules wanted) {
+        TableContent table = new TableContent();
+        wanted.owned().map(NftablesEncoder::ranges).ifPresent(owned -> table.fill(OWNED, owned::stream));
+        wanted.expose().ifPresent(expose -> table.chain(NftChain.of(HostRules.EXPOSE), rules(expose)));
         if (!wanted.input().isEmpty()) { // Even an empty base chain slows down every packet for this host.
-            chains.put(NftChain.at(NftHook.INPUT, 0, false, "input"), wanted.input());
+            table.chain(NftChain.at(NftHook.INPUT, 0, false, "input"), rules(wanted.input()));
         }
-        chains.put(NftChain.at(NftHook.FORWARD, 0, false, "forward"), wanted.forward());
-        chains.put(NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), wanted.nat());
-        return chains;
+        table.chain(NftChain.at(NftHook.FORWARD, 0, false, "forward"), rules(wanted.forward()));
+        return table.natChain(
+                NftChain.at(NftHook.POSTROUTING, NftChain.SOURCE_NAT, false, "postrouting"), rules(wanted.nat()));
     }
 
-    private static List<NftElement> without(List<NftElement> all, List<NftElement> others) {
-        return List.copyOf(Sets.difference(new LinkedHashSet<>(all), Set.copyOf(others)));
-    }
-
-    private static void add(TableChanges make, List<NftChange> changes, NftChain chain, List<FilterRule> rules) {
-        boolean nat =
-                chain.base().filter(base -> base.hook() == NftHook.POSTROUTING).isPresent();
-        changes.add(nat ? make.addNatChain(chain) : make.addChain(chain));
-        rules.forEach(each -> changes.add(make.appendRule(chain.name(), rule(each))));
+    private static List<NftRule> rules(List<FilterRule> rules) {
+        return rules.stream().map(NftablesEncoder::rule).toList();
     }
 
     /** The networks that elements of the set {@link #OWNED} cover. */

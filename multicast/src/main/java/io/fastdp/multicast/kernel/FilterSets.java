@@ -4,23 +4,17 @@ import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.ActionBuilder;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.firewall.table.SetContent;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.multicast.group.HopFilter;
 import io.fastdp.netlink.MacAddress;
-import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftElement;
-import io.fastdp.netlink.nft.NftSet;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * The elements that the sets of {@link FilterTable} have for one {@link HopFilter}. Pure; never changed after it is made.
@@ -28,9 +22,7 @@ import java.util.function.BiConsumer;
  * @param paths the VXLAN paths to all neighbours, including those that sleeve replaces at the moment
  * @param wanted the groups of each filtered neighbour
  */
-record FilterSets(Set<NeighbourPath> paths, Map<ShortId, ImmutableSet<MacAddress>> wanted) {
-    static final FilterSets EMPTY = new FilterSets(Set.of(), Map.of());
-
+record FilterSets(Set<NeighbourPath> paths, Map<ShortId, ImmutableSet<MacAddress>> wanted) implements SetContent {
     static FilterSets of(HopFilter filter, ForwardingState state) {
         ActionBuilder forwarding = new ActionBuilder(state);
         Set<NeighbourPath> paths = new HashSet<>();
@@ -51,38 +43,30 @@ record FilterSets(Set<NeighbourPath> paths, Map<ShortId, ImmutableSet<MacAddress
         return new FilterSets(paths, wanted);
     }
 
-    /** The changes that turn other elements into these. There are none if both are equal. */
-    List<NftChange> changesFrom(FilterSets before) {
-        List<NftChange> changes = new ArrayList<>();
-        before.missingIn(this).forEach((set, keys) -> changes.add(FilterTable.CHANGES.deleteElements(set, keys)));
-        missingIn(before).forEach((set, keys) -> changes.add(FilterTable.CHANGES.addElements(set, keys)));
-        return changes;
+    /** The elements of {@link FilterTable#WANTED}. */
+    @Override
+    public Stream<NftElement> elements() {
+        return missingIn(Map.of());
     }
 
-    private Map<NftSet, List<NftElement>> missingIn(FilterSets other) {
-        Map<NftSet, List<NftElement>> missing = new LinkedHashMap<>();
-        BiConsumer<NftSet, FieldValue> add = (set, key) ->
-                missing.computeIfAbsent(set, any -> new ArrayList<>()).add(NftElement.of(key));
-        Sets.difference(paths, other.paths).forEach(path -> add.accept(FilterTable.paths(path), FilterTable.key(path)));
-        wanted.forEach((neighbour, groups) -> {
-            ImmutableSet<MacAddress> others = other.wanted.get(neighbour);
-            if (others == null) {
-                add.accept(FilterTable.FILTERED, FilterTable.key(neighbour));
-            }
-            if (!groups.equals(others)) {
-                Sets.difference(groups, others == null ? Set.of() : others)
-                        .forEach(group -> add.accept(FilterTable.WANTED, FilterTable.key(neighbour, group)));
-            }
+    @Override
+    public Difference since(SetContent before) {
+        return before instanceof FilterSets old
+                ? new Difference(
+                        missingIn(old.wanted).toList(), old.missingIn(wanted).toList())
+                : SetContent.super.since(before);
+    }
+
+    private Stream<NftElement> missingIn(Map<ShortId, ImmutableSet<MacAddress>> other) {
+        return Sets.difference(wanted.entrySet(), other.entrySet()).stream().flatMap(each -> {
+            Set<MacAddress> groups =
+                    Sets.difference(each.getValue(), other.getOrDefault(each.getKey(), ImmutableSet.of()));
+            return groups.stream().map(group -> NftElement.of(FilterTable.key(each.getKey(), group)));
         });
-        return missing;
     }
 
-    /** Any key of {@link FilterTable#WANTED}, if that set has one. */
-    Optional<FieldValue> sample() {
-        return wanted.entrySet().stream()
-                .filter(each -> !each.getValue().isEmpty())
-                .findFirst()
-                .map(each -> FilterTable.key(
-                        each.getKey(), each.getValue().iterator().next()));
+    @Override
+    public boolean isSampled() {
+        return true;
     }
 }

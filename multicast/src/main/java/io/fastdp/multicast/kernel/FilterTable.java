@@ -9,30 +9,29 @@ import static io.fastdp.netlink.nft.PacketField.IPV4_DESTINATION;
 import static io.fastdp.netlink.nft.PacketField.IPV6_DESTINATION;
 import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
 
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.SetContent;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
-import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftCounter;
-import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.net.Inet6Address;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 
 /**
  * The sets, counters and rules of the nftables table {@code inet fastdp-multicast}. The rules read the VXLAN header (RFC
@@ -43,8 +42,7 @@ import java.util.Map;
  * tunnel id. While a path or an id changes, the two disagree, and the packet is sent.
  */
 final class FilterTable {
-    static final TableName NAME = new TableName(NftFamily.INET, "fastdp-multicast");
-    static final TableChanges CHANGES = new TableChanges(NAME);
+    static final TableName NAME = AgentTable.MULTICAST.in(NftFamily.INET);
 
     /** Has one element while the agent keeps the filter up. */
     static final NftSet LEASE = NftSet.of("lease", FieldType.PROTOCOL);
@@ -118,25 +116,22 @@ final class FilterTable {
      *
      * @param lease how long the filter stays in force after a renewal
      */
-    static List<NftChange> content(long secret, Duration lease) {
-        List<NftChange> changes = new ArrayList<>(List.of(
-                CHANGES.addExpiringSet(LEASE, lease, LEASE_SIZE),
-                CHANGES.addElements(LEASE, List.of(NftElement.of(LEASE_KEY))),
-                CHANGES.addSetOfFields(FILTERED, SHORT_ID),
-                CHANGES.addSetOfFields(WANTED, SHORT_ID, DESTINATION_MAC)));
-        Map<NftChain, List<NftRule>> chains = new LinkedHashMap<>();
-        chains.put(OUTPUT, outputRules());
-        chains.put(GROUP, groupRules(FieldValue.of(token(secret))));
-        chains.put(FILTERABLE, filterableRules());
+    static TableContent content(long secret, Duration lease) {
+        TableContent content = new TableContent()
+                .set(LEASE, (table, set) -> table.addExpiringSet(set, lease, LEASE_SIZE))
+                .fill(LEASE, SetContent.of(Set.of(LEASE_KEY), key -> key))
+                .set(FILTERED, (table, set) -> table.addSetOfFields(set, SHORT_ID))
+                .set(WANTED, (table, set) -> table.addSetOfFields(set, SHORT_ID, DESTINATION_MAC))
+                .chain(OUTPUT, outputRules())
+                .chain(GROUP, groupRules(FieldValue.of(token(secret))))
+                .chain(FILTERABLE, filterableRules());
         for (Underlay underlay : UNDERLAYS) {
-            changes.add(CHANGES.addCounter(underlay.sent()));
-            changes.add(CHANGES.addCounter(underlay.suppressed()));
-            changes.add(CHANGES.addSetOfFields(underlay.paths(), underlay.destination(), DESTINATION_PORT, SHORT_ID));
-            chains.put(underlay.chain(), neighbourRules(underlay));
+            PacketField[] key = {underlay.destination(), DESTINATION_PORT, SHORT_ID};
+            content.counter(underlay.sent()).counter(underlay.suppressed());
+            content.set(underlay.paths(), (table, set) -> table.addSetOfFields(set, key));
+            content.chain(underlay.chain(), neighbourRules(underlay));
         }
-        chains.keySet().forEach(chain -> changes.add(CHANGES.addChain(chain)));
-        chains.forEach((chain, rules) -> rules.forEach(rule -> changes.add(CHANGES.appendRule(chain.name(), rule))));
-        return changes;
+        return content;
     }
 
     /** Every packet of the host passes this rule. The first comparison ends it for all but VXLAN, the second for unicast. */
@@ -237,8 +232,14 @@ final class FilterTable {
         return sum;
     }
 
-    static NftSet paths(NeighbourPath path) {
-        return (path.address() instanceof Inet6Address ? IPV6 : IPV4).paths();
+    /** Returns a copy of a table's content with the elements of a filter. */
+    static TableContent filled(TableContent empty, FilterSets sets) {
+        Set<NeighbourPath> overIpv6 = Sets.filter(sets.paths(), path -> path.address() instanceof Inet6Address);
+        return empty.copy()
+                .fill(WANTED, sets)
+                .fill(FILTERED, SetContent.of(sets.wanted().keySet(), FilterTable::key))
+                .fill(IPV4.paths(), SetContent.of(Sets.difference(sets.paths(), overIpv6), FilterTable::key))
+                .fill(IPV6.paths(), SetContent.of(overIpv6, FilterTable::key));
     }
 
     static FieldValue key(NeighbourPath path) {

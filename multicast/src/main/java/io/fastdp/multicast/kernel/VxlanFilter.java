@@ -1,14 +1,15 @@
 package io.fastdp.multicast.kernel;
 
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.ManagedTable;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.multicast.group.HopFilter;
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftErrors;
+import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.RefusedChangeException;
 import java.io.Closeable;
@@ -20,10 +21,7 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,15 +44,14 @@ public final class VxlanFilter implements Closeable {
     private final NftNetlink nft;
     private final DatagramChannel renewals;
     private final SocketAddress self;
-    private final Duration lease;
+    private final ManagedTable table;
+    private final TableContent empty;
 
     /** Keeps other local programs from renewing the lease. */
     private final long secret = new SecureRandom().nextLong();
 
-    private boolean owned;
-
-    /** What the table enforces; null if it must be installed anew. */
-    private @Nullable FilterSets installed;
+    /** False if the table must be installed anew. */
+    private boolean inForce;
 
     /** Whether the kernel's table was installed by this object, so that its counters are this agent's. */
     private boolean counting;
@@ -65,8 +62,11 @@ public final class VxlanFilter implements Closeable {
     private VxlanFilter(NftNetlink nft, DatagramChannel renewals, Duration lease, boolean owned) throws IOException {
         this.nft = nft;
         this.renewals = renewals;
-        this.lease = lease;
-        this.owned = owned;
+        this.table = new ManagedTable(nft, AgentTable.MULTICAST, NftFamily.INET);
+        this.empty = FilterTable.content(secret, lease);
+        if (!owned) {
+            table.forgoOwner();
+        }
         renewals.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0))
                 .configureBlocking(false);
         this.self = renewals.getLocalAddress();
@@ -109,54 +109,18 @@ public final class VxlanFilter implements Closeable {
      * @throws IOException with a message for the operator. Nothing is filtered then, until a later call succeeds
      */
     public void apply(HopFilter filter, ForwardingState state) throws IOException {
-        FilterSets wanted = FilterSets.of(filter, state);
-        FilterSets before = installed;
-        installed = null;
+        TableContent wanted = FilterTable.filled(empty, FilterSets.of(filter, state));
         try {
-            if (before == null || !change(before, wanted)) {
-                install(wanted);
+            if (!inForce || !table.tryChange(wanted)) {
+                stopCounting();
+                table.replace(wanted); // A packet that misses both tables is sent, which is harmless.
+                counting = true;
+                inForce = true;
             }
-            installed = wanted;
         } catch (NetlinkException e) {
             withdraw();
             throw explain(e);
         }
-    }
-
-    /** Returns false if another program has changed the table. */
-    private boolean change(FilterSets before, FilterSets wanted) throws NetlinkException {
-        try {
-            nft.commit(wanted.changesFrom(before));
-            return true;
-        } catch (RefusedChangeException e) {
-            return false;
-        }
-    }
-
-    /** Replaces any table of this name. A packet that misses both tables is sent, which is harmless. */
-    private void install(FilterSets sets) throws NetlinkException {
-        stopCounting();
-        try {
-            nft.commit(table(sets, owned));
-        } catch (RefusedChangeException e) {
-            if (!owned || !e.is(Errno.EINVAL, Errno.EOPNOTSUPP)) {
-                throw e;
-            }
-            nft.commit(table(sets, false));
-            owned = false;
-        }
-        counting = true;
-    }
-
-    private List<NftChange> table(FilterSets sets, boolean withOwner) {
-        List<NftChange> changes = new ArrayList<>(List.of(
-                // The deletion would fail if there were no table.
-                FilterTable.CHANGES.addTable(),
-                FilterTable.CHANGES.deleteTable(),
-                withOwner ? FilterTable.CHANGES.addTemporaryTable() : FilterTable.CHANGES.addTable()));
-        changes.addAll(FilterTable.content(secret, lease));
-        changes.addAll(sets.changesFrom(FilterSets.EMPTY));
-        return changes;
     }
 
     private static IOException explain(NetlinkException error) {
@@ -175,8 +139,7 @@ public final class VxlanFilter implements Closeable {
      *     flushed the table. Only {@link #apply} puts it in force again
      */
     public boolean renew() throws IOException {
-        FilterSets sets = installed;
-        if (sets == null) {
+        if (!inForce) {
             return false;
         }
         try {
@@ -184,12 +147,8 @@ public final class VxlanFilter implements Closeable {
         } catch (IOException e) {
             // The table drops the datagram, which the kernel reports as EPERM. The lease shows whether it has worked.
         }
-        Optional<FieldValue> sample = owned ? Optional.empty() : sets.sample();
-        if (!nft.contains(FilterTable.NAME, FilterTable.LEASE, FilterTable.LEASE_KEY)
-                || (sample.isPresent() && !nft.contains(FilterTable.NAME, FilterTable.WANTED, sample.get()))) {
-            installed = null;
-        }
-        return installed != null;
+        inForce = nft.contains(FilterTable.NAME, FilterTable.LEASE, FilterTable.LEASE_KEY) && table.isIntact();
+        return inForce;
     }
 
     /**
@@ -211,32 +170,6 @@ public final class VxlanFilter implements Closeable {
         return earlierTables.plus(thisTable);
     }
 
-    /**
-     * Deletes the table that a killed agent has left on a kernel before Linux 5.13.
-     *
-     * @return the names of the removed items, for the operator
-     */
-    public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
-        try (NftNetlink nft = NftNetlink.open(kernel)) {
-            return delete(nft) ? List.of("table " + FilterTable.NAME) : List.of();
-        } catch (NetlinkException e) {
-            // EPERM: the table has an owner, and ends with it.
-            if (NftErrors.isAbsent(e) || (e instanceof RefusedChangeException && e.is(Errno.EPERM))) {
-                return List.of();
-            }
-            throw e;
-        }
-    }
-
-    private static boolean delete(NftNetlink nft) throws NetlinkException {
-        // A refused transaction takes the kernel much longer than a list.
-        if (nft.chains(FilterTable.NAME).isEmpty()) {
-            return false;
-        }
-        nft.commit(List.of(FilterTable.CHANGES.deleteTable()));
-        return true;
-    }
-
     private void stopCounting() {
         earlierTables = copies();
         thisTable = CopyCounts.ZERO;
@@ -245,9 +178,10 @@ public final class VxlanFilter implements Closeable {
 
     /** Ends the filter at once. If that fails, the lease ends it. */
     private void withdraw() {
+        inForce = false;
         stopCounting();
         try {
-            delete(nft);
+            table.remove();
         } catch (NetlinkException e) {
             LOG.debug("Cannot delete the multicast filter: {}", e.getMessage());
         }
@@ -256,7 +190,6 @@ public final class VxlanFilter implements Closeable {
     /** Deletes the table, so that all groups are flooded again. */
     @Override
     public void close() throws IOException {
-        installed = null;
         withdraw();
         nft.close();
         renewals.close();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.multicast.group.CopyCounts;
@@ -18,6 +19,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
@@ -44,6 +46,7 @@ class VxlanFilterKernelTest {
     private static final MacAddress A = MacAddress.parse("01:00:5e:01:01:01");
     private static final MacAddress B = MacAddress.parse("33:33:00:00:12:34");
     private static final HopFilter NOTHING = filter(List.of(), List.of());
+    private static final TableChanges CHANGES = new TableChanges(FilterTable.NAME);
     private static final int IPV4 = 0x0800;
     private static final int FRAME_SIZE = 100;
     private static final Duration LONG_LEASE = Duration.ofHours(1);
@@ -204,9 +207,9 @@ class VxlanFilterKernelTest {
         inside((kernel, filter) -> {
             filter.apply(NOTHING, STATE);
 
-            assertThatThrownBy(() -> commit(kernel, FilterTable.CHANGES.flushSet(FilterTable.WANTED.name())))
+            assertThatThrownBy(() -> commit(kernel, CHANGES.flushSet(FilterTable.WANTED.name())))
                     .hasMessageContaining("not permitted");
-            assertThat(VxlanFilter.remove(kernel)).isEmpty();
+            assertThat(AgentTable.MULTICAST.remove(kernel)).isEmpty();
             assertThat(sent(FIRST)).isEmpty();
         });
     }
@@ -216,8 +219,7 @@ class VxlanFilterKernelTest {
         HopFilter onlyA = filter(List.of(A), List.of());
         inside(LONG_LEASE, false, (kernel, filter) -> {
             filter.apply(onlyA, STATE);
-            for (NftChange damage : List.of(
-                    FilterTable.CHANGES.deleteTable(), FilterTable.CHANGES.flushSet(FilterTable.WANTED.name()))) {
+            for (NftChange damage : List.of(CHANGES.deleteTable(), CHANGES.flushSet(FilterTable.WANTED.name()))) {
                 commit(kernel, damage);
 
                 assertThat(filter.renew()).isFalse();
@@ -226,7 +228,7 @@ class VxlanFilterKernelTest {
                 assertThat(filter.copies().sentPackets()).isPositive();
             }
 
-            commit(kernel, FilterTable.CHANGES.deleteTable());
+            commit(kernel, CHANGES.deleteTable());
             filter.apply(filter(List.of(B), List.of()), STATE);
 
             assertThat(sent(FIRST)).containsExactly(B);
@@ -238,7 +240,7 @@ class VxlanFilterKernelTest {
     void tableWithoutAnOwnerIsReplacedOrRemovedBySuccessors() throws IOException {
         inside(LONG_LEASE, false, (kernel, killed) -> {
             killed.apply(NOTHING, STATE);
-            assertThat(VxlanFilter.remove(kernel)).containsExactly("table inet fastdp-multicast");
+            assertThat(AgentTable.MULTICAST.remove(kernel)).containsExactly("table inet fastdp-multicast");
             assertThat(killed.renew()).isFalse();
             killed.apply(NOTHING, STATE);
             assertThat(sent(FIRST)).isEmpty();

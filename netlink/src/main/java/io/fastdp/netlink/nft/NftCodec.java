@@ -105,6 +105,13 @@ final class NftCodec {
                 .map(read -> new InstalledTable.Rule(read.chain(), read.rule().expressions()));
     }
 
+    /** Empty if the family is unknown. */
+    static Optional<TableName> readTable(ByteBuffer payload) {
+        AttributeReader from = NetfilterMessage.attributes(payload);
+        String name = from.seek(Nft.NFTA_TABLE_NAME) ? from.string() : "";
+        return NftFamily.of(NetfilterMessage.family(payload)).map(family -> new TableName(family, name));
+    }
+
     /** A chain of any table. */
     record ReadChain(int family, String table, NftChain chain) {}
 

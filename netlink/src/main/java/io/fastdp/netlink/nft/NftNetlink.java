@@ -125,6 +125,15 @@ public final class NftNetlink implements Closeable {
         }
     }
 
+    /** The tables of all programs. */
+    public List<TableName> tables() throws NetlinkException {
+        return read(
+                "list the tables of nftables",
+                Nft.NFT_MSG_GETTABLE,
+                NftCodec.ofFamily(Nft.NFPROTO_UNSPEC),
+                NftCodec::readTable);
+    }
+
     /** The chains of all tables, of whatever program. */
     public Map<TableName, List<NftChain>> chains() throws NetlinkException {
         String operation = "list the chains of nftables";
@@ -231,9 +240,15 @@ public final class NftNetlink implements Closeable {
             throws NetlinkException {
         String operation = "list the " + what + " of table " + table;
         AttributeWriter ofTable = NftCodec.ofFamily(table.family().number()).string(tableAttribute, table.name());
+        return read(operation, message, ofTable, decoder);
+    }
+
+    private <T> List<T> read(
+            String operation, int message, AttributeWriter query, Function<ByteBuffer, Optional<T>> decoder)
+            throws NetlinkException {
         List<T> objects = new ArrayList<>();
         try {
-            for (NetlinkMessage reply : dump(operation, message, ofTable)) {
+            for (NetlinkMessage reply : dump(operation, message, query)) {
                 decoder.apply(reply.payload()).ifPresent(objects::add);
             }
         } catch (MalformedMessageException e) {
@@ -267,23 +282,6 @@ public final class NftNetlink implements Closeable {
             return true;
         } catch (NetlinkException e) {
             if (e.is(Errno.ENOENT)) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    /**
-     * Deletes a table of any family, through a socket of its own.
-     *
-     * @return false if there is no such table, or the kernel cannot have one
-     */
-    public static boolean deleteIfPresent(NetlinkKernel kernel, TableName table) throws NetlinkException {
-        try (NftNetlink nft = open(kernel)) {
-            nft.commit(List.of(new TableChanges(table).deleteTable()));
-            return true;
-        } catch (NetlinkException e) {
-            if (NftErrors.isAbsent(e)) {
                 return false;
             }
             throw e;

@@ -14,7 +14,10 @@ import java.util.List;
  * Keeps Linux bridges in hairpin mode from reflecting broadcasts and multicasts to the port that they came from;
  * unicast frames are still reflected. It uses an nftables table of the family {@code bridge} with a set of the filtered
  * ports. Thread-safe.
+ *
+ * @deprecated This class does not notice changes by other programs. Build the table with {@link TableChanges}.
  */
+@Deprecated
 public final class ReflectionFilter implements Closeable {
     /** Pairs of ingress and egress port in which both are the same. */
     private static final NftSet PORTS = NftSet.of("ports", FieldType.INTERFACE_INDEX, FieldType.INTERFACE_INDEX);

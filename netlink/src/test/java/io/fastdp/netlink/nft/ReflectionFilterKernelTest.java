@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Installs the table in the running kernel. */
 @Timeout(120)
+@SuppressWarnings("deprecation")
 class ReflectionFilterKernelTest {
     private static final LinkIndex LOOPBACK = new LinkIndex(1);
     /** IEEE 802 local experimental EtherType: nothing in the kernel answers. */

@@ -1,23 +1,20 @@
 package io.fastdp.guard.table;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ObjectArrays;
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Address.Kind;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
-import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
-import io.fastdp.netlink.nft.TableChanges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The sets and rules of the guard's tables. The sets say who owns what. Stateless.
@@ -101,37 +98,22 @@ final class GuardRules {
         };
     }
 
-    /** Creates a table without hooks, or rewrites its rules. Existing sets keep their elements, and counters their values. */
-    static List<NftChange> install(TableChanges table) {
-        List<NftChange> changes = new ArrayList<>(List.of(table.addTable(), table.addFixedSet(PORTS, FIXED_SIZE)));
-        for (Kind kind : List.of(Kind.MAC, Kind.IPV4)) {
-            changes.add(table.addSet(owned(kind)));
-            changes.add(
-                    kind == Kind.MAC ? table.addFixedSet(permitted(kind), FIXED_SIZE) : table.addSet(permitted(kind)));
-            changes.add(table.addExpiringSet(refused(kind), REFUSAL_TIMEOUT, MAX_REFUSALS));
+    /** The sets, the counters, and the chains that all hooks share. */
+    static TableContent shared() {
+        TableContent content = new TableContent();
+        for (NftSet fixed : List.of(PORTS, permitted(Kind.MAC))) {
+            content.set(fixed, (table, set) -> table.addFixedSet(set, FIXED_SIZE));
         }
-        changes.add(table.addSetOfFields(owned(Kind.IPV6), TARGET));
-        changes.add(table.addSetOfFields(permitted(Kind.IPV6), withPort(TARGET)));
-        changes.add(table.addExpiringSet(refused(Kind.IPV6), REFUSAL_TIMEOUT, MAX_REFUSALS, withPort(TARGET)));
+        content.set(owned(Kind.IPV6), (table, set) -> table.addSetOfFields(set, TARGET));
+        content.set(permitted(Kind.IPV6), (table, set) -> table.addSetOfFields(set, withPort(TARGET)));
+        for (Kind kind : Kind.values()) {
+            PacketField[] key = kind == Kind.IPV6 ? withPort(TARGET) : new PacketField[0];
+            content.set(refused(kind), (table, set) -> table.addExpiringSet(set, REFUSAL_TIMEOUT, MAX_REFUSALS, key));
+        }
         for (ClaimType type : ClaimType.values()) {
-            changes.add(table.addCounter(counter(type)));
+            content.counter(counter(type));
         }
-        chains().forEach((name, rules) -> {
-            changes.add(table.addChain(NftChain.of(name)));
-            changes.addAll(replaceRules(table, name, rules));
-        });
-        return changes;
-    }
-
-    /** The chains that all hooks share. Each comes before those that lead to it. */
-    static ImmutableMap<String, List<NftRule>> chains() {
-        return ImmutableMap.of(DISCOVERY, discovery(), CHECK, check());
-    }
-
-    static List<NftChange> replaceRules(TableChanges table, String chain, List<NftRule> rules) {
-        return Stream.concat(
-                        Stream.of(table.flushChain(chain)), rules.stream().map(rule -> table.appendRule(chain, rule)))
-                .toList();
+        return content.chain(NftChain.of(DISCOVERY), discovery()).chain(NftChain.of(CHECK), check());
     }
 
     /** The last rule checks the index, because newer kernels apply the chain to a later device of the same name. */

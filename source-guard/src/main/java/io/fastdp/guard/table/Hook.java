@@ -1,5 +1,6 @@
 package io.fastdp.guard.table;
 
+import io.fastdp.firewall.table.TableContent;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
@@ -11,14 +12,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** A base chain, through which frames enter the guard's table. Immutable. */
-public sealed interface Hook {
-    /** The name of the chain. */
-    String chain();
-
-    NftChange addTo(TableChanges table);
-
-    List<NftRule> rules();
-
+public sealed interface Hook extends TableContent.Chain {
     /** The hooks of the family {@code bridge}, which see the frames of all ports. */
     enum Bridge implements Hook {
         PREROUTING,
@@ -28,14 +22,14 @@ public sealed interface Hook {
         private static final int PRIORITY = -400;
 
         @Override
-        public String chain() {
+        public String chainName() {
             return name().toLowerCase(Locale.ROOT);
         }
 
         @Override
         public NftChange addTo(TableChanges table) {
             return table.addChain(
-                    NftChain.at(this == INPUT ? NftHook.INPUT : NftHook.PREROUTING, PRIORITY, false, chain()));
+                    NftChain.at(this == INPUT ? NftHook.INPUT : NftHook.PREROUTING, PRIORITY, false, chainName()));
         }
 
         @Override
@@ -51,13 +45,13 @@ public sealed interface Hook {
      */
     record Ingress(LinkIndex port, String device, List<Address> macs) implements Hook {
         @Override
-        public String chain() {
+        public String chainName() {
             return device + "-" + port.value();
         }
 
         @Override
         public NftChange addTo(TableChanges table) {
-            return table.addIngressChain(chain(), device);
+            return table.addIngressChain(chainName(), device);
         }
 
         @Override

@@ -11,16 +11,12 @@ import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
-import io.fastdp.direct.DirectRouting;
 import io.fastdp.dns.StandbyForwarderClient;
-import io.fastdp.firewall.RulesRemoval;
-import io.fastdp.guard.table.GuardTable;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.multicast.kernel.VxlanFilter;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.policy.enforcement.PolicyRemoval;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,12 +62,8 @@ public final class HandBackCommand {
         @Override
         public List<String> release(String bridge, String datapath) throws IOException {
             NetlinkKernel kernel = NetlinkKernel.host();
-            List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
-            DirectRouting.remove(kernel);
-            removed.addAll(GuardTable.remove(kernel));
-            removed.addAll(VxlanFilter.remove(kernel));
-            removed.addAll(RulesRemoval.removeAll(kernel, bridge));
-            removed.addAll(PolicyRemoval.removeAll(kernel));
+            List<String> removed = new ArrayList<>(NodeTeardown.handBackNetwork(kernel, bridge, datapath));
+            removed.addAll(NodeTeardown.removeFirewall(kernel, bridge));
             return removed;
         }
 

@@ -1,6 +1,6 @@
 package io.fastdp.tests.e2e.diagnostics;
 
-import io.fastdp.controller.bridge.NetworkTeardown;
+import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
@@ -53,7 +53,7 @@ class DoctorHostIT {
     void closeLab() throws IOException {
         if (lab != null) {
             lab.close();
-            NetworkTeardown.removeAll(NetlinkKernel.host(), "weave", "datapath");
+            NodeTeardown.removeNetwork(NetlinkKernel.host(), "weave", "datapath");
             Lab.shell("rm -rf /run/NetworkManager /run/systemd/netif");
         }
     }

@@ -1,0 +1,334 @@
+package io.fastdp.firewall.table;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.fastdp.firewall.table.AgentTable.Protection;
+import io.fastdp.firewall.table.SetContent.Difference;
+import io.fastdp.firewall.table.TableContent.Chain;
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftChange;
+import io.fastdp.netlink.nft.NftCounter;
+import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftErrors;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.RefusedChangeException;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.nft.TableName;
+import java.io.Closeable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps one registered nftables table equal to a {@link TableContent}. The table is changed in place if possible,
+ * because a packet in flight can miss a table that is replaced (ADR 40). Nothing is committed while nothing changes,
+ * because every commit makes other programs read their tables again. Not thread-safe; blocks on the kernel.
+ */
+public final class ManagedTable implements Closeable {
+    private final TableName name;
+    private final TableChanges make;
+    private Protection protection;
+    private @Nullable NetlinkKernel kernel;
+    private @Nullable NftNetlink socket;
+
+    /** What the kernel has, apart from changes by other programs; null before the first write and after a failure. */
+    private @Nullable TableContent written;
+
+    /** A hash of each chain's rules as they were first read back. The kernel adds defaults to the written ones. */
+    private final Map<String, Integer> fingerprints = new HashMap<>();
+
+    private int auditedGeneration;
+
+    /** Opens a socket of its own when it first needs one. */
+    public ManagedTable(NetlinkKernel kernel, AgentTable table, NftFamily family) {
+        this(table, family);
+        this.kernel = kernel;
+    }
+
+    /** Uses the caller's socket, which {@link #close} leaves open. */
+    public ManagedTable(NftNetlink socket, AgentTable table, NftFamily family) {
+        this(table, family);
+        this.socket = socket;
+    }
+
+    private ManagedTable(AgentTable table, NftFamily family) {
+        this.name = table.in(family);
+        this.make = new TableChanges(name);
+        this.protection = table.protection();
+    }
+
+    /** Makes this an ordinary table, as on a kernel without table owners. */
+    public void forgoOwner() {
+        protection = Protection.AUDIT;
+    }
+
+    /** Commits the differences from the last write. If that is not possible, reconciles the whole table. */
+    public void write(TableContent wanted) throws NetlinkException {
+        if (!tryChange(wanted)) {
+            reconcile(wanted);
+        }
+    }
+
+    /** Commits the differences from the last write, which must have succeeded. */
+    public void change(TableContent wanted) throws NetlinkException {
+        commit(List.of(), Objects.requireNonNull(written), wanted);
+    }
+
+    /** Like {@link #change}, but returns false if the table's content is unknown or the kernel refuses the change. */
+    public boolean tryChange(TableContent wanted) throws NetlinkException {
+        if (written == null) {
+            return false;
+        }
+        try {
+            change(wanted);
+            return true;
+        } catch (RefusedChangeException e) {
+            return false;
+        }
+    }
+
+    /** Creates the table, or adopts the one that exists. Its counters and its correct elements stay untouched. */
+    public void reconcile(TableContent wanted) throws NetlinkException {
+        written = null;
+        if (exists()) {
+            try {
+                commit(List.of(creation()), null, wanted);
+            } catch (RefusedChangeException e) {
+                replace(wanted); // A set or chain of another type cannot be changed in place.
+            }
+        } else {
+            replace(wanted);
+        }
+        nft().rules(name).forEach((chain, rules) -> fingerprints.put(chain, rules.hashCode()));
+    }
+
+    /** Creates the table anew, in place of any table of this name. */
+    public void replace(TableContent wanted) throws NetlinkException {
+        // The addition keeps the deletion from failing if another program has just deleted the table.
+        List<NftChange> first =
+                exists() ? List.of(make.addTable(), make.deleteTable(), creation()) : List.of(creation());
+        TableContent empty = new TableContent();
+        wanted.elements.keySet().forEach(set -> empty.elements.put(set, Stream::empty));
+        try {
+            commit(first, empty, wanted);
+        } catch (RefusedChangeException e) {
+            if (protection != Protection.TEMPORARY_OWNER
+                    || e.index() != first.size() - 1
+                    || !e.is(Errno.EINVAL, Errno.EOPNOTSUPP)) {
+                throw e;
+            }
+            forgoOwner();
+            replace(wanted);
+        }
+    }
+
+    private NftChange creation() {
+        return switch (protection) {
+            case AUDIT -> make.addTable();
+            case PERSISTENT_OWNER -> make.addOwnedTable();
+            case TEMPORARY_OWNER -> make.addTemporaryTable();
+        };
+    }
+
+    /** @param known what the table has after the first changes; null to ask the kernel */
+    private void commit(List<NftChange> first, @Nullable TableContent known, TableContent wanted)
+            throws NetlinkException {
+        written = null;
+        TableContent before = known == null ? new TableContent() : known;
+        List<NftChange> changes = new ArrayList<>(first);
+        Sets.difference(wanted.counters, before.counters).forEach(counter -> changes.add(make.addCounter(counter)));
+        wanted.sets.forEach((set, creation) -> {
+            if (!before.sets.containsKey(set)) {
+                changes.add(creation.apply(make, set));
+            }
+        });
+        changeElements(before, wanted, changes);
+        // Some kernels delete a chain with its device and others keep it, so only a dump shows which ones remain.
+        boolean onlyAdds = known != null && wanted.chains.entrySet().containsAll(before.chains.entrySet());
+        changeChains(onlyAdds ? List.of() : nft().chains(name), before, wanted, changes);
+        for (NftSet set :
+                known == null ? nft().sets(name) : Sets.difference(before.sets.keySet(), wanted.sets.keySet())) {
+            boolean endsWithItsRule = set.name().startsWith("__");
+            if (!endsWithItsRule
+                    && wanted.sets.keySet().stream().map(NftSet::name).noneMatch(set.name()::equals)) {
+                changes.add(make.deleteSet(set.name()));
+            }
+        }
+        Sets.difference(before.counters, wanted.counters).forEach(counter -> changes.add(make.deleteCounter(counter)));
+        nft().commit(changes);
+        written = wanted;
+    }
+
+    /** Elements to add or to delete. */
+    private record Step(NftSet set, boolean adds, List<NftElement> elements, int batchSize) {}
+
+    private void changeElements(TableContent before, TableContent wanted, List<NftChange> changes)
+            throws NetlinkException {
+        List<Step> steps = new ArrayList<>();
+        List<Step> deletions = new ArrayList<>();
+        for (Map.Entry<NftSet, SetContent> each : wanted.elements.entrySet()) {
+            NftSet set = each.getKey();
+            SetContent content = each.getValue();
+            SetContent old = before.elements.get(set);
+            Difference difference = content.since(old != null ? old : nft().elements(name, set)::stream);
+            // The kernel refuses overlapping ranges, so the old ones must be deleted first.
+            (set.ranges() ? steps : deletions).add(new Step(set, false, difference.deleted(), content.batchSize()));
+            steps.add(new Step(set, true, difference.added(), content.batchSize()));
+        }
+        steps.addAll(Lists.reverse(deletions));
+        for (Step step : steps) {
+            for (List<NftElement> batch : Lists.partition(step.elements(), step.batchSize())) {
+                changes.add(step.adds() ? make.addElements(step.set(), batch) : make.deleteElements(step.set(), batch));
+                if (batch.size() == step.batchSize()) {
+                    nft().commit(changes);
+                    changes.clear();
+                }
+            }
+        }
+    }
+
+    private void changeChains(List<NftChain> found, TableContent before, TableContent wanted, List<NftChange> changes) {
+        Map<String, Chain> changed = new LinkedHashMap<>(wanted.chains);
+        before.chains.forEach(changed::remove);
+        fingerprints.keySet().removeIf(chain -> changed.containsKey(chain) || !wanted.chains.containsKey(chain));
+        Map<String, Chain> missing = new LinkedHashMap<>(changed);
+        List<NftChange> deletions = new ArrayList<>();
+        for (NftChain chain : found) {
+            Chain next = changed.get(chain.name());
+            if (next != null || !wanted.chains.containsKey(chain.name())) {
+                changes.add(make.flushChain(chain.name()));
+                if (next != null && next.matches(chain)) {
+                    missing.remove(chain.name());
+                } else {
+                    deletions.add(make.deleteChain(chain.name()));
+                }
+            }
+        }
+        changes.addAll(deletions);
+        missing.values().forEach(chain -> changes.add(chain.addTo(make)));
+        changed.forEach((key, chain) -> chain.rules().forEach(rule -> changes.add(make.appendRule(key, rule))));
+    }
+
+    /** Whether the table is as it was last written. This costs one short request while no program changes any table. */
+    public boolean isIntact() throws NetlinkException {
+        TableContent expected = written;
+        if (expected == null || protection != Protection.AUDIT) {
+            return expected != null;
+        }
+        int generation = nft().generation(); // read first, so that the next audit notices a change during this one
+        if (generation != auditedGeneration && !(hasRules(expected) && hasChains(expected) && hasElements(expected))) {
+            return false;
+        }
+        auditedGeneration = generation;
+        return true;
+    }
+
+    private boolean hasRules(TableContent expected) throws NetlinkException {
+        Map<String, List<NftRule>> found = nft().rules(name);
+        Map<String, Integer> hashes = Map.copyOf(Maps.transformValues(found, List::hashCode));
+        hashes.forEach(fingerprints::putIfAbsent);
+        return expected.chains.keySet().containsAll(found.keySet())
+                && expected.hasRuleCounts(found)
+                && hashes.equals(fingerprints);
+    }
+
+    private boolean hasChains(TableContent expected) throws NetlinkException {
+        if (name.family() == NftFamily.IP || name.family() == NftFamily.IP6) {
+            return true; // The kernel lists the chains of a whole family, and kube-proxy has thousands in these two.
+        }
+        return nft().chains(name).stream().allMatch(found -> {
+            Chain chain = expected.chains.get(found.name());
+            return chain != null && chain.matches(found);
+        });
+    }
+
+    private boolean hasElements(TableContent expected) throws NetlinkException {
+        for (Map.Entry<NftSet, SetContent> each : expected.elements.entrySet()) {
+            Stream<NftElement> wanted = each.getValue().elements();
+            if (each.getValue().isSampled()) {
+                Optional<NftElement> sample = wanted.findAny();
+                if (sample.isPresent()
+                        && !nft().contains(name, each.getKey(), sample.get().first())) {
+                    return false;
+                }
+            } else if (!Set.copyOf(nft().elements(name, each.getKey())).equals(wanted.collect(Collectors.toSet()))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Undoes what other programs have changed since the last write, and returns whether that was needed. */
+    public boolean repair() throws NetlinkException {
+        TableContent expected = written;
+        if (expected == null || isIntact()) {
+            return false;
+        }
+        reconcile(expected);
+        return true;
+    }
+
+    /** The packets that each counter has counted, by its name. */
+    public Map<String, Long> packets() throws NetlinkException {
+        return nft().counters(name).stream().collect(Collectors.toMap(NftCounter::name, NftCounter::packets));
+    }
+
+    /** The keys that a set has in the kernel. */
+    public List<FieldValue> keys(NftSet set) throws NetlinkException {
+        return Lists.transform(nft().elements(name, set), NftElement::first);
+    }
+
+    /** Deletes the table, also one that an earlier agent has left. Returns whether it deleted one. */
+    public boolean remove() throws NetlinkException {
+        written = null;
+        try {
+            boolean exists = exists();
+            if (exists) {
+                nft().commit(List.of(make.deleteTable()));
+            }
+            return exists;
+        } catch (NetlinkException e) {
+            boolean hasOtherOwner = e instanceof RefusedChangeException && e.is(Errno.EPERM);
+            if (NftErrors.isAbsent(e) || (hasOtherOwner && protection == Protection.TEMPORARY_OWNER)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** A refused transaction takes the kernel much longer than this list. */
+    private boolean exists() throws NetlinkException {
+        return nft().tables().contains(name);
+    }
+
+    private NftNetlink nft() throws NetlinkException {
+        if (socket == null) {
+            socket = NftNetlink.open(Objects.requireNonNull(kernel));
+        }
+        return socket;
+    }
+
+    /** Closes the table's own socket. The table stays in the kernel, unless it is temporary. */
+    @Override
+    public void close() {
+        if (kernel != null && socket != null) {
+            socket.close();
+        }
+    }
+}

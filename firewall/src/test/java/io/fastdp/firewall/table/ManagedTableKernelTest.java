@@ -1,0 +1,133 @@
+package io.fastdp.firewall.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.netlink.TestNamespace;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.nft.TableChanges;
+import io.fastdp.netlink.nft.TableName;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Writes a table on the real kernel, and changes it with the program {@code nft}. */
+class ManagedTableKernelTest {
+    private static final NftSet PORTS = NftSet.of("ports", FieldType.PORT);
+
+    private TestNamespace host;
+    private NftNetlink nft;
+    private ManagedTable table;
+
+    @BeforeEach
+    void install() throws IOException {
+        host = TestNamespace.create();
+        nft = host.nftables();
+        table = new ManagedTable(nft, AgentTable.SECONDARY, NftFamily.INET);
+        table.write(content(1, 2));
+    }
+
+    @AfterEach
+    void close() {
+        if (table != null) {
+            nft.close();
+            host.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "flush table TABLE",
+                "flush set TABLE ports",
+                "add element TABLE ports { 9 }",
+                "insert rule TABLE input accept",
+                "flush chain TABLE input; add rule TABLE input tcp dport { 7, 8 } accept",
+                "add chain TABLE input { policy drop; }",
+                "add chain TABLE more { type filter hook output priority 0; policy drop; }",
+                "delete chain TABLE input; add chain TABLE input"
+            })
+    void foreignChangeIsUndoneInPlace(String change) throws IOException {
+        run("add counter TABLE witness");
+
+        assertUndone(change);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"flush ruleset", "flush ruleset; add table TABLE; add set TABLE ports { type ipv4_addr; }"})
+    void missingOrIncompatibleTableIsCreatedAnew(String change) throws IOException {
+        assertUndone(change);
+    }
+
+    @Test
+    void nothingIsCommittedWhileTheTableIsCorrect() throws IOException {
+        table.write(content(2, 3));
+        run("add table inet other");
+        int generation = nft.generation();
+
+        table.write(content(2, 3));
+
+        assertThat(table.repair()).isFalse();
+        assertThat(nft.generation()).isEqualTo(generation);
+    }
+
+    @Test
+    void writeSucceedsAfterAnUnnoticedFlush() throws IOException {
+        run("flush ruleset");
+
+        table.write(content(2, 3));
+
+        assertThat(run("list ruleset")).contains("{ 2, 3 }", "@ports drop");
+    }
+
+    @Test
+    void teardownRemovesTheTablesOfItsScopesEvenIfTheyAreEmpty() throws IOException {
+        run("add table inet other");
+        for (AgentTable each : AgentTable.values()) {
+            nft.commit(each.names().stream()
+                    .map(name -> new TableChanges(name).addTable())
+                    .toList());
+        }
+
+        AgentTable.removeAll(host.kernel(), AgentTable.Scope.DATA_PATH, AgentTable.Scope.FIREWALL);
+        assertThat(nft.tables()).map(TableName::name).containsOnly("other", "fastdp-secondary");
+
+        AgentTable.removeAll(host.kernel(), AgentTable.Scope.ISOLATION);
+        assertThat(nft.tables()).map(TableName::name).containsOnly("other");
+    }
+
+    private void assertUndone(String change) throws IOException {
+        String before = run("list ruleset");
+        run(change);
+
+        assertThat(table.repair()).isTrue();
+
+        assertThat(run("list ruleset")).isEqualTo(before);
+        assertThat(table.repair()).isFalse();
+    }
+
+    private String run(String command) throws IOException {
+        return host.run("nft", command.replace("TABLE", "inet fastdp-secondary"));
+    }
+
+    private static TableContent content(Integer... ports) {
+        NftRule rule = NftRule.builder()
+                .in(PORTS.name(), true, PacketField.DESTINATION_PORT)
+                .drop();
+        return new TableContent()
+                .fill(PORTS, SetContent.of(Set.of(ports), FieldValue::be16))
+                .chain(NftChain.at(NftHook.INPUT, 0, false, "input"), List.of(rule));
+    }
+}
