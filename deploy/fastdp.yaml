@@ -1,6 +1,6 @@
 # fastdp on Kubernetes: kubectl apply -f deploy/fastdp.yaml
-# Names and labels are those of Weave Net, so this replaces it in place, node by node. docs/migrating.md says what to
-# carry over first. docs/installing.md explains how to set a password, and docs/kubernetes.md lists the variables.
+# Names and labels are those of Weave Net, so this replaces it in place, node by node. docs/install/migrating.md says what to
+# carry over first. docs/install/kubernetes.md explains how to set a password, and docs/reference/kubernetes.md lists the variables.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,5 +1,5 @@
 # Removes the devices, rules and files of a secondary network from all nodes, after 'kubectl delete -f deploy/secondary.yaml'.
-# The primary network stays as it is. See docs/secondary-network.md.
+# The primary network stays as it is. See docs/guides/secondary-network.md.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,5 +1,5 @@
 # fastdp as a secondary network, beside any other pod network: kubectl apply -f deploy/secondary.yaml
-# Install Multus first. docs/secondary-network.md explains how to set a password and how to attach a pod.
+# Install Multus first. docs/guides/secondary-network.md explains how to set a password and how to attach a pod.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -157,7 +157,7 @@ spec:
                   name: fastdp-secondary
                   key: password
                   optional: true
-            # "1" sends each multicast group only to the nodes that have subscribers. See docs/multicast.md.
+            # "1" sends each multicast group only to the nodes that have subscribers. See docs/guides/multicast.md.
             - name: MULTICAST_SNOOPING
               value: "0"
             - name: INIT_CONTAINER

@@ -1,4 +1,4 @@
-# Removes fastdp's devices, rules and files from all nodes, after 'kubectl delete -f deploy/fastdp.yaml'. See docs/installing.md.
+# Removes fastdp's devices, rules and files from all nodes, after 'kubectl delete -f deploy/fastdp.yaml'. See docs/install/kubernetes.md.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -1,4 +1,4 @@
-# Removes fastdp from MicroK8s nodes. See docs/installing.md.
+# Removes fastdp from MicroK8s nodes. See docs/install/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../default]

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** All commands that users call, in the groups and the order of {@code fastdp help} and {@code docs/commands.md}. */
+/** All commands that users call, in the groups and the order of {@code fastdp help} and {@code docs/reference/commands.md}. */
 final class CommandCatalog {
     private static final String HEADER = "Usage: fastdp COMMAND [ARGUMENT...]\n";
     private static final String FOOTER = """

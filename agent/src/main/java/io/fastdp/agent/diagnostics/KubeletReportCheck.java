@@ -43,7 +43,8 @@ public record KubeletReportCheck(
     private static final Pattern PLUGIN_NOT_FOUND =
             Pattern.compile("failed to find plugin \\\\*\"([^\"\\\\]+)\\\\*\" in path \\[([^\\]]*)]");
 
-    private static final String REINSTALL = "install fastdp with your distribution's preset (docs/platforms.md), or";
+    private static final String REINSTALL =
+            "install fastdp with your distribution's preset (docs/install/requirements.md), or";
 
     @Override
     public String subject() {

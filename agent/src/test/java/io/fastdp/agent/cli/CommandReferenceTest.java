@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Generates {@code docs/commands.md} from the descriptions of the commands, and checks that the page is current. */
+/** Generates {@code docs/reference/commands.md} from the descriptions of the commands, and checks that the page is current. */
 class CommandReferenceTest {
-    private static final Path PAGE = Path.of("../docs/commands.md");
+    private static final Path PAGE = Path.of("../docs/reference/commands.md");
     private static final Path GENERATED = Path.of("target/commands.md");
     private static final int WIDTH = 120;
     private static final String INTRODUCTION = """
@@ -24,7 +24,7 @@ class CommandReferenceTest {
 
             This page describes every command of the program `fastdp`, and the installer [`bootstrap-node`](#bootstrap-node).
             `fastdp help` lists the same commands, and `fastdp COMMAND --help` prints the same descriptions. The
-            [glossary](concepts.md#glossary) explains terms such as agent, peer and sleeve.
+            [glossary](../start/concepts.md#glossary) explains terms such as agent, peer and sleeve.
 
             Run a command on the node that it concerns. On Kubernetes, run it in fastdp's pod on that node. Most commands talk
             to the node's agent at `127.0.0.1:6784`. If the agent listens elsewhere, set the variable `WEAVE_HTTP_ADDR` to its
@@ -43,8 +43,9 @@ class CommandReferenceTest {
         Files.writeString(Files.createDirectories(GENERATED.getParent()).resolve(GENERATED.getFileName()), expected);
 
         assertThat(Files.readString(PAGE))
-                .withFailMessage("docs/commands.md differs from the help. This test has written the current page;"
-                        + " to use it, run: cp agent/target/commands.md docs/commands.md")
+                .withFailMessage(
+                        "docs/reference/commands.md differs from the help. This test has written the current page;"
+                                + " to use it, run: cp agent/target/commands.md docs/reference/commands.md")
                 .isEqualTo(expected);
     }
 

@@ -22,9 +22,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Operators learn of a metric from docs/metrics.md: it lists all of them, and none that does not exist. */
+/** Operators learn of a metric from docs/reference/metrics.md: it lists all of them, and none that does not exist. */
 class MetricsDocumentTest {
-    private static final Path PAGE = Path.of("../docs/metrics.md");
+    private static final Path PAGE = Path.of("../docs/reference/metrics.md");
     private static final Pattern LISTED = Pattern.compile(
             "`((?:weave_connection|weave_dns|weave_flows|weave_ip|weave_max_ips|weavenpc_|fastdp_|process_)[a-z_]*)[`{]");
 

@@ -86,7 +86,7 @@ class MulticastFormatterTest {
 
     @Test
     void theApiPageExplainsEveryReason() throws IOException {
-        String page = Files.readString(Path.of("../docs/api.md"));
+        String page = Files.readString(Path.of("../docs/reference/api.md"));
 
         assertThat(FloodReason.values()).allSatisfy(reason -> assertThat(page).contains("| `" + reason.code() + "` |"));
     }

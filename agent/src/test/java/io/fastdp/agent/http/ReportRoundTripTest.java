@@ -193,7 +193,7 @@ class ReportRoundTripTest {
                 .map(code -> "`" + code.name().toLowerCase(Locale.ROOT) + "`")
                 .toList();
 
-        assertThat(Files.readString(Path.of("../docs/api.md"))).contains(codes);
+        assertThat(Files.readString(Path.of("../docs/reference/api.md"))).contains(codes);
     }
 
     /** A report in which every field that the reader knows has a value. */

@@ -33,9 +33,9 @@ final class AgentCheck implements Check {
 
     private static final Map<ProblemCode, String> WARNING_ADVICE = Map.of(
             ProblemCode.BRIDGED_PACKETS_DROPPED,
-            "unless that is intended, accept the bridge's packets there; see docs/firewall.md#rules-of-a-secondary-network",
+            "unless that is intended, accept the bridge's packets there; see docs/install/ports.md#rules-of-a-secondary-network",
             ProblemCode.ADDRESS_CLAIM_REFUSED,
-            "the source guard refuses the claim; correct or remove that container, or see docs/security.md#the-source-guard",
+            "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard",
             ProblemCode.SOURCE_GUARD_UNAVAILABLE,
             "use a kernel with nftables for bridges (CONFIG_NF_TABLES_BRIDGE), or accept the risk with --source-guard=false");
 
@@ -191,7 +191,9 @@ final class AgentCheck implements Check {
                 }
             } else if (ABOUT_SERVICES.contains(problem.code())) {
                 findings.add(Finding.of(
-                        Severity.ERROR, problem.text(), "see docs/kubernetes.md#services-inside-the-address-range"));
+                        Severity.ERROR,
+                        problem.text(),
+                        "see docs/reference/kubernetes.md#services-inside-the-address-range"));
             } else if (WARNING_ADVICE.containsKey(problem.code())) {
                 findings.add(Finding.of(Severity.WARNING, problem.text(), WARNING_ADVICE.get(problem.code())));
             } else if (!DIAGNOSED_ELSEWHERE.contains(problem.code())) {

@@ -69,7 +69,7 @@ final class AttachedBridgeCheck implements Check {
                                 "containers on " + refusal.getKey()
                                         + " are unreachable from the network: a firewall rule drops packets that arrive through another bridge",
                                 "if the rule is Docker's, set \"allow-direct-routing\": true in /etc/docker/daemon.json (Docker 28.2 or"
-                                        + " later) and restart Docker; docs/addresses.md explains what this exposes",
+                                        + " later) and restart Docker; docs/guides/addresses.md explains what this exposes",
                                 refusal.getValue()))
                         .toList();
     }

@@ -23,7 +23,7 @@ import java.util.Set;
 
 /**
  * Encodes and decodes what peers send each other for IP address allocation: the gossiped state and the unicast messages
- * (docs/protocol, allocation). Stateless. The decoders throw only {@link MalformedAllocationException}, and their
+ * (docs/develop/protocol.md, allocation). Stateless. The decoders throw only {@link MalformedAllocationException}, and their
  * memory use is proportional to the size of the input.
  */
 public final class AllocationCodec {

@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Encodes and decodes the payloads of the gossip channel {@code fastdp-multicast}, whose format is in docs/protocol.md.
+ * Encodes and decodes the payloads of the gossip channel {@code fastdp-multicast}, whose format is in docs/develop/protocol.md.
  * The decoders ignore any bytes after the last field, which leaves room for extensions.
  */
 final class SubscriptionCodec {

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * The mesh's interface to the data plane, which carries container traffic between two connected peers. It is
- * implemented outside the mesh. The mesh calls it on its event loop, so it must not block. See docs/protocol.md.
+ * implemented outside the mesh. The mesh calls it on its event loop, so it must not block. See docs/develop/protocol.md.
  */
 public interface Overlay {
     /**

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Encodes and decodes the payloads of the channel {@code fastdp-owners}, as docs/protocol.md describes them. Stateless. */
+/** Encodes and decodes the payloads of the channel {@code fastdp-owners}, as docs/develop/protocol.md describes them. Stateless. */
 public final class OwnerCodec {
     /** The maximum number of addresses of one node. A bridge has at most 1024 ports. */
     static final int MAX_ADDRESSES = 32_768;

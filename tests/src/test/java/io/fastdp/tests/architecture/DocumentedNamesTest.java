@@ -38,7 +38,8 @@ class DocumentedNamesTest {
 
     private static String manual() throws IOException {
         StringBuilder manual = new StringBuilder(Files.readString(ROOT.resolve("README.md")));
-        try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> pages =
+                Files.walk(ROOT.resolve("docs")).filter(page -> !page.startsWith(ROOT.resolve("docs/adr")))) {
             for (Path page :
                     pages.filter(file -> file.toString().endsWith(".md")).toList()) {
                 manual.append('\n').append(Files.readString(page));

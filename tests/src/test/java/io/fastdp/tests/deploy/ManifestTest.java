@@ -228,7 +228,7 @@ class ManifestTest {
 
     @Test
     void variablesAreThoseThatTheProgramReads() throws IOException {
-        String documented = Files.readString(Path.of("..", "docs", "kubernetes.md"));
+        String documented = Files.readString(Path.of("..", "docs", "reference", "kubernetes.md"));
 
         assertThat(Stream.of(Manifest.ours().init(), Manifest.ours().agent())
                         .flatMap(container -> container.getEnv().stream())

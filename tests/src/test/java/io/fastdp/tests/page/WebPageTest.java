@@ -23,7 +23,7 @@ class WebPageTest {
     private static final int MOST_OCTETS = 300_000;
     private static final String DIAGNOSED = "document.querySelectorAll('#findings .todo').length === 3";
 
-    /** A folder for pictures of the page, if they are wanted: {@code -Dfastdp.pictures=../docs}. */
+    /** A folder for pictures of the page, if they are wanted: {@code -Dfastdp.pictures=../docs/images}. */
     private static final Optional<Path> PICTURES =
             Optional.ofNullable(System.getProperty("fastdp.pictures")).map(Path::of);
 

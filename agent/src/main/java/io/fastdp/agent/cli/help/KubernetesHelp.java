@@ -77,7 +77,7 @@ public final class KubernetesHelp {
             .text("Runs the agent on a Kubernetes node. The main container of fastdp's pod runs this"
                     + " command, so you do not run it yourself.")
             .text("The agent gets the other nodes from the Kubernetes API server. It takes its settings"
-                    + " from environment variables, which the manual lists in `docs/kubernetes.md`.")
+                    + " from environment variables, which the manual lists in `docs/reference/kubernetes.md`.")
             .argument("FLAG", "A flag of `fastdp launch`. It overrides the environment variables.")
             .exit(0, "The agent was stopped.")
             .exit(1, "The agent could not start, or failed.")

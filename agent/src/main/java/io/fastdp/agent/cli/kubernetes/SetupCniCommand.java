@@ -125,7 +125,7 @@ public final class SetupCniCommand {
         }
         obstacle.ifPresent(reason -> console.err()
                 .println("fastdp: the bandwidth annotations of pods will have no effect: " + reason
-                        + "; docs/cni.md explains how to enable them later"));
+                        + "; docs/reference/cni.md explains how to enable them later"));
         return obstacle.isEmpty();
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * The flags of {@code fastdp launch}. Names and defaults are Weave Net's, so that its manifests and scripts work
  * unchanged; fastdp adds a few, such as {@code --password-file} and {@code --host-rules}. {@link LaunchUsage} describes them, and a
- * test checks that {@code docs/configuration.md} lists them all.
+ * test checks that {@code docs/reference/configuration.md} lists them all.
  */
 public enum LaunchFlag {
     ADVERTISE_ADDRESS("advertise-address", Kind.TEXT, "", Support.CLOUD),

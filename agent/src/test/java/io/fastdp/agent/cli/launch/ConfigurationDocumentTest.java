@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/configuration.md and the flags must not drift apart: an operator reads the one and types the other. */
+/** docs/reference/configuration.md and the flags must not drift apart: an operator reads the one and types the other. */
 class ConfigurationDocumentTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "configuration.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "configuration.md");
     private static final Pattern FLAG_ROW =
             Pattern.compile("(?m)^\\| `(--?[A-Za-z0-9-]+)` \\| (off|on|–|`.*?`) \\| [^|\\s]");
     private static final Pattern VARIABLE = Pattern.compile("(?m)^\\| `([A-Z0-9_]+)` \\| `--([a-z0-9-]+)` \\|");

@@ -71,6 +71,6 @@ class PodmanIT {
         host.shell("cd /root\n" + DockerNode.IMAGE.replace("docker", "podman"));
         Lab.shell("cp -a '%s' '%s'".formatted(Environment.installation(), host.file("opt/fastdp")))
                 .orFail();
-        host.shell(Page.read("docs/podman.md").blocks().get(0).commands());
+        host.shell(Page.read("docs/guides/podman.md").blocks().get(0).commands());
     }
 }

@@ -94,7 +94,7 @@ class DebianPackageIT {
     private static void assertIsTheManual(Path copy) throws IOException {
         Path repository = Environment.installation().getParent();
         assertThat(copy.resolve("README.md")).isNotEmptyFile();
-        assertThat(copy.resolve("docs/commands.md")).isNotEmptyFile();
+        assertThat(copy.resolve("docs/reference/commands.md")).isNotEmptyFile();
         try (Stream<Path> files = Files.walk(copy)) {
             List<Path> pages =
                     files.filter(file -> file.toString().endsWith(".md")).toList();

@@ -73,7 +73,7 @@ class DockerQuickStartIT {
 
     @Test
     void quickStartLeadsToAnEncryptedPingAndCleansUp() throws IOException {
-        Page page = Page.read("docs/quickstart-docker.md").replacing(BUILD, "");
+        Page page = Page.read("docs/start/quickstart-docker.md").replacing(BUILD, "");
 
         assertEncryptedPing(follow(page.before("Clean up")));
 

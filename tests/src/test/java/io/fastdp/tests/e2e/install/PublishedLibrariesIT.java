@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Builds an external Maven project against each published library, following docs/libraries.md. Takes two minutes. */
+/** Builds an external Maven project against each published library, following docs/develop/libraries.md. Takes two minutes. */
 @AnyKernel
 @Thorough
 class PublishedLibrariesIT {
@@ -29,7 +29,7 @@ class PublishedLibrariesIT {
     @Test
     void aProgramElsewhereUsesEachModuleAsThePageSays() throws Exception {
         Environment.requireRoot();
-        String page = Files.readString(PROJECT.resolve("docs/libraries.md"));
+        String page = Files.readString(PROJECT.resolve("docs/develop/libraries.md"));
         Path clone = Files.createDirectory(folder.resolve("clone"));
         // Where Maven may write. There is no network here: what it needs was downloaded when the project was built.
         run(PROJECT, "tar -c --exclude=.git --exclude=dist --exclude=target . | tar -x -C " + clone);
