@@ -249,6 +249,10 @@ public final class Doctor {
 
     private List<Finding> external(DoctorScan scan, Devices devices, Optional<AgentReport> report) {
         List<Finding> found = new ArrayList<>(HostRulesCheck.isolation(scan, devices));
+        if (report.isEmpty() && NetAdminCapability.isGiven()) {
+            found.addAll(
+                    scan.read("packet filter", List.of(), () -> HostRulesCheck.flushedTables(NetlinkKernel.host())));
+        }
         for (ExternalCheck check : environment.external()) {
             found.addAll(scan.read(check.subject(), List.of(), () -> check.run(report)));
         }

@@ -6,7 +6,13 @@ import io.fastdp.controller.secondary.IsolationTables;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
 import io.fastdp.firewall.InstalledRules;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.nft.NftNetlink;
+import io.fastdp.netlink.nft.TableName;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -65,6 +71,25 @@ final class HostRulesCheck implements Check {
                                         + " network may reach this host",
                                 "start the agent, which restores it; if it runs, its log says why it cannot"))
                         .toList());
+    }
+
+    /** Finds the registered tables that have lost their rules, which matters only while no agent restores them. */
+    static List<Finding> flushedTables(NetlinkKernel kernel) throws NetlinkException {
+        List<Finding> found = new ArrayList<>();
+        // The methods above report these two, with their consequences.
+        for (AgentTable entry : EnumSet.complementOf(EnumSet.of(AgentTable.HOST_RULES, AgentTable.SECONDARY))) {
+            for (TableName table : entry.present(kernel)) {
+                try (NftNetlink nft = NftNetlink.open(kernel)) {
+                    if (nft.rules(table).isEmpty()) {
+                        found.add(Finding.of(
+                                Severity.WARNING,
+                                "the nftables table " + table + " was flushed, so it has no effect",
+                                "start the agent, which restores it"));
+                    }
+                }
+            }
+        }
+        return found;
     }
 
     private static Finding flushed(String flaw) {

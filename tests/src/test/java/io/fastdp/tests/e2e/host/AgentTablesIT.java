@@ -119,6 +119,10 @@ class AgentTablesIT {
             damageEach(Setup.KUBERNETES, kubernetes.node(), agent);
 
             agent.kill();
+            kubernetes.node().run("nft", "flush table inet fastdp-policy").orFail();
+            assertThat(kubernetes.node().fastdp("doctor").output())
+                    .contains("table inet fastdp-policy was flushed")
+                    .containsOnlyOnce("was flushed");
             String state = "--db-prefix="
                     + kubernetes.lab().directory(kubernetes.node().name()).resolve("weave");
             assertNoTableAfter(kubernetes.node(), "reset", "--force", state);
