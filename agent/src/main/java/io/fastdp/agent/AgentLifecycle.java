@@ -31,7 +31,6 @@ import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler;
 import io.fastdp.diagnostics.multicast.GroupView;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.diagnostics.trace.NextHopRpcHandler;
 import io.fastdp.diagnostics.trace.TraceRpcHandler;
@@ -292,7 +291,7 @@ public final class AgentLifecycle {
     private void registerRpcHandlers(RunningAgent agent, DoctorRpcHandler findings, AgentFacade facade) {
         PeerRpc rpc = agent.rpc();
         ReportReader.Pages pages = new InProcessDoctorClient(facade)::get;
-        rpc.register(DoctorRpcHandler.KIND, RpcHandler.Access.MEMBERS, findings);
+        rpc.register(DoctorRpcHandler.KIND, findings);
         Function<InetAddress, GroupView> groups = group ->
                 GroupView.of(group, extension.allowsMulticast(), facade.status().multicast());
         VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
@@ -302,29 +301,20 @@ public final class AgentLifecycle {
                 pages,
                 rpc.self(),
                 groups));
-        rpc.register(VerifyRpcHandler.KIND, RpcHandler.Access.MEMBERS, tests);
+        tests.registerWith(rpc);
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
-        rpc.register(
-                LookupRpcHandler.KIND,
-                RpcHandler.Access.MEMBERS,
-                new LookupRpcHandler(parts(config).bridge(), docker));
-        rpc.register(NextHopRpcHandler.KIND, RpcHandler.Access.MEMBERS, new NextHopRpcHandler(pages));
+        rpc.register(LookupRpcHandler.KIND, new LookupRpcHandler(parts(config).bridge(), docker));
+
+        rpc.register(NextHopRpcHandler.KIND, new NextHopRpcHandler(pages));
         rpc.register(
                 TraceRpcHandler.KIND,
-                RpcHandler.Access.MEMBERS,
                 new TraceRpcHandler(parts(config), config.mesh().port(), docker, PolicyCounters::drops, pages));
-        rpc.register(
-                GroupTraceRpcHandler.KIND,
-                RpcHandler.Access.MEMBERS,
-                new GroupTraceRpcHandler(parts(config).bridge(), docker, groups));
+
+        new GroupTraceRpcHandler(parts(config).bridge(), docker, groups).registerWith(rpc);
         rpc.register(
                 CaptureRpcHandler.KIND,
-                RpcHandler.Access.WITH_PASSWORD,
                 new CaptureRpcHandler(parts(config), "fastdp " + ProgramVersion.text(), docker));
-        rpc.register(
-                BundleRpcHandler.KIND,
-                RpcHandler.Access.WITH_PASSWORD,
-                new BundleRpcHandler(parts(config).dbPrefix()));
+        rpc.register(BundleRpcHandler.KIND, new BundleRpcHandler(parts(config).dbPrefix()));
     }
 
     /** Targets outside the pod network that local pods should reach: the API server's service and another node. */

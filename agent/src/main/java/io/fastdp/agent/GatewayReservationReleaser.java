@@ -1,9 +1,9 @@
 package io.fastdp.agent;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
@@ -11,7 +11,6 @@ import io.fastdp.ipam.service.AddressControl;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -26,8 +25,11 @@ import java.util.concurrent.ExecutionException;
  * the subsequent attempt to allocate the address reports why.
  */
 record GatewayReservationReleaser(PeerRpc rpc, AddressControl allocator) {
-    private static final String KIND = "release-reservation";
+    static final RpcKind<Request, RpcKind.Empty> KIND =
+            RpcKind.of("release-reservation", RpcKind.Access.MEMBERS, Request.class, RpcKind.Empty.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    record Request(String address) implements JsonRecord {}
 
     /** Registers the handler for other nodes' requests, and enables this node to send its own. */
     static void install(PeerRpc questions, AttachmentService attachments) {
@@ -35,8 +37,7 @@ record GatewayReservationReleaser(PeerRpc rpc, AddressControl allocator) {
                 .addresses()
                 .map(allocator -> new GatewayReservationReleaser(questions, allocator))
                 .ifPresent(release -> {
-                    questions.register(
-                            KIND, RpcHandler.Access.MEMBERS, (asker, arguments) -> release.handle(arguments));
+                    questions.register(KIND, (requester, request) -> release.handle(request));
                     attachments.releaseReservationsBy(release::request);
                 });
     }
@@ -46,15 +47,15 @@ record GatewayReservationReleaser(PeerRpc rpc, AddressControl allocator) {
                 .status()
                 .entryOf(address)
                 .map(AllocatorStatus.Entry::peer)
-                .<CompletionStage<?>>map(
-                        owner -> rpc.request(owner, KIND, Map.of("address", address.getHostAddress()), TIMEOUT))
+                .<CompletionStage<?>>map(owner ->
+                        rpc.request(owner, KIND.name(), KIND.arguments(new Request(address.getHostAddress())), TIMEOUT))
                 .orElseGet(() -> delete(address));
     }
 
-    private Map<String, Object> handle(Map<String, Object> arguments) throws IOException, InterruptedException {
+    private RpcKind.Empty handle(Request request) throws IOException, InterruptedException {
         try {
-            delete(Cidr.parseAddress(Json.text(arguments, "address"))).get();
-            return Map.of();
+            delete(Cidr.parseAddress(request.address())).get();
+            return new RpcKind.Empty();
         } catch (IllegalArgumentException | ExecutionException e) {
             throw new IOException("the reservation cannot be released: " + e.getMessage(), e);
         }

@@ -3,19 +3,17 @@ package io.fastdp.agent.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcResult;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,8 +32,6 @@ final class PeerRpcHandler {
 
     /** Below the HTTP server's response timeout of one minute. */
     private static final Duration MAX_TIMEOUT = Duration.ofSeconds(50);
-
-    private static final String ALL = "*";
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(8);
 
@@ -61,13 +57,13 @@ final class PeerRpcHandler {
 
     private static CompletionStage<ApiResponse> send(PeerRpc rpc, ApiRequest request) {
         String kind = request.first("kind").orElseThrow(() -> new IllegalArgumentException("\"kind\" is missing"));
-        Map<String, Object> arguments = arguments(request);
+        JsonField arguments = arguments(request);
         Duration timeout = request.first("within").map(PeerRpcHandler::time).orElse(DEFAULT_TIMEOUT);
         List<String> names = request.all("node");
         List<PeerName> peers = new ArrayList<>();
         if (names.isEmpty()) {
             rpc.others().forEach(peer -> peers.add(peer.name()));
-        } else if (names.equals(List.of(ALL))) {
+        } else if (names.equals(RpcClient.ALL)) {
             rpc.all().forEach(peer -> peers.add(peer.name()));
         } else {
             names.forEach(name -> peers.add(named(rpc, name)));
@@ -79,9 +75,9 @@ final class PeerRpcHandler {
                 .thenApply(all -> new ApiResponse(200, "application/json", json(responses)));
     }
 
-    private static Map<String, Object> arguments(ApiRequest request) {
+    private static JsonField arguments(ApiRequest request) {
         try {
-            return Json.read(request.first("arguments").orElse("{}").getBytes(UTF_8));
+            return JsonField.parse(request.first("arguments").orElse("{}").getBytes(UTF_8));
         } catch (IOException e) {
             throw new IllegalArgumentException("\"arguments\" is not a JSON object: " + e.getMessage(), e);
         }
@@ -114,25 +110,11 @@ final class PeerRpcHandler {
         }
     }
 
-    /** The responses are already JSON, so they are embedded without parsing. */
     private static String json(List<CompletableFuture<RpcResult>> responses) {
         return responses.stream()
                 .map(CompletableFuture::join)
-                .map(PeerRpcHandler::json)
+                .map(RpcResult::entryJson)
                 .collect(Collectors.joining(",\n", "{\"answers\":[", "]}\n"));
-    }
-
-    private static String json(RpcResult answer) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("peer", answer.peer().name().toString());
-        fields.put("node", answer.peer().nickName());
-        fields.put("outcome", answer.outcome().name().toLowerCase(Locale.ROOT));
-        if (answer.detail() != RpcResult.Detail.NONE) {
-            fields.put("detail", answer.detail().name().toLowerCase(Locale.ROOT));
-        }
-        fields.put("reason", answer.reason());
-        String head = new String(Json.write(fields), UTF_8);
-        return head.substring(0, head.length() - 1) + ",\"answer\":" + answer.json() + "}";
     }
 
     private static CompletionStage<ApiResponse> done(ApiResponse response) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.diagnostics.lookup.AgentNameLookup;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
@@ -75,13 +76,15 @@ class DirectoryTest {
         directory = new ContainerDirectory(
                 new DockerContainers(DockerRuntime.at(Optional.of(socket))),
                 new AgentNameLookup(DirectoryTest::page, DomainNames::qualified),
-                name -> LookupRpcHandler.read(
-                        "node03",
-                        name.equals("far")
-                                ? Map.of(
-                                        "matches",
-                                        List.of(Map.of("name", "far", "addresses", List.of("nonsense", "10.44.0.1"))))
-                                : Map.of()));
+                name -> LookupRpcHandler.KIND
+                        .readResponse(JsonField.root(
+                                name.equals("far")
+                                        ? Map.of(
+                                                "matches",
+                                                List.of(Map.of(
+                                                        "name", "far", "addresses", List.of("nonsense", "10.44.0.1"))))
+                                        : Map.of()))
+                        .on("node03"));
     }
 
     @AfterEach

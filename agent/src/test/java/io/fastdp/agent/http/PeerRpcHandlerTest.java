@@ -2,8 +2,9 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.peer.PeerName;
@@ -19,6 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class PeerRpcHandlerTest {
+    private static final RpcKind<Flags, Flags> ECHO =
+            RpcKind.of("echo", RpcKind.Access.MEMBERS, Flags.class, Flags.class);
+
+    record Flags(List<Boolean> a) implements JsonRecord {}
+
     private final Mesh mesh = Mesh.create(
             MeshConfig.of(new MeshConfig.Identity(PeerName.of(1), "host1", PeerUid.of(1), Optional.empty())),
             new SimulatedNetwork(1).host(SimulatedNetwork.address(1)),
@@ -46,7 +52,7 @@ class PeerRpcHandlerTest {
 
     @Test
     void answersOfAllNodesComeAsJson() {
-        questions.register("echo", RpcHandler.Access.MEMBERS, (asker, arguments) -> arguments);
+        questions.register(ECHO, (asker, arguments) -> arguments);
 
         ApiResponse answer =
                 ask(Map.of("kind", List.of("echo"), "node", List.of("*"), "arguments", List.of("{\"a\":[true]} rest")));
@@ -58,7 +64,7 @@ class PeerRpcHandlerTest {
 
     @Test
     void aPeerThatHasLeftTheMeshDoesNotFailTheRequestToOthers() {
-        questions.register("echo", RpcHandler.Access.MEMBERS, (asker, arguments) -> arguments);
+        questions.register(ECHO, (asker, arguments) -> arguments);
 
         ApiResponse answer = ask(Map.of("kind", List.of("echo"), "node", List.of("host1", "00:00:00:00:00:02")));
 

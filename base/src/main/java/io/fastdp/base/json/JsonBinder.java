@@ -16,8 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Converts parsed JSON to the types that {@link JsonRecord} lists. Stateless. */
 enum JsonBinder {
@@ -92,7 +94,9 @@ enum JsonBinder {
         }
         List<Object> elements = new ArrayList<>();
         for (JsonField element : field.listOrEmpty()) {
-            tryRead(element, arguments[0]).ifPresent(elements::add);
+            if (!hasUnknownCode(element, arguments[0])) {
+                tryRead(element, arguments[0]).ifPresent(elements::add);
+            }
         }
         return kind.equals(Set.class)
                 ? Collections.unmodifiableSet(new LinkedHashSet<>(elements))
@@ -118,7 +122,7 @@ enum JsonBinder {
         RecordLayout layout = RecordLayout.of(type);
         List<Object> values = new ArrayList<>();
         for (RecordLayout.Member member : layout.members()) {
-            values.add(member(field, member));
+            values.add((member.is(JsonMember::lenient) ? LENIENT : this).member(field, member));
         }
         return layout.constructor().newInstance(values.toArray());
     }
@@ -133,11 +137,40 @@ enum JsonBinder {
         }
         JsonField field = object.get(member.name());
         Object empty = EMPTY.get(member.field().getType());
+        if (member.is(JsonMember::ignored)) {
+            return Objects.requireNonNull(empty);
+        } else if (member.is(JsonMember::required) && !object.has(member.name())) {
+            throw field.wrong("a list");
+        } else if (member.is(JsonMember::code) && field.isString()) {
+            Optional<?> code = code(field, member);
+            return type instanceof ParameterizedType ? code : code.orElseThrow(() -> field.wrong("a known code"));
+        }
         if (empty == null) {
             return readRequired(field, member.field().getType());
         }
         boolean mayBeMissing = this == LENIENT || member.omitEmpty() || member.nullIfEmpty();
         return mayBeMissing && field.isMissing() ? empty : tryRead(field, type).orElse(empty);
+    }
+
+    private static Optional<?> code(JsonField field, RecordLayout.Member member) {
+        Class<?> type = member.field().getGenericType() instanceof ParameterizedType optional
+                ? (Class<?>) optional.getActualTypeArguments()[0]
+                : member.field().getType();
+        return Stream.of(
+                        field.string(), Objects.requireNonNull(member.options()).ifUnknown())
+                .flatMap(name -> Stream.of(type.getEnumConstants())
+                        .filter(each -> ((Enum<?>) each).name().equalsIgnoreCase(name)))
+                .findFirst();
+    }
+
+    private static boolean hasUnknownCode(JsonField object, Type type) {
+        return type instanceof Class<?> target
+                && JsonRecord.class.isAssignableFrom(target)
+                && RecordLayout.of(target).members().stream()
+                        .filter(member -> member.is(JsonMember::code)
+                                && member.field().getType().isEnum())
+                        .anyMatch(member -> object.get(member.name()).isString()
+                                && code(object.get(member.name()), member).isEmpty());
     }
 
     /** Reads a value that cannot be skipped. Lenient reading takes a missing record for an object without members. */

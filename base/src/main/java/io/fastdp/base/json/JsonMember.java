@@ -20,4 +20,22 @@ public @interface JsonMember {
 
     /** Places the members of this record in the enclosing object. An optional record is empty if all are missing. */
     boolean inline() default false;
+
+    /** Rejects an object that lacks this list, although the list may be {@code null}. */
+    boolean required() default false;
+
+    /** Reads this member as {@link JsonField#asLenient} does, so that it cannot make the document unreadable. */
+    boolean lenient() default false;
+
+    /** Neither writes nor reads this component. It is empty in a record that was read. */
+    boolean ignored() default false;
+
+    /**
+     * Writes an enum as its name in lower case, and tolerates the codes that a later version may add. An unknown code
+     * reads as {@link #ifUnknown}. Without that, an optional code is empty, and a list skips the whole record.
+     */
+    boolean code() default false;
+
+    /** The name of the constant that stands for an unknown {@link #code}. */
+    String ifUnknown() default "";
 }

@@ -6,8 +6,11 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON members of a {@link JsonRecord} class, which are looked up on its first use. Immutable. */
 record RecordLayout(Constructor<?> constructor, List<Member> members) {
@@ -23,7 +26,17 @@ record RecordLayout(Constructor<?> constructor, List<Member> members) {
     };
 
     /** Holds the field, because the JVM would generate a class for each accessor that is called often. */
-    record Member(String name, Field field, boolean omitEmpty, boolean nullIfEmpty, boolean inline) {
+    record Member(
+            String name,
+            Field field,
+            boolean omitEmpty,
+            boolean nullIfEmpty,
+            boolean inline,
+            @Nullable JsonMember options) {
+        boolean is(Predicate<JsonMember> option) {
+            return options != null && option.test(options);
+        }
+
         Object valueIn(Object record) {
             try {
                 return field.get(record);
@@ -52,8 +65,14 @@ record RecordLayout(Constructor<?> constructor, List<Member> members) {
             }
             members.add(
                     options == null
-                            ? new Member(name, field, false, false, false)
-                            : new Member(name, field, options.omitEmpty(), options.nullIfEmpty(), options.inline()));
+                            ? new Member(name, field, false, false, false, null)
+                            : new Member(
+                                    name,
+                                    field,
+                                    options.omitEmpty(),
+                                    options.nullIfEmpty(),
+                                    options.inline(),
+                                    options));
             parameters.add(field.getType());
         }
         Constructor<?> constructor = type.getDeclaredConstructor(parameters.toArray(new Class<?>[0]));
@@ -64,6 +83,9 @@ record RecordLayout(Constructor<?> constructor, List<Member> members) {
     /** Adds a record's members to an object. Nested values are neither converted nor copied. */
     static JsonObject addMembers(Object record, JsonObject object) {
         for (Member member : of(record.getClass()).members) {
+            if (member.is(JsonMember::ignored)) {
+                continue;
+            }
             Object value = member.valueIn(record);
             Object content = value instanceof Optional<?> optional ? optional.orElse(null) : value;
             boolean isAbsent = content == null || (content instanceof JsonField field && field.isMissing());
@@ -73,6 +95,8 @@ record RecordLayout(Constructor<?> constructor, List<Member> members) {
                 object.withOmitted(member.name, content == null ? Json.NULL : content);
             } else if (content != null && member.inline) {
                 addMembers(content, object);
+            } else if (content instanceof Enum<?> constant && member.is(JsonMember::code)) {
+                object.with(member.name, constant.name().toLowerCase(Locale.ROOT));
             } else if (content != null && !isAbsent) {
                 object.with(member.name, content);
             }

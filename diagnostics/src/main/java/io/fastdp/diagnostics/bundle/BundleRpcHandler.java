@@ -2,9 +2,11 @@ package io.fastdp.diagnostics.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.process.ChildProcess;
 import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,7 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +27,19 @@ import org.jspecify.annotations.Nullable;
  * Handles another node's RPC request for this node's support bundle, and transfers it in chunks. A child process
  * creates the bundle, because that needs more memory than the agent has. Thread-safe.
  */
-public final class BundleRpcHandler implements RpcHandler {
-    /**
-     * The kind of RPC request. Without {@link #FROM} it creates a bundle; with it, it fetches the chunk at that offset.
-     */
-    public static final String KIND = "bundle";
+public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Request, BundleRpcHandler.Response> {
+    public static final RpcKind<Request, Response> KIND =
+            RpcKind.of("bundle", RpcKind.Access.WITH_PASSWORD, Request.class, Response.class);
 
-    /** The key of the bundle's id, in responses and in requests for chunks. */
-    public static final String ID = "id";
+    /** Without {@code from}, it creates a bundle. With it, it fetches that bundle's chunk at this offset. */
+    public record Request(Optional<Boolean> anonymous, Optional<String> id, Optional<Integer> from)
+            implements JsonRecord {}
 
-    public static final String SIZE = "size";
-    public static final String FROM = "from";
-    public static final String CHUNK = "piece";
-    public static final String ANONYMOUS = "anonymous";
+    /** Either the id and size of a new bundle, or a chunk in Base64. */
+    public record Response(
+            Optional<String> id,
+            Optional<Integer> size,
+            @JsonMember("piece") Optional<String> chunk) implements JsonRecord {}
 
     /** The largest chunk that fits into a response. */
     private static final int MAX_CHUNK_SIZE = 180_000;
@@ -64,14 +66,13 @@ public final class BundleRpcHandler implements RpcHandler {
     private record OpenBundle(String id, FileChannel content) {}
 
     @Override
-    public synchronized Map<String, Object> handle(PeerName requester, Map<String, Object> arguments)
-            throws IOException, InterruptedException {
-        return arguments.containsKey(FROM)
-                ? chunk(Json.text(arguments, ID), Json.number(arguments, FROM))
-                : create(Boolean.TRUE.equals(arguments.get(ANONYMOUS)));
+    public synchronized Response handle(PeerName requester, Request request) throws IOException, InterruptedException {
+        return request.from().isPresent()
+                ? chunk(request.id().orElse(""), request.from().get())
+                : create(request.anonymous().orElse(false));
     }
 
-    private Map<String, Object> create(boolean anonymous) throws IOException, InterruptedException {
+    private Response create(boolean anonymous) throws IOException, InterruptedException {
         discard();
         List<String> command = new ArrayList<>(program());
         command.addAll(List.of("bundle", "--db-prefix=" + dbPrefix));
@@ -96,7 +97,8 @@ public final class BundleRpcHandler implements RpcHandler {
         } finally {
             Files.deleteIfExists(file);
         }
-        return Map.of(ID, current.id(), SIZE, Json.numeral(current.content().size()));
+        int size = Math.toIntExact(current.content().size());
+        return new Response(Optional.of(current.id()), Optional.of(size), Optional.empty());
     }
 
     /** The command line of this process, up to the main class. */
@@ -105,7 +107,7 @@ public final class BundleRpcHandler implements RpcHandler {
         return words.subList(0, words.indexOf(MAIN) + 1);
     }
 
-    private Map<String, Object> chunk(String id, int from) throws IOException {
+    private Response chunk(String id, int from) throws IOException {
         OpenBundle bundle = current;
         if (bundle == null || !bundle.id().equals(id)) {
             throw new IOException("its bundle was discarded because another node requested one");
@@ -115,7 +117,8 @@ public final class BundleRpcHandler implements RpcHandler {
         if (from + length >= bundle.content().size()) {
             discard();
         }
-        return Map.of(CHUNK, Base64.getEncoder().encodeToString(Arrays.copyOf(chunk.array(), length)));
+        String encoded = Base64.getEncoder().encodeToString(Arrays.copyOf(chunk.array(), length));
+        return new Response(Optional.empty(), Optional.empty(), Optional.of(encoded));
     }
 
     private void discard() throws IOException {

@@ -1,11 +1,13 @@
 package io.fastdp.diagnostics.doctor;
 
-import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;
+import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -13,15 +15,14 @@ import java.util.concurrent.locks.ReentrantLock;
  * Runs the checks of {@code fastdp doctor} inside the agent, when another node requests them by RPC or the status page
  * needs them. The result is cached for a few seconds. Thread-safe.
  */
-public final class DoctorRpcHandler implements RpcHandler {
-    /** The RPC request kind. */
-    public static final String KIND = "doctor";
+public final class DoctorRpcHandler implements RpcHandler<RpcKind.Empty, DoctorRpcHandler.Response> {
+    public static final RpcKind<RpcKind.Empty, Response> KIND =
+            RpcKind.of("doctor", RpcKind.Access.MEMBERS, RpcKind.Empty.class, Response.class);
 
-    /** The key of {@link NodeFindings#openAddresses} in the response. Older agents neither send nor read it. */
-    public static final String OPEN_ADDRESSES = "openAddresses";
-
-    /** The key of the agent's version in the response. Agents before 0.4.0 do not send it. */
-    public static final String VERSION = "version";
+    /** The {@link NodeFindings} and the agent's version. Agents before 0.4.0 send no version. */
+    public record Response(
+            List<Finding.Plain> findings, String version, List<String> notSeen, List<InetAddress> openAddresses)
+            implements JsonRecord {}
 
     private static final long CACHE_NANOS = Duration.ofSeconds(3).toNanos();
 
@@ -50,16 +51,10 @@ public final class DoctorRpcHandler implements RpcHandler {
     }
 
     @Override
-    public Map<String, Object> handle(PeerName requester, Map<String, Object> arguments) throws InterruptedException {
+    public Response handle(PeerName requester, RpcKind.Empty request) throws InterruptedException {
         NodeFindings result = findings();
-        return Map.of(
-                "findings",
-                result.findings().stream().map(Finding::fields).toList(),
-                VERSION,
-                ProgramVersion.text(),
-                "notSeen",
-                result.unseen(),
-                OPEN_ADDRESSES,
-                result.openAddresses().stream().map(InetAddresses::toAddrString).toList());
+        List<Finding.Plain> findings =
+                result.findings().stream().map(Finding::withoutMarkup).toList();
+        return new Response(findings, ProgramVersion.text(), result.unseen(), result.openAddresses());
     }
 }

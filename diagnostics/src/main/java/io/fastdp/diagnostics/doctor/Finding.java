@@ -1,14 +1,11 @@
 package io.fastdp.diagnostics.doctor;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.report.Advice;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -68,47 +65,29 @@ public record Finding(
         return new Finding(severity, what, since, advice, evidence, Arrays.asList(command));
     }
 
-    /** Returns the fields of the finding's JSON form. */
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("severity", severity.name().toLowerCase(Locale.ROOT));
-        fields.put("what", what);
-        since.ifPresent(time -> fields.put("since", time.toString()));
-        fields.put("toDo", toDo());
-        fields.put("evidence", evidence);
-        fields.put("repair", repair);
-        return fields;
+    public Plain withoutMarkup() {
+        return new Plain(severity, what, since, toDo(), evidence, repair);
     }
 
-    /**
-     * Parses the {@link #fields} that another node sent, truncating long values. Returns empty if they are not a
-     * finding.
-     */
-    public static Optional<Finding> read(Map<String, Object> fields) {
-        String name = Json.text(fields, "severity").toUpperCase(Locale.ROOT);
-        String what = Json.text(fields, "what");
-        return Arrays.stream(Severity.values())
-                .filter(severity -> severity.name().equals(name) && !what.isBlank())
-                .findFirst()
-                .map(severity -> new Finding(
-                        severity,
-                        what,
-                        time(Json.text(fields, "since")),
-                        Json.text(fields, "toDo"),
-                        texts(fields, "evidence"),
-                        texts(fields, "repair")));
-    }
-
-    private static Optional<Instant> time(String text) {
-        try {
-            return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
-        } catch (DateTimeParseException e) {
-            return Optional.empty();
+    /** A finding as other nodes and programs get it, with its advice as plain text. */
+    public record Plain(
+            @JsonMember(code = true) Severity severity,
+            String what,
+            Optional<Instant> since,
+            String toDo,
+            List<String> evidence,
+            List<String> repair)
+            implements JsonRecord {
+        /** Accepts what another node sent, truncating long values. Returns empty if it names no fault. */
+        public Optional<Finding> toFinding() {
+            return what.isBlank()
+                    ? Optional.empty()
+                    : Optional.of(new Finding(severity, what, since, toDo, limited(evidence), limited(repair)));
         }
     }
 
-    private static List<String> texts(Map<String, Object> fields, String name) {
-        return Json.texts(fields, name).stream().limit(MAX_TEXTS).toList();
+    private static List<String> limited(List<String> texts) {
+        return texts.stream().limit(MAX_TEXTS).toList();
     }
 
     /**

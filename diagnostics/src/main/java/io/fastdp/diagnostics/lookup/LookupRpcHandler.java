@@ -1,24 +1,23 @@
 package io.fastdp.diagnostics.lookup;
 
-import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
-import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Handles another node's RPC request to look up a container name: responds with the matching local containers and their
  * addresses. Stateless; blocks on netlink and Docker.
  */
-public final class LookupRpcHandler implements RpcHandler {
-    /** The kind of RPC request. */
-    public static final String KIND = "lookup";
+public final class LookupRpcHandler implements RpcHandler<LookupRpcHandler.Request, LookupRpcHandler.Response> {
+    public static final RpcKind<Request, Response> KIND =
+            RpcKind.of("lookup", RpcKind.Access.MEMBERS, Request.class, Response.class);
 
     private static final int MAX_MATCHES = 8;
 
@@ -30,45 +29,35 @@ public final class LookupRpcHandler implements RpcHandler {
         this.docker = docker;
     }
 
-    public static Map<String, Object> arguments(String name) {
-        return Map.of("name", name);
+    /** Names a container as the user typed it. */
+    public record Request(String name) implements JsonRecord {}
+
+    /** A local container that has the name. */
+    public record Match(String name, List<InetAddress> addresses) implements JsonRecord {}
+
+    /** The first few matches. */
+    public record Response(List<Match> matches) implements JsonRecord {
+        /** Returns the matches that have an address, as containers of the node that responded. */
+        public List<ContainerMatch> on(String node) {
+            return matches.stream()
+                    .limit(MAX_MATCHES)
+                    .filter(match -> !match.addresses().isEmpty())
+                    .map(match -> new ContainerMatch(match.name(), node, List.of(), match.addresses()))
+                    .toList();
+        }
     }
 
     @Override
-    public Map<String, Object> handle(PeerName requester, Map<String, Object> arguments) throws IOException {
+    public Response handle(PeerName requester, Request request) throws IOException {
         List<LocalInterface> all;
         try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
             all = ContainerDevice.search(route, bridge).stream()
                     .map(LocalInterface::of)
                     .toList();
         }
-        return Map.of(
-                "matches",
-                ContainerDirectory.local(docker).find(Json.text(arguments, "name"), all).stream()
-                        .limit(MAX_MATCHES)
-                        .map(each -> Map.of(
-                                "name",
-                                each.name(),
-                                "addresses",
-                                each.addresses().stream()
-                                        .map(InetAddresses::toAddrString)
-                                        .toList()))
-                        .toList());
-    }
-
-    /** Parses a node's response, skipping malformed entries. */
-    public static List<ContainerMatch> read(String node, Map<String, Object> response) {
-        return Json.objects(response, "matches").stream()
+        return new Response(ContainerDirectory.local(docker).find(request.name(), all).stream()
                 .limit(MAX_MATCHES)
-                .map(each -> new ContainerMatch(
-                        LogMessageFormatter.singleLine(Json.text(each, "name")),
-                        node,
-                        List.of(),
-                        Json.texts(each, "addresses").stream()
-                                .filter(InetAddresses::isInetAddress)
-                                .map(InetAddresses::forString)
-                                .toList()))
-                .filter(match -> !match.addresses().isEmpty())
-                .toList();
+                .map(each -> new Match(each.name(), each.addresses()))
+                .toList());
     }
 }

@@ -3,7 +3,6 @@ package io.fastdp.diagnostics.multicast;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkException;
@@ -17,7 +16,6 @@ import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -46,8 +44,8 @@ public record GroupProbe(InetAddress group, long mark) {
     }
 
     /** Reads the field {@code group} of another node's request. */
-    public static InetAddress groupOf(Map<String, Object> arguments) throws IOException {
-        return parseGroup(Json.text(arguments, "group"))
+    public static InetAddress groupOf(String text) throws IOException {
+        return parseGroup(text)
                 .orElseThrow(() -> new IOException("the request has no multicast address in the field group"));
     }
 

@@ -1,7 +1,9 @@
 package io.fastdp.diagnostics.multicast;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.multicast.GroupTrace.Copy;
 import io.fastdp.diagnostics.multicast.GroupTrace.Joined;
 import io.fastdp.diagnostics.multicast.GroupTrace.Node;
@@ -21,7 +23,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Formats a {@link GroupTrace} as text that fits one screen, or as fields for JSON, which omit nothing. Pure. */
+/** Formats a {@link GroupTrace} as text that fits one screen, or as JSON, which omits nothing. Pure. */
 public final class GroupTraceFormatter {
     /** The most rows in the list of copies, and in the list of subscribers. */
     private static final int MAX_ROWS = 6;
@@ -36,22 +38,13 @@ public final class GroupTraceFormatter {
     private final GroupTrace trace;
     private final GroupSender sender;
 
-    private record Row(String name, String verdict, String what, Optional<String> toDo) {
+    private record Row(String name, String verdict, String what, Optional<String> toDo) implements JsonRecord {
         Row(String name, String verdict, String what) {
             this(name, verdict, what, Optional.empty());
         }
 
         Row(String name, String verdict, String what, String toDo) {
             this(name, verdict, what, Optional.of(toDo));
-        }
-
-        Map<String, Object> fields() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("name", name);
-            fields.put("verdict", verdict);
-            fields.put("what", what);
-            toDo.ifPresent(line -> fields.put("toDo", line));
-            return fields;
         }
     }
 
@@ -432,51 +425,56 @@ public final class GroupTraceFormatter {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Returns the trace as fields for JSON. */
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("connection", connection());
-        fields.put("outcome", trace.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '));
-        fields.put("summary", headline());
-        toDo().ifPresent(line -> fields.put("toDo", line));
-        trace.agentError.ifPresent(why -> fields.put("notSeen", why));
-        fields.put("group", group());
-        fields.put("alwaysFlooded", trace.isAlwaysFlooded());
-        if (trace.agentError.isEmpty()) {
-            fields.put("snooping", trace.view.isSnooping());
-        }
-        fields.put(
-                "steps",
-                Stream.concat(senderSteps().stream(), nodeSteps().stream())
-                        .map(Row::fields)
-                        .toList());
-        fields.put(
-                "copies",
-                trace.isProbeSent() ? trace.copies().stream().map(this::fields).toList() : List.of());
-        fields.put("subscribers", worstFirst().map(this::fields).toList());
-        fields.put("omittedSubscribers", Json.numeral(trace.omitted()));
-        fields.put(
-                "unknown",
+    private record Output(
+            String connection,
+            String outcome,
+            String summary,
+            Optional<String> toDo,
+            Optional<String> notSeen,
+            String group,
+            boolean alwaysFlooded,
+            Optional<Boolean> snooping,
+            List<Row> steps,
+            List<CopyEntry> copies,
+            List<Subscriber> subscribers,
+            long omittedSubscribers,
+            List<UnknownNode> unknown)
+            implements JsonRecord {}
+
+    private record CopyEntry(String node, boolean sent, String overlay, List<String> behind, String what)
+            implements JsonRecord {}
+
+    private record Subscriber(@JsonMember(inline = true) Row row, String node, String joinedOn) implements JsonRecord {}
+
+    private record UnknownNode(String node, String what) implements JsonRecord {}
+
+    /** Returns the trace as one line of JSON. */
+    public String json() {
+        return JsonWriter.compact(new Output(
+                connection(),
+                trace.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                headline(),
+                toDo(),
+                trace.agentError,
+                group(),
+                trace.isAlwaysFlooded(),
+                trace.agentError.isEmpty() ? Optional.of(trace.view.isSnooping()) : Optional.empty(),
+                Stream.concat(senderSteps().stream(), nodeSteps().stream()).toList(),
+                trace.isProbeSent() ? trace.copies().stream().map(this::entry).toList() : List.of(),
+                worstFirst().map(this::entry).toList(),
+                trace.omitted(),
                 trace.unknown().stream()
-                        .map(node -> Map.of("node", node.name(), "what", whyUnknown(node)))
-                        .toList());
-        return fields;
+                        .map(node -> new UnknownNode(node.name(), whyUnknown(node)))
+                        .toList()));
     }
 
-    private Map<String, Object> fields(Copy copy) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", copy.neighbour().name());
-        fields.put("sent", copy.isSent());
-        fields.put("overlay", copy.neighbour().isSleeve() ? "sleeve" : "fastdp");
-        fields.put("behind", copy.behind().stream().map(Node::name).toList());
-        fields.put("what", what(copy));
-        return fields;
+    private CopyEntry entry(Copy copy) {
+        Node node = copy.neighbour();
+        List<String> behind = copy.behind().stream().map(Node::name).toList();
+        return new CopyEntry(node.name(), copy.isSent(), node.isSleeve() ? "sleeve" : "fastdp", behind, what(copy));
     }
 
-    private Map<String, Object> fields(Joined joined) {
-        Map<String, Object> fields = row(joined).fields();
-        fields.put("node", joined.node().name());
-        fields.put("joinedOn", joined.member().joinedOn());
-        return fields;
+    private Subscriber entry(Joined joined) {
+        return new Subscriber(row(joined), joined.node().name(), joined.member().joinedOn());
     }
 }

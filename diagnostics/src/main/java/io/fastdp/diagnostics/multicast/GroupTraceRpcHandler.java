@@ -1,13 +1,13 @@
 package io.fastdp.diagnostics.multicast;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.multicast.NodeMembers.Member;
-import io.fastdp.diagnostics.rpc.RpcHandler;
-import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.multicast.snoop.ProcNet;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -38,10 +37,12 @@ import java.util.function.Function;
  * @param docker gives containers their names
  * @param views returns what this agent knows about a group
  */
-public record GroupTraceRpcHandler(String bridge, ContainerRuntime docker, Function<InetAddress, GroupView> views)
-        implements RpcHandler {
-    /** The request type. */
-    public static final String KIND = "trace-group";
+public record GroupTraceRpcHandler(String bridge, ContainerRuntime docker, Function<InetAddress, GroupView> views) {
+    private static final String KIND = "trace-group";
+    static final RpcKind<ViewRequest, GroupView> VIEW =
+            RpcKind.ofStep(KIND, "view", ViewRequest.class, GroupView.class);
+    static final RpcKind<MembersRequest, NodeMembers> MEMBERS =
+            RpcKind.ofStep(KIND, "members", MembersRequest.class, NodeMembers.class);
 
     /** How long a node with subscribers waits for the probe. */
     static final Duration CAPTURE_TIME = Duration.ofSeconds(2);
@@ -69,25 +70,23 @@ public record GroupTraceRpcHandler(String bridge, ContainerRuntime docker, Funct
         }
     }
 
-    @Override
-    public Map<String, Object> handle(PeerName requester, Map<String, Object> arguments) throws IOException {
-        InetAddress group = GroupProbe.groupOf(arguments);
-        String step = Json.text(arguments, "step");
-        return switch (step) {
-            case "view" -> views.apply(group).fields();
-            case "members" ->
-                members(new GroupProbe(group, mark(arguments)), Json.number(arguments, "port"))
-                        .fields();
-            default -> throw new IOException("its version of fastdp does not support the trace step '" + step + "'");
-        };
+    record ViewRequest(String group) implements JsonRecord {}
+
+    /** @param mark the probe's mark in hexadecimal */
+    record MembersRequest(String group, String mark, int port) implements JsonRecord {
+        GroupProbe probe() throws IOException {
+            InetAddress address = GroupProbe.groupOf(group);
+            if (!mark.matches("[0-9a-f]{1,16}")) {
+                throw new IOException("the request does not describe a probe packet");
+            }
+            return new GroupProbe(address, Long.parseUnsignedLong(mark, 16));
+        }
     }
 
-    private static long mark(Map<String, Object> arguments) throws IOException {
-        String mark = Json.text(arguments, "mark");
-        if (!mark.matches("[0-9a-f]{1,16}")) {
-            throw new IOException("the request does not describe a probe packet");
-        }
-        return Long.parseUnsignedLong(mark, 16);
+    public void registerWith(PeerRpc rpc) {
+        rpc.register(VIEW, (requester, request) -> views.apply(GroupProbe.groupOf(request.group())));
+        rpc.register(MEMBERS, (requester, request) -> members(request.probe(), request.port()));
+        rpc.refuseOtherSteps(KIND, "trace");
     }
 
     private NodeMembers members(GroupProbe probe, int port) throws IOException {

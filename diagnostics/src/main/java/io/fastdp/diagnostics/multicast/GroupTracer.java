@@ -2,13 +2,15 @@ package io.fastdp.diagnostics.multicast;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.fastdp.base.json.Json;
-import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.multicast.GroupTrace.Node;
+import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler.MembersRequest;
+import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler.ViewRequest;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.trace.LocalSource;
 import io.fastdp.diagnostics.trace.Tracer;
 import io.fastdp.netlink.Errno;
@@ -22,7 +24,6 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -45,26 +46,10 @@ public final class GroupTracer {
     private static final int RECEIVE_BYTES = 4096;
 
     private final Tracer.Agent agent;
-    private final Cluster cluster;
     private final RandomGenerator random;
 
-    /** Sends a request to all nodes, including this one. */
-    @FunctionalInterface
-    public interface Cluster {
-        /** Returns one reply for each node, or throws if the local agent does not respond. */
-        List<Reply> requestAll(String kind, Map<String, Object> arguments, Duration within) throws IOException;
-    }
-
-    /**
-     * One node's response.
-     *
-     * @param node its name, safe to print
-     */
-    public record Reply(String peer, String node, Tracer.PeerResponse response) {}
-
-    public GroupTracer(Tracer.Agent agent, Cluster cluster, RandomGenerator random) {
+    public GroupTracer(Tracer.Agent agent, RandomGenerator random) {
         this.agent = agent;
-        this.cluster = cluster;
         this.random = random;
     }
 
@@ -104,13 +89,15 @@ public final class GroupTracer {
         GroupView view;
         try {
             router = ReportReader.parse(agent.get(ReportReader.PATH).body()).router();
-            view = view(router, group);
+            view = agent.peers()
+                    .requestOne(GroupTraceRpcHandler.VIEW, new ViewRequest(group), router.name(), READ_TIME)
+                    .answerOrThrow();
         } catch (IOException e) {
             return GroupTrace.withoutAgent(
                     probe.group(), port, sender, LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
         }
-        CompletableFuture<List<Reply>> replies = requestMembers(Map.of(
-                "step", "members", "group", group, "mark", Long.toHexString(probe.mark()), "port", Json.numeral(port)));
+        CompletableFuture<List<RpcReply<NodeMembers>>> replies =
+                requestMembers(new MembersRequest(group, Long.toHexString(probe.mark()), port));
         CountDownLatch done = new CountDownLatch(1);
         var unused = replies.whenComplete((result, failure) -> done.countDown());
         Optional<Errno> error = Optional.empty();
@@ -133,24 +120,11 @@ public final class GroupTracer {
         }
     }
 
-    private GroupView view(RouterReport router, String group) throws IOException {
-        Tracer.PeerResponse response = agent.request(
-                router.name(), GroupTraceRpcHandler.KIND, Map.of("step", "view", "group", group), READ_TIME);
-        if (response.refusal().isPresent()) {
-            throw new IOException(response.refusal().get());
-        }
-        try {
-            return GroupView.read(response.fields());
-        } catch (JsonFieldException e) {
-            throw new IOException("its response is malformed: " + e.getMessage(), e);
-        }
-    }
-
-    private CompletableFuture<List<Reply>> requestMembers(Map<String, Object> arguments) {
+    private CompletableFuture<List<RpcReply<NodeMembers>>> requestMembers(MembersRequest request) {
+        Duration timeout = GroupTraceRpcHandler.CAPTURE_TIME.plus(READ_TIME);
         return CompletableFuture.supplyAsync(() -> {
             try {
-                return cluster.requestAll(
-                        GroupTraceRpcHandler.KIND, arguments, GroupTraceRpcHandler.CAPTURE_TIME.plus(READ_TIME));
+                return agent.peers().request(GroupTraceRpcHandler.MEMBERS, request, RpcClient.ALL, timeout);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -158,23 +132,20 @@ public final class GroupTracer {
     }
 
     /** A node's own broadcasts follow its unicast routes, because one breadth-first search yields both. */
-    static List<Node> nodes(RouterReport router, List<Reply> replies) {
+    static List<Node> nodes(RouterReport router, List<RpcReply<NodeMembers>> replies) {
         List<Node> nodes = new ArrayList<>();
-        for (Reply reply : replies) {
+        for (RpcReply<NodeMembers> reply : replies) {
             boolean isSelf = reply.peer().equals(router.name());
             Optional<String> via = isSelf
                     ? Optional.empty()
                     : Optional.ofNullable(router.nextHops().get(reply.peer()));
             Optional<ConnectionReport> connection = via.flatMap(router::connectionTo);
             Optional<NodeMembers> members = Optional.empty();
-            String trouble = reply.response().refusal().orElse("");
+            String trouble = "";
             try {
-                if (reply.response().refusal().isEmpty()) {
-                    members = Optional.of(NodeMembers.read(reply.response().fields()));
-                }
-            } catch (JsonFieldException e) {
-                trouble =
-                        "its response is malformed: " + LogMessageFormatter.singleLine(String.valueOf(e.getMessage()));
+                members = Optional.of(reply.answerOrThrow());
+            } catch (IOException e) {
+                trouble = String.valueOf(e.getMessage());
             }
             nodes.add(new Node(
                     reply.peer(),

@@ -1,9 +1,9 @@
 package io.fastdp.diagnostics.multicast;
 
 import com.google.common.base.Enums;
-import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.FloodReason;
@@ -12,8 +12,6 @@ import io.fastdp.multicast.group.Subscription;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,11 +28,12 @@ import java.util.stream.Collectors;
  * @param announced what the other nodes have announced; empty without snooping
  */
 public record GroupView(
-        boolean isAllowed,
-        boolean isSnooping,
+        @JsonMember("allowed") boolean isAllowed,
+        @JsonMember("snooping") boolean isSnooping,
         Optional<String> kernelError,
-        Set<String> withheld,
-        Map<String, Announcement> announced) {
+        @JsonMember(required = true) Set<String> withheld,
+        Map<String, Announcement> announced)
+        implements JsonRecord {
 
     /**
      * What a node has announced about the group.
@@ -43,7 +42,25 @@ public record GroupView(
      * @param alias another group with the same MAC address that it has joined
      * @param flood why it is sent all groups
      */
-    public record Announcement(int subscribers, Optional<String> alias, Optional<FloodReason> flood) {
+    public record Announcement(int subscribers, Optional<String> alias, Optional<FloodReason> flood)
+            implements JsonRecord.Custom {
+        /** The reason is text here, because a newer agent may know more reasons. */
+        private record Members(int subscribers, Optional<String> alias, Optional<String> flood) implements JsonRecord {}
+
+        static Announcement fromJson(JsonField field) {
+            Members sent = field.as(Members.class);
+            return new Announcement(
+                    sent.subscribers,
+                    sent.alias,
+                    sent.flood.map(
+                            name -> Enums.getIfPresent(FloodReason.class, name).or(FloodReason.NOT_ANNOUNCED)));
+        }
+
+        @Override
+        public Object toJson() {
+            return new Members(subscribers, alias, flood.map(FloodReason::name));
+        }
+
         /** Whether the node is to receive the group's frames. */
         public boolean wantsCopy() {
             return subscribers > 0 || alias.isPresent() || flood.isPresent();
@@ -86,51 +103,5 @@ public record GroupView(
     public Announcement announcementOf(String peer) {
         return announced.getOrDefault(
                 peer, new Announcement(0, Optional.empty(), Optional.of(FloodReason.NOT_ANNOUNCED)));
-    }
-
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("allowed", isAllowed);
-        fields.put("snooping", isSnooping);
-        kernelError.ifPresent(error -> fields.put("kernelError", error));
-        fields.put("withheld", List.copyOf(withheld));
-        Map<String, Object> peers = new LinkedHashMap<>();
-        announced.forEach((peer, announcement) -> {
-            Map<String, Object> each = new LinkedHashMap<>();
-            each.put("subscribers", Json.numeral(announcement.subscribers()));
-            announcement.alias().ifPresent(alias -> each.put("alias", alias));
-            announcement.flood().ifPresent(reason -> each.put("flood", reason.name()));
-            peers.put(peer, each);
-        });
-        fields.put("announced", peers);
-        return fields;
-    }
-
-    /** Parses an agent's response, and throws a {@code JsonFieldException} if it is malformed. */
-    static GroupView read(Map<String, Object> response) {
-        JsonField root = JsonField.root(response);
-        Map<String, Announcement> announced = new HashMap<>();
-        for (String peer : root.get("announced").keys()) {
-            JsonField each = root.get("announced").get(peer);
-            announced.put(
-                    peer,
-                    new Announcement(
-                            each.get("subscribers").intValue(),
-                            each.get("alias").optional(GroupView::line),
-                            // A newer agent may know more reasons.
-                            each.get("flood")
-                                    .optional(reason -> Enums.getIfPresent(FloodReason.class, reason.string())
-                                            .or(FloodReason.NOT_ANNOUNCED))));
-        }
-        return new GroupView(
-                root.get("allowed").booleanValue(),
-                root.get("snooping").booleanValue(),
-                root.get("kernelError").optional(GroupView::line),
-                Set.copyOf(root.get("withheld").list(JsonField::string)),
-                announced);
-    }
-
-    private static String line(JsonField field) {
-        return LogMessageFormatter.singleLine(field.string());
     }
 }

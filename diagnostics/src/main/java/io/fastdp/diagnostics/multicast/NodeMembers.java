@@ -1,11 +1,9 @@
 package io.fastdp.diagnostics.multicast;
 
-import io.fastdp.base.json.Json;
-import io.fastdp.base.json.JsonField;
-import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 
 /**
  * One node's part in the trace of a multicast group: its containers that have joined the group, and whether the probe
@@ -14,7 +12,8 @@ import java.util.Map;
  * @param arrived whether the probe was seen on the node
  * @param omitted how many more members the node has, none of which fared worse than the listed ones
  */
-record NodeMembers(boolean arrived, List<Member> members, int omitted) {
+record NodeMembers(
+        boolean arrived, @JsonMember(required = true) List<Member> members, int omitted) implements JsonRecord {
     /** Keeps the responses of a large cluster small if every container has joined the group. */
     private static final int MAX_LISTED = 20;
 
@@ -27,7 +26,8 @@ record NodeMembers(boolean arrived, List<Member> members, int omitted) {
      * @param delivered whether the probe was passed to its fastdp interface
      * @param listens false if the trace names a UDP port, and no socket in the container has that port
      */
-    record Member(String name, String mac, String device, String joinedOn, boolean delivered, boolean listens) {
+    record Member(String name, String mac, String device, String joinedOn, boolean delivered, boolean listens)
+            implements JsonRecord {
         /** Whether it has joined on its fastdp interface. Otherwise its kernel drops the frames from fastdp. */
         boolean isSubscriber() {
             return joinedOn.equals(device);
@@ -50,43 +50,5 @@ record NodeMembers(boolean arrived, List<Member> members, int omitted) {
                 .limit(MAX_LISTED)
                 .toList();
         return new NodeMembers(arrived, listed, all.size() - listed.size());
-    }
-
-    Map<String, Object> fields() {
-        return Map.of(
-                "arrived",
-                arrived,
-                "omitted",
-                Json.numeral(omitted),
-                "members",
-                members.stream()
-                        .map(member -> Map.of(
-                                "name", member.name(),
-                                "mac", member.mac(),
-                                "device", member.device(),
-                                "joinedOn", member.joinedOn(),
-                                "delivered", member.delivered(),
-                                "listens", member.listens()))
-                        .toList());
-    }
-
-    /** Parses another node's untrusted response, and throws a {@code JsonFieldException} if it is malformed. */
-    static NodeMembers read(Map<String, Object> response) {
-        JsonField root = JsonField.root(response);
-        return new NodeMembers(
-                root.get("arrived").booleanValue(),
-                root.get("members")
-                        .list(member -> new Member(
-                                line(member.get("name")),
-                                line(member.get("mac")),
-                                line(member.get("device")),
-                                line(member.get("joinedOn")),
-                                member.get("delivered").booleanValue(),
-                                member.get("listens").booleanValue())),
-                Math.max(0, root.get("omitted").intValue()));
-    }
-
-    private static String line(JsonField field) {
-        return LogMessageFormatter.singleLine(field.string());
     }
 }

@@ -1,10 +1,10 @@
 package io.fastdp.diagnostics.rpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.diagnostics.rpc.RpcMessage.MalformedMessageException;
@@ -19,9 +19,9 @@ import io.fastdp.mesh.gossip.UnicastGossiper;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.PeerDescription;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,8 +102,17 @@ public final class PeerRpc implements AutoCloseable {
     }
 
     /** Registers the handler for a kind of request, replacing any earlier one. */
-    public void register(String kind, RpcHandler.Access access, RpcHandler handler) {
-        dispatcher.add(kind, access, handler);
+    public <Q extends JsonRecord, R extends JsonRecord> void register(RpcKind<Q, R> kind, RpcHandler<Q, R> handler) {
+        dispatcher.add(kind, (requester, arguments) -> handler.handle(requester, kind.readRequest(arguments)));
+    }
+
+    /** Refuses the steps that have no handler. The refusal calls the request by a noun, such as "test". */
+    public void refuseOtherSteps(String kind, String noun) {
+        record Other(String step) implements JsonRecord {}
+        register(RpcKind.ofStep(kind, "", Other.class, RpcKind.Empty.class), (requester, other) -> {
+            throw new IOException(
+                    "its version of fastdp does not support the " + noun + " step '" + other.step() + "'");
+        });
     }
 
     /** The name of this peer. */
@@ -139,25 +148,21 @@ public final class PeerRpc implements AutoCloseable {
     /**
      * Sends a request to one peer, which may be this one.
      *
-     * @param arguments a JSON tree of at most a few kilobytes
+     * @param arguments a parsed JSON object of at most a few kilobytes
      * @param maxWait the timeout, at most a minute
      * @return a future that never fails: errors are reported in the result's outcome
      */
-    public CompletableFuture<RpcResult> request(
-            PeerName peer, String kind, Map<String, Object> arguments, Duration maxWait) {
+    public CompletableFuture<RpcResult> request(PeerName peer, String kind, JsonField arguments, Duration maxWait) {
         Optional<PeerId> known =
                 view.get().topology().peer(peer).map(PeerDescription::summary).map(it -> it.id());
         PeerId id = known.orElseGet(() -> new PeerId(peer, ""));
         Duration timeout = bounded(maxWait);
-        Map<String, Object> request = new LinkedHashMap<>();
-        request.put("kind", kind);
-        request.put("within", Json.numeral(timeout.toMillis()));
-        request.put("arguments", arguments);
+        RpcMessage.Request request = new RpcMessage.Request(kind, timeout.toMillis(), arguments);
         if (peer.equals(self)) {
             return dispatcher
                     .dispatch(self, request)
                     .handle((answer, failure) -> failure == null
-                            ? RpcResult.answered(id, text(answer))
+                            ? RpcResult.answered(id, JsonWriter.compact(answer))
                             : RpcResult.failed(id, Outcome.REFUSED, reason(failure)));
         }
         if (known.isEmpty() || !isReachable(peer)) {
@@ -173,7 +178,7 @@ public final class PeerRpc implements AutoCloseable {
         return send(id, request, timeout);
     }
 
-    private CompletableFuture<RpcResult> send(PeerId peer, Map<String, Object> request, Duration timeout) {
+    private CompletableFuture<RpcResult> send(PeerId peer, RpcMessage.Request request, Duration timeout) {
         long requestId = requestIds.nextLong();
         PendingRequest pending = new PendingRequest(peer);
         pendingRequests.put(requestId, pending);
@@ -204,10 +209,6 @@ public final class PeerRpc implements AutoCloseable {
 
     static Duration bounded(Duration maxWait) {
         return maxWait.isNegative() || maxWait.isZero() || maxWait.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : maxWait;
-    }
-
-    private static String text(Map<String, Object> answer) {
-        return new String(Json.write(answer), UTF_8);
     }
 
     private static String reason(Throwable failure) {
@@ -252,7 +253,7 @@ public final class PeerRpc implements AutoCloseable {
                 LOG.debug("Ignored a request from {}: rate limit exceeded", requester);
                 return;
             }
-            Map<String, Object> request = message.content();
+            RpcMessage.Request request = message.content().asLenient(RpcMessage.Request.class);
             long requestId = message.requestId();
             channel.unicast(
                     requester,
@@ -276,7 +277,8 @@ public final class PeerRpc implements AutoCloseable {
         private RpcResult toResult(PeerId peer, RpcMessage message) {
             try {
                 if (message.type() == RpcMessage.Type.REFUSAL) {
-                    return RpcResult.failed(peer, Outcome.REFUSED, Json.text(message.content(), "reason"));
+                    RpcMessage.Refusal refusal = message.content().asLenient(RpcMessage.Refusal.class);
+                    return RpcResult.failed(peer, Outcome.REFUSED, refusal.reason());
                 }
                 String text = message.json();
                 return budget.allows(text.length(), now())

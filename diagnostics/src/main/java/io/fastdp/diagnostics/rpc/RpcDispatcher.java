@@ -1,8 +1,9 @@
 package io.fastdp.diagnostics.rpc;
 
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.json.Json;
-import io.fastdp.diagnostics.rpc.RpcHandler.Access;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.diagnostics.rpc.RpcKind.Access;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,10 +28,12 @@ final class RpcDispatcher implements AutoCloseable {
 
     private final PeerName self;
     private final boolean hasPassword;
-    private final Map<String, Registered> kinds = new ConcurrentHashMap<>();
+    private final Map<Key, Registered> kinds = new ConcurrentHashMap<>();
     private final ExecutorService threads;
 
-    private record Registered(Access access, RpcHandler handler) {}
+    private record Key(String kind, String step) {}
+
+    private record Registered(Access access, RpcHandler<JsonField, JsonRecord> handler) {}
 
     RpcDispatcher(PeerName self, boolean hasPassword) {
         this.self = self;
@@ -38,23 +41,24 @@ final class RpcDispatcher implements AutoCloseable {
         threads = Threads.pool("fastdp-answer", THREADS, MAX_QUEUED);
     }
 
-    void add(String kind, Access access, RpcHandler handler) {
-        kinds.put(kind, new Registered(access, handler));
+    /** A handler without a step also gets the steps that have no handler of their own. */
+    void add(RpcKind<?, ?> kind, RpcHandler<JsonField, JsonRecord> handler) {
+        kinds.put(new Key(kind.name(), kind.step()), new Registered(kind.access(), handler));
     }
 
     /**
      * Queues a request for a worker thread.
      *
-     * @param request the body of the request message
      * @return fails with an {@link IOException} whose message is for the requester, or with a timeout
      */
-    CompletableFuture<Map<String, Object>> dispatch(PeerName requester, Map<String, Object> request) {
-        CompletableFuture<Map<String, Object>> response = new CompletableFuture<>();
+    CompletableFuture<JsonRecord> dispatch(PeerName requester, RpcMessage.Request request) {
+        CompletableFuture<JsonRecord> response = new CompletableFuture<>();
         try {
-            RpcHandler handler = find(requester, Json.text(request, "kind"));
-            Map<String, Object> arguments = Json.object(request, "arguments");
-            Future<?> work = threads.submit(() -> work(handler, requester, arguments, response));
-            Duration timeout = PeerRpc.bounded(Duration.ofMillis(Json.number(request, "within")));
+            JsonField step = request.arguments().get("step");
+            RpcHandler<JsonField, JsonRecord> handler =
+                    find(requester, request.kind(), step.isString() ? step.string() : "");
+            Future<?> work = threads.submit(() -> work(handler, requester, request.arguments(), response));
+            Duration timeout = PeerRpc.bounded(Duration.ofMillis(request.within()));
             return response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> work.cancel(true));
         } catch (RejectedExecutionException e) {
@@ -65,8 +69,8 @@ final class RpcDispatcher implements AutoCloseable {
         }
     }
 
-    private RpcHandler find(PeerName requester, String kind) throws IOException {
-        Registered registered = kinds.get(kind);
+    private RpcHandler<JsonField, JsonRecord> find(PeerName requester, String kind, String step) throws IOException {
+        Registered registered = kinds.getOrDefault(new Key(kind, step), kinds.get(new Key(kind, "")));
         if (registered == null) {
             throw new IOException("its version of fastdp does not support '" + kind + "'");
         }
@@ -77,10 +81,10 @@ final class RpcDispatcher implements AutoCloseable {
     }
 
     private static void work(
-            RpcHandler handler,
+            RpcHandler<JsonField, JsonRecord> handler,
             PeerName requester,
-            Map<String, Object> arguments,
-            CompletableFuture<Map<String, Object>> response) {
+            JsonField arguments,
+            CompletableFuture<JsonRecord> response) {
         try {
             response.complete(handler.handle(requester, arguments));
         } catch (InterruptedException e) {

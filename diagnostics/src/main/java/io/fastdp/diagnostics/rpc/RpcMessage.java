@@ -1,15 +1,15 @@
 package io.fastdp.diagnostics.rpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -32,13 +32,13 @@ record RpcMessage(Type type, long requestId, byte[] compressed) {
 
     /** The message type, with its byte on the wire. */
     enum Type {
-        /** Fields {@code kind}, {@code within} (milliseconds) and {@code arguments}. */
+        /** A {@link Request}. */
         REQUEST(0),
         /** Acknowledges a request; has no fields. */
         ACK(1),
         /** The handler's response. */
         RESPONSE(2),
-        /** Field {@code reason}. */
+        /** A {@link Refusal}. */
         REFUSAL(3);
 
         private final byte octet;
@@ -48,7 +48,12 @@ record RpcMessage(Type type, long requestId, byte[] compressed) {
         }
     }
 
-    static RpcMessage of(Type type, long requestId, Map<String, Object> content) {
+    /** @param within the timeout in milliseconds */
+    record Request(String kind, long within, JsonField arguments) implements JsonRecord {}
+
+    record Refusal(String reason) implements JsonRecord {}
+
+    static RpcMessage of(Type type, long requestId, Object content) {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
         try (DeflaterOutputStream out = new DeflaterOutputStream(compressed)) {
             out.write(Json.write(content));
@@ -59,7 +64,7 @@ record RpcMessage(Type type, long requestId, byte[] compressed) {
     }
 
     /** A response, or a refusal if the response exceeds the receiver's size limit. */
-    static RpcMessage response(long requestId, Map<String, Object> content) {
+    static RpcMessage response(long requestId, Object content) {
         int size = Json.write(content).length;
         return size > MAX_RESPONSE_SIZE
                 ? refusal(requestId, "its response of " + size + " bytes is too large")
@@ -67,7 +72,7 @@ record RpcMessage(Type type, long requestId, byte[] compressed) {
     }
 
     static RpcMessage refusal(long requestId, String reason) {
-        return of(Type.REFUSAL, requestId, Map.of("reason", reason));
+        return of(Type.REFUSAL, requestId, new Refusal(reason));
     }
 
     byte[] encode() {
@@ -107,12 +112,16 @@ record RpcMessage(Type type, long requestId, byte[] compressed) {
      */
     String json() throws MalformedMessageException {
         // Serialized again, because the received text may have trailing data.
-        return new String(Json.write(content()), UTF_8);
+        return JsonWriter.compact(content());
     }
 
     /** The parsed body; throws as {@link #json} does. */
-    Map<String, Object> content() throws MalformedMessageException {
-        return read(decompress());
+    JsonField content() throws MalformedMessageException {
+        try {
+            return JsonField.parse(decompress());
+        } catch (IOException e) {
+            throw new MalformedMessageException("message is not a JSON object");
+        }
     }
 
     private byte[] decompress() throws MalformedMessageException {
@@ -125,14 +134,6 @@ record RpcMessage(Type type, long requestId, byte[] compressed) {
             return text;
         } catch (IOException e) {
             throw new MalformedMessageException("message cannot be decompressed: " + e.getMessage());
-        }
-    }
-
-    private static Map<String, Object> read(byte[] text) throws MalformedMessageException {
-        try {
-            return Json.read(text);
-        } catch (IOException e) {
-            throw new MalformedMessageException("message is not a JSON object");
         }
     }
 

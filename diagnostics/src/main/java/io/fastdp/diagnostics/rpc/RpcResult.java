@@ -1,12 +1,14 @@
 package io.fastdp.diagnostics.rpc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.google.common.base.Suppliers;
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.mesh.peer.PeerId;
-import java.io.IOException;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * The result of a {@link PeerRpc} request to another agent: its response, or the reason why there is none. Immutable.
@@ -37,6 +39,27 @@ public record RpcResult(PeerId peer, Outcome outcome, Detail detail, String reas
         UNACKNOWLEDGED
     }
 
+    /** A result as the agent passes it to a command. */
+    public record Entry(
+            String peer,
+            String node,
+            @JsonMember(code = true, ifUnknown = "REFUSED") Outcome outcome,
+            @JsonMember(code = true) Optional<Detail> detail,
+            String reason,
+            JsonField answer)
+            implements JsonRecord {
+        <R extends JsonRecord> RpcReply<R> replyTo(RpcKind<?, R> kind) {
+            return new RpcReply<>(
+                    LogMessageFormatter.singleLine(node.isBlank() ? peer : node),
+                    LogMessageFormatter.singleLine(peer),
+                    outcome == Outcome.ANSWERED
+                            ? Optional.empty()
+                            : Optional.of(LogMessageFormatter.singleLine(reason)),
+                    detail.orElse(Detail.NONE),
+                    Suppliers.memoize(() -> kind.readResponse(answer)));
+        }
+    }
+
     public RpcResult {
         reason = LogMessageFormatter.singleLine(reason);
     }
@@ -53,17 +76,15 @@ public record RpcResult(PeerId peer, Outcome outcome, Detail detail, String reas
         return new RpcResult(peer, outcome, detail, reason, "{}");
     }
 
-    /** Whether the peer responded. */
-    public boolean isAnswered() {
-        return outcome == Outcome.ANSWERED;
-    }
-
-    /** The parsed response. Its strings come from the peer and may contain any characters. */
-    public Map<String, Object> fields() {
-        try {
-            return Json.read(json.getBytes(UTF_8));
-        } catch (IOException e) {
-            throw new IllegalStateException(e); // it was validated on arrival
-        }
+    /** Returns the JSON of an {@link Entry}. The response is already JSON, so it is embedded without parsing. */
+    public String entryJson() {
+        String head = JsonWriter.compact(new Entry(
+                peer.name().toString(),
+                peer.nickName(),
+                outcome,
+                Optional.of(detail).filter(it -> it != Detail.NONE),
+                reason,
+                JsonField.root(Json.NULL)));
+        return head.substring(0, head.length() - 1) + ",\"answer\":" + json + "}";
     }
 }

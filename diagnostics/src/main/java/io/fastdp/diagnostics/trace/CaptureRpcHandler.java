@@ -1,19 +1,18 @@
 package io.fastdp.diagnostics.trace;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.trace.Capture.Limits;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -21,9 +20,9 @@ import java.util.stream.Stream;
  * Handles another node's request to capture the packets of a local pod. The response holds the first bytes of a limited
  * number of packets. Stateless; blocks for the duration of the capture.
  */
-public final class CaptureRpcHandler implements RpcHandler {
-    /** The request type. */
-    public static final String KIND = "capture";
+public final class CaptureRpcHandler implements RpcHandler<CaptureRpcHandler.Request, CaptureRpcHandler.Response> {
+    public static final RpcKind<Request, Response> KIND =
+            RpcKind.of("capture", RpcKind.Access.WITH_PASSWORD, Request.class, Response.class);
 
     /** The largest capture file that fits into a response. */
     private static final int MAX_BYTES = 180_000;
@@ -48,24 +47,28 @@ public final class CaptureRpcHandler implements RpcHandler {
         this.program = program;
     }
 
-    /** Builds the arguments of a request. */
-    public static Map<String, Object> arguments(List<String> ends, int protocol, int port, Limits limits) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("pod", ends.get(0));
-        ends.stream().skip(1).forEach(other -> fields.put("other", other));
-        fields.put("protocol", Json.numeral(protocol));
-        fields.put("port", Json.numeral(port));
-        fields.put("milliseconds", Json.numeral(Math.min(limits.time().toMillis(), MAX_MILLIS)));
-        fields.put("packets", Json.numeral(Math.min(limits.packets(), MAX_PACKETS)));
-        return fields;
+    /** What to capture, within the limits of a remote capture. Older versions do not send {@code packets}. */
+    public record Request(String pod, Optional<String> other, int protocol, int port, long milliseconds, long packets)
+            implements JsonRecord {
+        public Request {
+            milliseconds = Math.min(milliseconds, MAX_MILLIS);
+            packets = packets == 0 ? MAX_PACKETS : Math.min(packets, MAX_PACKETS);
+        }
+
+        public static Request of(List<String> ends, int protocol, int port, Limits limits) {
+            Optional<String> other = ends.stream().skip(1).findFirst();
+            return new Request(ends.get(0), other, protocol, port, limits.time().toMillis(), limits.packets());
+        }
     }
 
-    /** Extracts the capture file from a response. */
-    public static byte[] file(Map<String, Object> answer) throws IOException {
-        try {
-            return Base64.getDecoder().decode(Json.text(answer, "file"));
-        } catch (IllegalArgumentException e) {
-            throw new IOException("the other node's response contains no capture file", e);
+    /** The capture file in Base64, the number of its packets, and why the capture ended. */
+    public record Response(String file, long packets, String end) implements JsonRecord {
+        public byte[] decodedFile() throws IOException {
+            try {
+                return Base64.getDecoder().decode(file);
+            } catch (IllegalArgumentException e) {
+                throw new IOException("the other node's response contains no capture file", e);
+            }
         }
     }
 
@@ -75,28 +78,21 @@ public final class CaptureRpcHandler implements RpcHandler {
      * @throws IOException if this node has no such pod
      */
     @Override
-    public Map<String, Object> handle(PeerName requester, Map<String, Object> arguments) throws IOException {
-        Optional<String> other = Optional.of(Json.text(arguments, "other")).filter(text -> !text.isEmpty());
-        int packets = Json.number(arguments, "packets"); // older versions do not send this
-        Limits limits = new Limits(
-                Duration.ofMillis(Math.min(MAX_MILLIS, Json.number(arguments, "milliseconds"))),
-                packets == 0 ? MAX_PACKETS : Math.min(MAX_PACKETS, packets),
-                MAX_BYTES);
+    public Response handle(PeerName requester, Request request) throws IOException {
+        Optional<String> other = request.other().filter(text -> !text.isEmpty());
+        Limits limits = new Limits(Duration.ofMillis(request.milliseconds()), request.packets(), MAX_BYTES);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Capture capture = Capture.open(
                 Tracer.Agent.NONE,
                 ContainerDirectory.local(docker),
                 parts,
-                Stream.concat(Stream.of(Json.text(arguments, "pod")), other.stream())
-                        .toList(),
-                Json.number(arguments, "protocol"),
-                Json.number(arguments, "port"),
+                Stream.concat(Stream.of(request.pod()), other.stream()).toList(),
+                request.protocol(),
+                request.port(),
                 SNAP)) {
             Capture.Summary summary = capture.run(out, program, limits, Thread.currentThread()::isInterrupted);
-            return Map.of(
-                    "file", Base64.getEncoder().encodeToString(out.toByteArray()),
-                    "packets", Json.numeral(summary.packets()),
-                    "end", summary.end());
+            return new Response(
+                    Base64.getEncoder().encodeToString(out.toByteArray()), summary.packets(), summary.end());
         }
     }
 }

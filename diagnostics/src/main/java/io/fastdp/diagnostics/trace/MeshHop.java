@@ -2,13 +2,12 @@ package io.fastdp.diagnostics.trace;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import java.net.InetAddress;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,7 +19,8 @@ import java.util.Optional;
  * @param overlay {@code fastdp} or {@code sleeve}; each direction of a connection has its own
  */
 record MeshHop(
-        String name, String nickname, InetAddress address, boolean established, String overlay, boolean encrypted) {
+        String name, String nickname, InetAddress address, boolean established, String overlay, boolean encrypted)
+        implements JsonRecord {
 
     /** Returns the next hop from the reporting node to a peer, or empty if it has no route. */
     static Optional<MeshHop> of(RouterReport router, String peer) {
@@ -38,29 +38,5 @@ record MeshHop(
 
     static String overlay(ConnectionReport connection) {
         return connection.overlay().orElse(connection.fallback().isEmpty() ? TraceContext.PathToPeer.FAST : "");
-    }
-
-    /** Parses another node's untrusted response. Returns empty if it names no next hop. */
-    static Optional<MeshHop> read(Map<String, Object> fields) {
-        String address = Json.text(fields, "address");
-        return InetAddresses.isInetAddress(address)
-                ? Optional.of(new MeshHop(
-                        LogMessageFormatter.singleLine(Json.text(fields, "name")),
-                        LogMessageFormatter.singleLine(Json.text(fields, "nickname")),
-                        InetAddresses.forString(address),
-                        Boolean.TRUE.equals(fields.get("established")),
-                        Json.text(fields, "overlay"),
-                        Boolean.TRUE.equals(fields.get("encrypted"))))
-                : Optional.empty();
-    }
-
-    Map<String, Object> fields() {
-        return Map.of(
-                "name", name,
-                "nickname", nickname,
-                "address", InetAddresses.toAddrString(address),
-                "established", established,
-                "overlay", overlay,
-                "encrypted", encrypted);
     }
 }

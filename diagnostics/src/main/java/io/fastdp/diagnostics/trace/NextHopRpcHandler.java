@@ -1,11 +1,13 @@
 package io.fastdp.diagnostics.trace;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Tells a node that runs {@code fastdp trace} how this node relays the frames for the node named in the field {@code
@@ -13,16 +15,18 @@ import java.util.Map;
  *
  * @param agent the status pages of this node's agent
  */
-public record NextHopRpcHandler(ReportReader.Pages agent) implements RpcHandler {
-    /** The request type. */
-    public static final String KIND = "next-hop";
+public record NextHopRpcHandler(ReportReader.Pages agent)
+        implements RpcHandler<NextHopRpcHandler.Request, NextHopRpcHandler.Response> {
+    public static final RpcKind<Request, Response> KIND =
+            RpcKind.of("next-hop", RpcKind.Access.MEMBERS, Request.class, Response.class);
 
-    static final String PEER = "peer";
+    public record Request(String peer) implements JsonRecord {}
+
+    public record Response(@JsonMember(inline = true) Optional<MeshHop> hop) implements JsonRecord {}
 
     @Override
-    public Map<String, Object> handle(PeerName requester, Map<String, Object> arguments) throws IOException {
-        return MeshHop.of(ReportReader.parse(agent.get(ReportReader.PATH)).router(), Json.text(arguments, PEER))
-                .map(MeshHop::fields)
-                .orElse(Map.of());
+    public Response handle(PeerName requester, Request request) throws IOException {
+        return new Response(
+                MeshHop.of(ReportReader.parse(agent.get(ReportReader.PATH)).router(), request.peer()));
     }
 }

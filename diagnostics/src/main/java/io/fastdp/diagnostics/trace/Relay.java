@@ -1,11 +1,11 @@
 package io.fastdp.diagnostics.trace;
 
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -42,17 +42,14 @@ record Relay(String name, String nickname, Optional<MeshHop> onward, Optional<St
     }
 
     private static Relay ask(Tracer.Agent agent, MeshHop hop, String destination) {
-        Tracer.PeerResponse response;
         try {
-            response = agent.request(
-                    hop.name(), NextHopRpcHandler.KIND, Map.of(NextHopRpcHandler.PEER, destination), TIMEOUT);
+            RpcReply<NextHopRpcHandler.Response> reply = agent.peers()
+                    .requestOne(
+                            NextHopRpcHandler.KIND, new NextHopRpcHandler.Request(destination), hop.name(), TIMEOUT);
+            return new Relay(hop.name(), hop.nickname(), reply.answer().hop(), reply.refusal());
         } catch (IOException e) {
-            response = new Tracer.PeerResponse(Optional.of(String.valueOf(e.getMessage())), Map.of());
+            String error = LogMessageFormatter.singleLine(String.valueOf(e.getMessage()));
+            return new Relay(hop.name(), hop.nickname(), Optional.empty(), Optional.of(error));
         }
-        return new Relay(
-                hop.name(),
-                hop.nickname(),
-                MeshHop.read(response.fields()),
-                response.refusal().map(LogMessageFormatter::singleLine));
     }
 }

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.summingLong;
 
 import com.google.common.primitives.Longs;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
@@ -119,20 +119,17 @@ record StepCounters(
      * @param dropped whether they were dropped rather than passed
      */
     record Count(long packets, boolean dropped) {
-        /** Returns the JSON key of the number. */
-        String field() {
-            return dropped ? "dropped" : "passed";
+
+        /** The JSON form, in which the member's name says what was counted. */
+        record Members(Optional<Long> passed, Optional<Long> dropped) implements JsonRecord {
+            Count toCount() {
+                return new Count(dropped.or(() -> passed).orElse(0L), dropped.isPresent());
+            }
         }
 
-        /** Reads a count from the key that {@link #field} returns. */
-        static Optional<Count> read(Map<String, Object> fields) {
-            for (boolean dropped : new boolean[] {true, false}) {
-                Count named = new Count(0, dropped);
-                if (fields.containsKey(named.field())) {
-                    return Optional.of(new Count(Json.number(fields, named.field()), dropped));
-                }
-            }
-            return Optional.empty();
+        Members members() {
+            Optional<Long> number = Optional.of(packets);
+            return dropped ? new Members(Optional.empty(), number) : new Members(number, Optional.empty());
         }
 
         /** Returns the text to display. */

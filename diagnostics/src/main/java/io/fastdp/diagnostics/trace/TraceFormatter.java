@@ -1,16 +1,17 @@
 package io.fastdp.diagnostics.trace;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
 import io.fastdp.diagnostics.trace.StepCounters.Count;
 import io.fastdp.diagnostics.trace.Trace.Outcome;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
-/** Formats the result of {@code fastdp trace} as text that fits one screen, or as fields for JSON. Pure. */
+/** Formats the result of {@code fastdp trace} as text that fits one screen, or as JSON. Pure. */
 public final class TraceFormatter {
     private static final double MICROS = 1000;
     /** The line width in columns. */
@@ -174,40 +175,56 @@ public final class TraceFormatter {
                         : "check the destination: run 'fastdp doctor' there, and check its firewall");
     }
 
-    /** Returns the trace as fields for JSON. */
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("connection", connection());
-        fields.put("outcome", trace.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '));
-        fields.put("summary", headline());
-        toDo().ifPresent(line -> fields.put("toDo", line));
-        fields.put("agrees", trace.agrees());
-        trace.remote().flatMap(RemoteTrace::error).ifPresent(why -> fields.put("notSeen", why));
-        fields.put("foretold", trace.predicted().arrives().name().toLowerCase(Locale.ROOT));
-        fields.put("steps", trace.rows().stream().map(this::fields).toList());
-        fields.put(
-                "sightings",
+    private record Output(
+            String connection,
+            String outcome,
+            String summary,
+            Optional<String> toDo,
+            boolean agrees,
+            Optional<String> notSeen,
+            @JsonMember(code = true) TraceStep.Verdict foretold,
+            List<Step> steps,
+            List<String> sightings)
+            implements JsonRecord {}
+
+    private record Step(
+            String name,
+            @JsonMember(inline = true) Optional<Seen> seen,
+            @JsonMember(code = true) TraceStep.Verdict verdict,
+            String what,
+            Optional<String> toDo,
+            @JsonMember(inline = true) Optional<Count.Members> count)
+            implements JsonRecord {}
+
+    private record Seen(String on, boolean there, boolean back) implements JsonRecord {}
+
+    /** Returns the trace as one line of JSON. */
+    public String json() {
+        return JsonWriter.compact(new Output(
+                connection(),
+                trace.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                headline(),
+                toDo(),
+                trace.agrees(),
+                trace.remote().flatMap(RemoteTrace::error),
+                trace.predicted().arrives(),
+                trace.rows().stream().map(this::step).toList(),
                 trace.observed().observations().stream()
                         .map(each -> each.place().site().name().toLowerCase(Locale.ROOT) + " "
                                 + each.place().device() + (each.place().outgoing() ? " out " : " in ")
                                 + each.kind().name().toLowerCase(Locale.ROOT))
-                        .toList());
-        return fields;
+                        .toList()));
     }
 
-    private Map<String, Object> fields(Row row) {
+    private Step step(Row row) {
         TraceStep step = row.step();
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("name", step.name());
-        step.place().ifPresent(place -> {
-            fields.put("on", site(step));
-            fields.put("there", row.probeSeen());
-            fields.put("back", row.replySeen());
-        });
-        fields.put("verdict", step.verdict().name().toLowerCase(Locale.ROOT));
-        fields.put("what", step.what());
-        step.toDo().ifPresent(line -> fields.put("toDo", line));
-        row.count().ifPresent(count -> fields.put(count.field(), Json.numeral(count.packets())));
-        return fields;
+        Optional<Seen> seen = step.place().map(place -> new Seen(site(step), row.probeSeen(), row.replySeen()));
+        return new Step(
+                step.name(),
+                seen,
+                step.verdict(),
+                step.what(),
+                step.toDo(),
+                row.count().map(Count::members));
     }
 }

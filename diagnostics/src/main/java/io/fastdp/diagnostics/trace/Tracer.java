@@ -3,6 +3,8 @@ package io.fastdp.diagnostics.trace;
 import com.google.common.base.Stopwatch;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
 import io.fastdp.diagnostics.trace.StepCounters.Span;
 import io.fastdp.diagnostics.trace.TraceContext.Owner;
@@ -12,7 +14,6 @@ import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -63,17 +64,8 @@ public final class Tracer {
     /** A client for the local agent's HTTP API. */
     public interface Agent {
         /** A client whose calls all fail, for callers that only query the kernel. */
-        Agent NONE = new Agent() {
-            @Override
-            public Reply get(String page) throws IOException {
-                throw new IOException("no agent is queried");
-            }
-
-            @Override
-            public PeerResponse request(String peer, String kind, Map<String, Object> arguments, Duration within)
-                    throws IOException {
-                throw new IOException("no agent is queried");
-            }
+        Agent NONE = page -> {
+            throw new IOException("no agent is queried");
         };
 
         /**
@@ -88,16 +80,12 @@ public final class Tracer {
             return Optional.empty();
         }
 
-        /**
-         * Sends a request to another node through the agent, and waits for the response up to a timeout.
-         *
-         * @param peer the node's peer name
-         * @param kind the request type
-         * @throws IOException with a message for the operator, if no local agent responds or it did not send the
-         *     request
-         */
-        PeerResponse request(String peer, String kind, Map<String, Object> arguments, Duration within)
-                throws IOException;
+        /** Returns the client for requests to other nodes. */
+        default RpcClient peers() {
+            return (kind, arguments, nodes, within) -> {
+                throw new IOException("no agent is queried");
+            };
+        }
     }
 
     /**
@@ -106,14 +94,6 @@ public final class Tracer {
      * @param status the HTTP status code
      */
     public record Reply(int status, String body) {}
-
-    /**
-     * The response of another node.
-     *
-     * @param refusal why the request failed, in one line; empty if it succeeded
-     * @param fields the response's fields; their texts are untrusted and may contain any characters
-     */
-    public record PeerResponse(Optional<String> refusal, Map<String, Object> fields) {}
 
     /**
      * Traces a connection. Needs {@code CAP_NET_RAW} and {@code CAP_SYS_ADMIN}.
@@ -252,15 +232,11 @@ public final class Tracer {
         }
         String node = context.agent().ownerName();
         try {
-            PeerResponse answer = agent.request(
-                    context.agent().owner().map(Owner::name).orElse(""),
-                    TraceRpcHandler.KIND,
-                    TraceRpcHandler.arguments(context, probe, timeout),
-                    timeout.plus(readTime));
-            return Optional.of(
-                    answer.refusal().isPresent()
-                            ? RemoteTrace.failed(node, answer.refusal().get())
-                            : RemoteTrace.read(node, answer.fields()));
+            String peer = context.agent().owner().map(Owner::name).orElse("");
+            TraceRequest request = TraceRequest.of(context, probe, timeout);
+            RpcReply<TraceResponse> reply =
+                    agent.peers().requestOne(TraceRpcHandler.KIND, request, peer, timeout.plus(readTime));
+            return Optional.of(reply.answerOrThrow().toTrace(node));
         } catch (IOException e) {
             return Optional.of(RemoteTrace.failed(node, String.valueOf(e.getMessage())));
         }

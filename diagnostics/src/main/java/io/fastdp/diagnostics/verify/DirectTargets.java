@@ -36,13 +36,13 @@ record DirectTargets(ReportReader.Pages agent) {
      *
      * @param peers the peer name of each target's node
      */
-    VerifyResponses.Direct await(InetAddress source, List<InetAddress> targets, List<String> peers)
+    VerifyRpc.Direct await(InetAddress source, List<InetAddress> targets, List<String> peers)
             throws IOException, InterruptedException {
         if (peers.size() != targets.size()) {
             throw new IOException("the request does not name the node of each endpoint");
         }
         long start = System.nanoTime();
-        VerifyResponses.Direct found = read(source, targets, peers);
+        VerifyRpc.Direct found = read(source, targets, peers);
         while (!found.pending().isEmpty() && System.nanoTime() - start < LIMIT.toNanos()) {
             Thread.sleep(INTERVAL.toMillis());
             found = read(source, targets, peers);
@@ -50,7 +50,7 @@ record DirectTargets(ReportReader.Pages agent) {
         return found;
     }
 
-    private VerifyResponses.Direct read(InetAddress source, List<InetAddress> targets, List<String> peers)
+    private VerifyRpc.Direct read(InetAddress source, List<InetAddress> targets, List<String> peers)
             throws IOException {
         boolean ipv6 = source instanceof Inet6Address;
         Optional<DirectRoutingReport> report = report();
@@ -69,6 +69,6 @@ record DirectTargets(ReportReader.Pages agent) {
                 pending.add(peer);
             }
         }
-        return new VerifyResponses.Direct(routed, pending);
+        return new VerifyRpc.Direct(routed, pending);
     }
 }

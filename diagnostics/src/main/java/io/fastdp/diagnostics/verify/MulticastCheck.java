@@ -1,19 +1,18 @@
 package io.fastdp.diagnostics.verify;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.verify.MulticastRound.Delivery;
-import io.fastdp.diagnostics.verify.VerifyResponses.Received;
+import io.fastdp.diagnostics.verify.VerifyRpc.Received;
 import io.fastdp.multicast.group.Group;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -24,6 +23,7 @@ import java.util.stream.Collectors;
  * fault is repeated once, so that a lost packet or a route that has just changed is not reported. Confined to one thread.
  */
 public final class MulticastCheck {
+    private final String run;
     private final List<Node> nodes;
     private final Requests requests;
     private final List<String> groups = new ArrayList<>();
@@ -38,22 +38,18 @@ public final class MulticastCheck {
      *
      * @param name its name, safe to print
      */
-    public record Node(String peer, String name, VerifyResponses.Endpoint endpoint) {
+    public record Node(String peer, String name, VerifyRpc.Endpoint endpoint) {
         private boolean has(InetAddress group) {
             return endpoint.multicast().isPresent()
                     && !(group instanceof Inet6Address && endpoint.ipv6().isEmpty());
         }
 
         private boolean maySend() {
-            return endpoint.multicast()
-                    .filter(VerifyResponses.Multicast::isAllowed)
-                    .isPresent();
+            return endpoint.multicast().filter(VerifyRpc.Multicast::isAllowed).isPresent();
         }
 
         private boolean isSnooping() {
-            return endpoint.multicast()
-                    .filter(VerifyResponses.Multicast::isSnooping)
-                    .isPresent();
+            return endpoint.multicast().filter(VerifyRpc.Multicast::isSnooping).isPresent();
         }
     }
 
@@ -61,11 +57,12 @@ public final class MulticastCheck {
     @FunctionalInterface
     public interface Requests {
         /** Returns the responses by peer name. It omits a node that has not responded, and reports that itself. */
-        Map<String, Map<String, Object>> send(String step, Map<String, Object> arguments, List<String> peers)
-                throws IOException;
+        <R extends JsonRecord> Map<String, R> send(
+                RpcKind<VerifyRpc.Round, R> step, VerifyRpc.Round request, List<String> peers) throws IOException;
     }
 
-    public MulticastCheck(List<Node> nodes, Requests requests) {
+    public MulticastCheck(String run, List<Node> nodes, Requests requests) {
+        this.run = run;
         this.nodes = nodes;
         this.requests = requests;
     }
@@ -123,7 +120,7 @@ public final class MulticastCheck {
     private MulticastRound confirmed(
             InetAddress group, List<Node> members, List<Node> subscribers, BiPredicate<String, String> reaches)
             throws IOException {
-        Map<String, Map<String, Object>> ready = request(MulticastSteps.JOIN, group, subscribers, members);
+        Map<String, RpcKind.Empty> ready = request(VerifyRpc.JOIN, group, subscribers, members);
         List<Node> joined =
                 members.stream().filter(node -> ready.containsKey(node.peer())).toList();
         MulticastRound first = round(group, joined, subscribers, reaches);
@@ -135,19 +132,18 @@ public final class MulticastCheck {
             throws IOException {
         rounds++;
         List<Node> senders = members.stream().filter(Node::maySend).toList();
-        Map<String, Map<String, Object>> sent = request(MulticastSteps.SEND, group, senders, senders);
-        Map<String, Map<String, Object>> counted = request(MulticastSteps.COUNT, group, senders, members);
-        List<Optional<VerifyResponses.Sent>> results = senders.stream()
-                .map(node -> Optional.ofNullable(sent.get(node.peer())).map(VerifyResponses::sent))
-                .toList();
+        Map<String, VerifyRpc.Sent> sent = request(VerifyRpc.SEND, group, senders, senders);
+        Map<String, VerifyRpc.Counts> counted = request(VerifyRpc.COUNT, group, senders, members);
         List<Delivery> deliveries = new ArrayList<>();
         for (Node to : members) {
-            List<Received> received = VerifyResponses.received(counted.getOrDefault(to.peer(), Map.of()));
+            VerifyRpc.Counts counts = counted.get(to.peer());
+            List<Received> received = counts == null ? List.of() : counts.received();
             boolean isSubscriber = subscribers.contains(to);
             for (int i = 0; i < Math.min(senders.size(), received.size()); i++) {
                 Node from = senders.get(i);
-                if (!from.equals(to) && results.get(i).isPresent() && reaches.test(from.peer(), to.peer())) {
-                    deliveries.add(new Delivery(from, results.get(i).get(), to, isSubscriber, received.get(i)));
+                VerifyRpc.Sent result = sent.get(from.peer());
+                if (!from.equals(to) && result != null && reaches.test(from.peer(), to.peer())) {
+                    deliveries.add(new Delivery(from, result, to, isSubscriber, received.get(i)));
                 }
             }
         }
@@ -155,16 +151,15 @@ public final class MulticastCheck {
     }
 
     /** Sends a step to the nodes {@code asked}. {@code named} are the subscribers or the senders. */
-    private Map<String, Map<String, Object>> request(String step, InetAddress group, List<Node> named, List<Node> asked)
+    private <R extends JsonRecord> Map<String, R> request(
+            RpcKind<VerifyRpc.Round, R> step, InetAddress group, List<Node> named, List<Node> asked)
             throws IOException {
-        Map<String, Object> arguments = Map.of(
-                "group", InetAddresses.toAddrString(group),
-                "round", Json.numeral(rounds),
-                "peers", named.stream().map(Node::peer).collect(Collectors.joining(" ")));
+        String peers = named.stream().map(Node::peer).collect(Collectors.joining(" "));
+        VerifyRpc.Round request = new VerifyRpc.Round(run, InetAddresses.toAddrString(group), rounds, peers);
         // An empty list would ask all other nodes.
         return asked.isEmpty()
                 ? Map.of()
-                : requests.send(step, arguments, asked.stream().map(Node::peer).toList());
+                : requests.send(step, request, asked.stream().map(Node::peer).toList());
     }
 
     /** The faults, one line each. */
@@ -212,14 +207,16 @@ public final class MulticastCheck {
     }
 
     /** The summary for programs. */
-    public Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("groups", List.copyOf(groups));
-        fields.put("pathsToSubscribers", Json.numeral(toSubscribers));
-        fields.put("pathsToOthers", Json.numeral(toOthers));
-        fields.put("pathsSpared", Json.numeral(spared));
-        fields.put("notAllowed", notAllowed());
-        fields.put("notTested", tooOld());
-        return fields;
+    public record Summary(
+            List<String> groups,
+            long pathsToSubscribers,
+            long pathsToOthers,
+            long pathsSpared,
+            List<String> notAllowed,
+            List<String> notTested)
+            implements JsonRecord {}
+
+    public Summary summary() {
+        return new Summary(List.copyOf(groups), toSubscribers, toOthers, spared, notAllowed(), tooOld());
     }
 }

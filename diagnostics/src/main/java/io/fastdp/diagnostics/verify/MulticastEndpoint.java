@@ -115,7 +115,7 @@ final class MulticastEndpoint implements Closeable {
     }
 
     /** Sends the datagrams of a round, as the sender with this number. */
-    synchronized VerifyResponses.Sent send(int round, int sender) throws IOException, InterruptedException {
+    synchronized VerifyRpc.Sent send(int round, int sender) throws IOException, InterruptedException {
         Set<String> before = view.get().withheld();
         Optional<Errno> error = Optional.empty();
         for (int datagram = 0; datagram < DATAGRAMS && error.isEmpty(); datagram++) {
@@ -123,7 +123,7 @@ final class MulticastEndpoint implements Closeable {
             Thread.sleep(INTERVAL.toMillis());
         }
         GroupView after = view.get();
-        return new VerifyResponses.Sent(
+        return new VerifyRpc.Sent(
                 error.map(Errno::toString).orElse(""),
                 List.copyOf(Sets.intersection(before, after.withheld())),
                 after.kernelError().orElse(""));
@@ -139,7 +139,7 @@ final class MulticastEndpoint implements Closeable {
      * @param senders how many senders there are
      * @param own this endpoint's number as a sender, or -1
      */
-    synchronized List<VerifyResponses.Received> count(int round, int senders, int own)
+    synchronized List<VerifyRpc.Received> count(int round, int senders, int own)
             throws IOException, InterruptedException {
         Multiset<Integer> tags = HashMultiset.create();
         DatagramBatch batch = new DatagramBatch(SLOTS);
@@ -174,11 +174,11 @@ final class MulticastEndpoint implements Closeable {
         }
     }
 
-    private static VerifyResponses.Received received(Multiset<Integer> tags, int round, int sender) {
+    private static VerifyRpc.Received received(Multiset<Integer> tags, int round, int sender) {
         int[] copies = IntStream.range(0, DATAGRAMS)
                 .map(datagram -> tags.count(tag(round, sender, datagram)))
                 .toArray();
-        return new VerifyResponses.Received(
+        return new VerifyRpc.Received(
                 (int) IntStream.of(copies).filter(count -> count > 0).count(),
                 IntStream.of(copies).sum());
     }

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.verify;
 
-import io.fastdp.diagnostics.verify.VerifyResponses.Received;
-import io.fastdp.diagnostics.verify.VerifyResponses.Sent;
+import io.fastdp.diagnostics.verify.VerifyRpc.Received;
+import io.fastdp.diagnostics.verify.VerifyRpc.Sent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

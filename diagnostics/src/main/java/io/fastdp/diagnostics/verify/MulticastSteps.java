@@ -1,33 +1,23 @@
 package io.fastdp.diagnostics.verify;
 
 import com.google.common.base.Splitter;
-import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.multicast.GroupProbe;
 import io.fastdp.diagnostics.multicast.GroupView;
+import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.verify.VerifyRpc.Round;
 import io.fastdp.netlink.NetworkNamespace;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the multicast steps of one run of {@code fastdp verify} on this node. Each request names the {@code group}, and
  * a request for another group closes the sockets of the previous one. Thread-safe.
- *
- * <ol>
- *   <li>{@code group-join} joins the group if this node is among the subscribers in {@code peers}, and waits for
- *       the announcements of the others.
- *   <li>{@code group-send} sends the datagrams of a {@code round}. Here {@code peers} lists the senders.
- *   <li>{@code group-count} returns what has arrived from each of the senders.
- * </ol>
  */
 final class MulticastSteps implements Closeable {
-    static final String JOIN = "group-join";
-    static final String SEND = "group-send";
-    static final String COUNT = "group-count";
 
     private final NetworkNamespace namespace;
     private final long run;
@@ -49,33 +39,43 @@ final class MulticastSteps implements Closeable {
         this.views = views;
     }
 
-    Map<String, Object> handle(String step, Map<String, Object> arguments) throws IOException, InterruptedException {
-        MulticastEndpoint endpoint = endpoint(GroupProbe.groupOf(arguments));
-        List<String> peers = Splitter.on(' ')
-                .omitEmptyStrings()
-                .splitToStream(Json.text(arguments, "peers"))
-                .limit(MulticastEndpoint.MAX_SENDERS)
-                .toList();
-        int round = Json.number(arguments, "round");
-        int own = peers.indexOf(self);
-        if (step.equals(JOIN)) {
-            if (own >= 0) {
-                endpoint.join();
-            }
-            endpoint.awaitAnnouncements(
-                    peers.stream().filter(peer -> !peer.equals(self)).toList());
-            return Map.of();
+    /** Joins the group if this node is among the listed subscribers, and waits for the announcements of the others. */
+    RpcKind.Empty join(Round request) throws IOException, InterruptedException {
+        MulticastEndpoint endpoint = endpoint(request);
+        if (peers(request).contains(self)) {
+            endpoint.join();
         }
-        if (step.equals(SEND)) {
-            if (own < 0) {
-                throw new IOException("the request does not list it as a sender");
-            }
-            return endpoint.send(round, own).fields();
-        }
-        return VerifyResponses.ofReceived(endpoint.count(round, peers.size(), own));
+        endpoint.awaitAnnouncements(
+                peers(request).stream().filter(peer -> !peer.equals(self)).toList());
+        return new RpcKind.Empty();
     }
 
-    private synchronized MulticastEndpoint endpoint(InetAddress group) throws IOException {
+    /** Sends the datagrams of a round. The request lists the senders. */
+    VerifyRpc.Sent send(Round request) throws IOException, InterruptedException {
+        MulticastEndpoint endpoint = endpoint(request);
+        int own = peers(request).indexOf(self);
+        if (own < 0) {
+            throw new IOException("the request does not list it as a sender");
+        }
+        return endpoint.send(request.round(), own);
+    }
+
+    /** Returns what has arrived from each of the listed senders. */
+    VerifyRpc.Counts count(Round request) throws IOException, InterruptedException {
+        List<String> senders = peers(request);
+        return new VerifyRpc.Counts(endpoint(request).count(request.round(), senders.size(), senders.indexOf(self)));
+    }
+
+    private static List<String> peers(Round request) {
+        return Splitter.on(' ')
+                .omitEmptyStrings()
+                .splitToStream(request.peers())
+                .limit(MulticastEndpoint.MAX_SENDERS)
+                .toList();
+    }
+
+    private synchronized MulticastEndpoint endpoint(Round request) throws IOException {
+        InetAddress group = GroupProbe.groupOf(request.group());
         if (isClosed) {
             throw new IOException("its part of the test has ended");
         }

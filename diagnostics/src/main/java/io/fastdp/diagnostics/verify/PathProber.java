@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.verify;
 
+import io.fastdp.diagnostics.verify.ReachabilityMatrix.Path;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,20 +41,6 @@ final class PathProber {
         int pathMtu(int target) throws IOException;
     }
 
-    /**
-     * The measurements of one path.
-     *
-     * @param micros the shortest round-trip time; 0 if there was no reply
-     * @param mtu the size of the largest probe that was echoed
-     * @param limit the largest packet that applications send, according to the kernel's path MTU
-     */
-    record Result(int micros, int mtu, int limit) {
-        /** Whether any probe was echoed. */
-        boolean isReached() {
-            return mtu > 0;
-        }
-    }
-
     PathProber(int targets, Sender sender) {
         this(targets, sender, ROUND_TIMEOUT);
     }
@@ -83,7 +70,7 @@ final class PathProber {
      *
      * @param mtu the MTU of this endpoint's interface, which is the largest size tried
      */
-    List<Result> run(int mtu) throws IOException, InterruptedException {
+    List<Path> run(int mtu) throws IOException, InterruptedException {
         Size small = target -> MIN_PROBE_SIZE;
         for (int round = 0; round < FIRST_ROUNDS && send(small, target -> size(target) == 0); round++) {
             await();
@@ -144,11 +131,11 @@ final class PathProber {
         return largest[target];
     }
 
-    private synchronized List<Result> results(int mtu) throws IOException {
-        List<Result> results = new ArrayList<>();
+    private synchronized List<Path> results(int mtu) throws IOException {
+        List<Path> results = new ArrayList<>();
         for (int target = 0; target < largest.length; target++) {
             int micros = (int) Math.min(bestNanos[target] / 1000, Integer.MAX_VALUE);
-            results.add(new Result(micros, largest[target], Math.min(mtu, sender.pathMtu(target))));
+            results.add(new Path(micros, largest[target], Math.min(mtu, sender.pathMtu(target))));
         }
         return results;
     }

@@ -1,12 +1,10 @@
 package io.fastdp.diagnostics.verify;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,11 +42,11 @@ public final class ReachabilityMatrix {
     /**
      * The round trip between two endpoints.
      *
-     * @param micros the round-trip time
+     * @param micros the shortest round-trip time; 0 if there was no reply
      * @param mtu the largest packet that passes; 0 if none does
-     * @param limit the largest packet that applications send
+     * @param limit the largest packet that applications send, according to the kernel's path MTU
      */
-    public record Path(int micros, int mtu, int limit) {
+    public record Path(int micros, int mtu, int limit) implements JsonRecord {
         /** A path on which no probe was answered. */
         public static final Path NONE = new Path(0, 0, 0);
     }
@@ -169,17 +167,15 @@ public final class ReachabilityMatrix {
         return lines;
     }
 
-    /** Each pair once, for programs: {@code one}, {@code other}, {@code micros} and {@code mtu}, which is 0 if nothing passes. */
-    public List<Map<String, Object>> fields() {
-        List<Map<String, Object>> all = new ArrayList<>();
+    /** The path between two nodes. Its {@code mtu} is 0 if nothing passes. */
+    public record Pair(String one, String other, int micros, int mtu) implements JsonRecord {}
+
+    /** Each pair once, for programs. */
+    public List<Pair> allPairs() {
+        List<Pair> all = new ArrayList<>();
         for (int one = 0; one < ends.size(); one++) {
             for (int other = one + 1; other < ends.size(); other++) {
-                Map<String, Object> fields = new LinkedHashMap<>();
-                fields.put("one", ends.get(one).node());
-                fields.put("other", ends.get(other).node());
-                fields.put("micros", Json.numeral(micros(one, other)));
-                fields.put("mtu", Json.numeral(size(one, other)));
-                all.add(fields);
+                all.add(new Pair(ends.get(one).node(), ends.get(other).node(), micros(one, other), size(one, other)));
             }
         }
         return all;

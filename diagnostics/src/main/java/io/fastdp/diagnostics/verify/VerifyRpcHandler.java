@@ -2,12 +2,12 @@ package io.fastdp.diagnostics.verify;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.json.Json;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.multicast.GroupView;
 import io.fastdp.diagnostics.report.ReportReader;
-import io.fastdp.diagnostics.rpc.RpcHandler;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
@@ -21,8 +21,8 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -32,14 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Handles the RPC requests of {@code fastdp verify}, which tests the connectivity between all nodes. The handler
  * creates a temporary test endpoint on this node and sends probes from it. It serves one run of the command at a time.
  * A run ends when the requesting node ends it, leaves the mesh, or sends no request for 40 seconds. Thread-safe.
- *
- * <p>Each request has the id of the run, {@code run}, and a {@code step}: {@code begin}, {@code direct} (wait for direct
- * routing), {@code tunnel} (keep all further packets in the tunnel), {@code paths} (probe other endpoints), {@code heard} (list the senders of probes), {@code load} (measure throughput), {@code outside} (connect
- * to external targets), one of the {@link MulticastSteps}, or {@code end}.
  */
-public final class VerifyRpcHandler implements RpcHandler, Closeable {
-    /** The kind of RPC request. */
-    public static final String KIND = "verify";
+public final class VerifyRpcHandler implements Closeable {
 
     /** The longest time between two requests. A step takes less, even where many nodes share a CPU. */
     private static final Duration LEASE = Duration.ofSeconds(40);
@@ -110,38 +104,34 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
         network.addresses().ifPresent(ProbeEndpoint::release);
     }
 
-    @Override
-    public Map<String, Object> handle(PeerName requester, Map<String, Object> arguments)
-            throws IOException, InterruptedException {
-        String number = Json.text(arguments, "run");
-        String step = Json.text(arguments, "step");
-        if (step.equals("begin")) {
-            return begin(number, requester);
-        }
-        if (step.equals("end")) {
-            end(number);
-            return Map.of();
-        }
-        Run run = find(number);
-        ProbeEndpoint endpoint = run.endpoint;
-        return switch (step) {
-            case MulticastSteps.JOIN, MulticastSteps.SEND, MulticastSteps.COUNT ->
-                run.multicast.handle(step, arguments);
-            case "paths" -> paths(endpoint, addresses(arguments));
-            case "direct" -> direct(endpoint, addresses(arguments), Json.text(arguments, "peers"));
-            case "tunnel" -> {
-                endpoint.keepInTunnel();
-                yield Map.of();
-            }
-            case "load" -> load(endpoint, addresses(arguments));
-            case "outside" -> outside(endpoint);
-            case "heard" ->
-                VerifyResponses.ofSenders(List.copyOf(endpoint.echoSocket().senders()));
-            default -> throw new IOException("its version of fastdp does not support the test step '" + step + "'");
-        };
+    public void registerWith(PeerRpc rpc) {
+        rpc.register(VerifyRpc.BEGIN, (from, request) -> begin(request.run(), from));
+        rpc.register(
+                VerifyRpc.DIRECT,
+                (from, request) -> direct(find(request.run()).endpoint, addresses(request.to()), request.peers()));
+        rpc.register(VerifyRpc.TUNNEL, (from, request) -> {
+            find(request.run()).endpoint.keepInTunnel();
+            return new RpcKind.Empty();
+        });
+        rpc.register(VerifyRpc.PATHS, (from, request) -> paths(find(request.run()).endpoint, addresses(request.to())));
+        rpc.register(VerifyRpc.HEARD, (from, request) -> heard(find(request.run()).endpoint));
+        rpc.register(VerifyRpc.LOAD, (from, request) -> load(find(request.run()).endpoint, addresses(request.to())));
+        rpc.register(VerifyRpc.OUTSIDE, (from, request) -> outside(find(request.run()).endpoint));
+        rpc.register(
+                VerifyRpc.JOIN, (from, request) -> find(request.run()).multicast.join(request));
+        rpc.register(
+                VerifyRpc.SEND, (from, request) -> find(request.run()).multicast.send(request));
+        rpc.register(
+                VerifyRpc.COUNT,
+                (from, request) -> find(request.run()).multicast.count(request));
+        rpc.register(VerifyRpc.END, (from, request) -> {
+            end(request.run());
+            return new RpcKind.Empty();
+        });
+        rpc.refuseOtherSteps(VerifyRpc.KIND, "test");
     }
 
-    private synchronized Map<String, Object> begin(String number, PeerName asker)
+    private synchronized VerifyRpc.Endpoint begin(String number, PeerName asker)
             throws IOException, InterruptedException {
         Run other = running;
         if (other != null && !other.id.equals(number)) {
@@ -160,17 +150,13 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
             watch(current);
         }
         GroupView settings = groups.apply(ALL_HOSTS);
-        return new VerifyResponses.Endpoint(
-                        current.endpoint.address().address().getHostAddress(),
-                        current.endpoint
-                                .ipv6Address()
-                                .map(InetAddresses::toAddrString)
-                                .orElse(""),
-                        current.endpoint.gateway().isPresent(),
-                        direct.isOn(),
-                        NodeRole.hasSecondary(NetlinkKernel.host()),
-                        Optional.of(new VerifyResponses.Multicast(settings.isAllowed(), settings.isSnooping())))
-                .fields();
+        return new VerifyRpc.Endpoint(
+                current.endpoint.address().address().getHostAddress(),
+                current.endpoint.ipv6Address().map(InetAddresses::toAddrString).orElse(""),
+                current.endpoint.gateway().isPresent(),
+                direct.isOn(),
+                NodeRole.hasSecondary(NetlinkKernel.host()),
+                Optional.of(new VerifyRpc.Multicast(settings.isAllowed(), settings.isSnooping())));
     }
 
     private static long run(String number) throws IOException {
@@ -218,10 +204,10 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
         return found;
     }
 
-    private static List<InetAddress> addresses(Map<String, Object> arguments) throws IOException {
+    private static List<InetAddress> addresses(String list) throws IOException {
         List<InetAddress> addresses = new ArrayList<>();
         try {
-            for (String text : Json.text(arguments, "to").split(" ", MAX_TARGETS)) {
+            for (String text : list.split(" ", MAX_TARGETS)) {
                 addresses.add(text.contains(":") ? InetAddresses.forString(text) : Cidr.parseAddress(text));
             }
         } catch (IllegalArgumentException e) {
@@ -230,38 +216,40 @@ public final class VerifyRpcHandler implements RpcHandler, Closeable {
         return addresses;
     }
 
-    private static Map<String, Object> paths(ProbeEndpoint endpoint, List<InetAddress> targets)
-            throws IOException, InterruptedException {
-        return VerifyResponses.ofPaths(
-                endpoint.echoSocket().startProbing(targets).run(endpoint.mtu()));
+    private static VerifyRpc.Heard heard(ProbeEndpoint endpoint) {
+        return new VerifyRpc.Heard(Set.copyOf(endpoint.echoSocket().senders()));
     }
 
-    private Map<String, Object> direct(ProbeEndpoint endpoint, List<InetAddress> targets, String peers)
+    private static VerifyRpc.Paths paths(ProbeEndpoint endpoint, List<InetAddress> targets)
+            throws IOException, InterruptedException {
+        return new VerifyRpc.Paths(endpoint.echoSocket().startProbing(targets).run(endpoint.mtu()));
+    }
+
+    private VerifyRpc.Direct direct(ProbeEndpoint endpoint, List<InetAddress> targets, String peers)
             throws IOException, InterruptedException {
         InetAddress source = targets.get(0) instanceof Inet6Address
                 ? endpoint.ipv6Address().orElseThrow(() -> new IOException("its test endpoint has no IPv6 address"))
                 : endpoint.address().address();
-        return direct.await(source, targets, List.of(peers.split(" ", MAX_TARGETS)))
-                .fields();
+        return direct.await(source, targets, List.of(peers.split(" ", MAX_TARGETS)));
     }
 
-    private static Map<String, Object> load(ProbeEndpoint endpoint, List<InetAddress> targets) throws IOException {
-        return VerifyResponses.ofMegabits(endpoint.throughputSocket().measure(targets.get(0), THROUGHPUT_DURATION));
+    private static VerifyRpc.Load load(ProbeEndpoint endpoint, List<InetAddress> targets) throws IOException {
+        return new VerifyRpc.Load(endpoint.throughputSocket().measure(targets.get(0), THROUGHPUT_DURATION));
     }
 
-    private Map<String, Object> outside(ProbeEndpoint endpoint) throws IOException {
-        List<VerifyResponses.Attempt> attempts = new ArrayList<>();
+    private VerifyRpc.Outside outside(ProbeEndpoint endpoint) throws IOException {
+        List<VerifyRpc.Attempt> attempts = new ArrayList<>();
         if (endpoint.gateway().isPresent()) {
             for (ExternalTarget target : externalTargets.get()) {
                 if (target.address().getAddress() instanceof Inet6Address
                         && endpoint.ipv6Address().isEmpty()) {
                     continue;
                 }
-                attempts.add(new VerifyResponses.Attempt(
+                attempts.add(new VerifyRpc.Attempt(
                         target.name(), connect(endpoint, target).orElse("")));
             }
         }
-        return VerifyResponses.ofAttempts(attempts);
+        return new VerifyRpc.Outside(attempts);
     }
 
     /** Returns why the target is unreachable; a refused connection proves that it is reachable. */

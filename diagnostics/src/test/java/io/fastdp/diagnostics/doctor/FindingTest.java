@@ -25,6 +25,6 @@ class FindingTest {
     void commandsAreQuotedInPlainText() {
         Finding finding = Finding.of(Severity.ERROR, "slow", "run `top` on the agent's host, or: `printf 'x'`");
 
-        assertThat(finding.fields()).containsEntry("toDo", "run 'top' on the agent's host, or: printf 'x'");
+        assertThat(finding.withoutMarkup().toDo()).isEqualTo("run 'top' on the agent's host, or: printf 'x'");
     }
 }

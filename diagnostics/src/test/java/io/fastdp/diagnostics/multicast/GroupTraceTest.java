@@ -1,16 +1,16 @@
 package io.fastdp.diagnostics.multicast;
 
 import static com.google.common.net.InetAddresses.forString;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.diagnostics.multicast.GroupTrace.Node;
 import io.fastdp.diagnostics.multicast.GroupTrace.Outcome;
 import io.fastdp.diagnostics.multicast.GroupView.Announcement;
 import io.fastdp.diagnostics.multicast.NodeMembers.Member;
+import io.fastdp.diagnostics.rpc.RpcFormats;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
@@ -183,8 +183,8 @@ class GroupTraceTest {
 
         assertThat(page.text().lines()).hasSizeLessThanOrEqualTo(24);
         assertThat(text()).contains("misses 1 of 101 subscribers", "unlucky missed", "100 nodes spared");
-        assertThat(Json.objects(page.fields(), "subscribers")).hasSize(101);
-        assertThat(Json.objects(page.fields(), "copies")).hasSize(201);
+        assertThat(RpcFormats.parse(page.json()).get("subscribers").list()).hasSize(101);
+        assertThat(RpcFormats.parse(page.json()).get("copies").list()).hasSize(201);
     }
 
     @Test
@@ -193,8 +193,7 @@ class GroupTraceTest {
         IntStream.range(0, 50).forEach(i -> all.add(reached("viewer" + i)));
         all.add(missed("unlucky"));
 
-        NodeMembers read =
-                NodeMembers.read(Json.read(Json.write(NodeMembers.of(true, all).fields())));
+        NodeMembers read = RpcFormats.transmit(GroupTraceRpcHandler.MEMBERS, NodeMembers.of(true, all));
 
         assertThat(read.members()).first().isEqualTo(missed("unlucky"));
         assertThat(read.members().size() + read.omitted()).isEqualTo(51);
@@ -216,9 +215,7 @@ class GroupTraceTest {
                 Optional.empty(),
                 CopyCounts.ZERO);
 
-        String sent = new String(
-                Json.write(GroupView.of(group, true, Optional.of(status)).fields()), UTF_8);
-        GroupView view = GroupView.read(Json.read(sent.getBytes(UTF_8)));
+        GroupView view = RpcFormats.transmit(GroupTraceRpcHandler.VIEW, GroupView.of(group, true, Optional.of(status)));
 
         assertThat(view.withheld()).containsExactly(d.toString());
         assertThat(view.announced())
@@ -226,6 +223,30 @@ class GroupTraceTest {
                         b.toString(), new Announcement(2, Optional.empty(), Optional.empty()),
                         c.toString(), new Announcement(0, Optional.of("238.129.1.1"), Optional.of(FloodReason.QUERIER)),
                         d.toString(), NOTHING));
+    }
+
+    @Test
+    void stepsHaveTheReleasedFormat() {
+        RpcFormats.assertFormat(
+                GroupTraceRpcHandler.VIEW,
+                "trace-group",
+                "{'step':'view','group':'239.1.1.1'}",
+                "{'allowed':true,'snooping':true,'kernelError':'e','withheld':['b'],"
+                        + "'announced':{'b':{'subscribers':0},'c':{'subscribers':2,'alias':'a','flood':'QUERIER'}}}");
+        RpcFormats.assertFormat(
+                GroupTraceRpcHandler.MEMBERS,
+                "trace-group",
+                "{'step':'members','group':'239.1.1.1','mark':'ff','port':9}",
+                "{'arrived':true,'omitted':1,'members':[{'name':'n','mac':'m','device':'eth0',"
+                        + "'joinedOn':'eth1','delivered':false,'listens':true}]}");
+    }
+
+    @Test
+    void floodReasonOfALaterReleaseStillMeansAllGroups() {
+        assertThat(JsonField.root(Map.of("subscribers", 0, "flood", "NEW"))
+                        .as(Announcement.class)
+                        .flood())
+                .contains(FloodReason.NOT_ANNOUNCED);
     }
 
     private static Member reached(String name) {

@@ -2,7 +2,9 @@ package io.fastdp.diagnostics.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.diagnostics.rpc.RpcHandler.Access;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.diagnostics.rpc.RpcKind.Access;
 import io.fastdp.diagnostics.rpc.RpcMessage.MalformedMessageException;
 import io.fastdp.diagnostics.rpc.RpcResult.Outcome;
 import io.fastdp.mesh.MeshView;
@@ -35,7 +37,13 @@ import org.junit.jupiter.api.Test;
 /** Runs two nodes that exchange RPC messages directly, and a third one without the channel. */
 class PeerRpcTest {
     private static final Duration LONG = Duration.ofSeconds(30);
-    private static final Map<String, Object> TEXT = Map.of("text", "hello");
+    private static final JsonField TEXT = JsonField.root(Map.of("text", "hello"));
+
+    record Text(String text) implements JsonRecord {}
+
+    private static RpcKind<Text, Text> kind(String name, Access access) {
+        return RpcKind.of(name, access, Text.class, Text.class);
+    }
 
     private final Map<PeerName, Gossiper> wire = new ConcurrentHashMap<>();
     private final Set<PeerName> fastdp = new HashSet<>(List.of(PeerName.of(1), PeerName.of(2), PeerName.of(3)));
@@ -85,8 +93,8 @@ class PeerRpcTest {
                 try {
                     if (forges && destination.equals(PeerName.of(3))) {
                         long question = RpcMessage.decode(payload).requestId();
-                        byte[] forged = RpcMessage.response(question, Map.of("by", "host2"))
-                                .encode();
+                        byte[] forged =
+                                RpcMessage.response(question, new Text("host2")).encode();
                         wire.get(sender).onUnicast(PeerName.of(2), forged);
                     }
                     receiver.onUnicast(sender, payload);
@@ -105,7 +113,7 @@ class PeerRpcTest {
 
     @BeforeEach
     void answer() {
-        asked.register("echo", Access.MEMBERS, (from, arguments) -> Map.of("from", from.toString(), "said", arguments));
+        asked.register(kind("echo", Access.MEMBERS), (from, request) -> new Text(from + " said " + request.text()));
     }
 
     @AfterEach
@@ -119,7 +127,7 @@ class PeerRpcTest {
         RpcResult answer = asker.request(PeerName.of(3), "echo", TEXT, LONG).join();
 
         assertThat(answer.reason()).isEmpty();
-        assertThat(answer.fields()).isEqualTo(Map.of("from", "00:00:00:00:00:01", "said", TEXT));
+        assertThat(answer.json()).isEqualTo("{\"text\":\"00:00:00:00:00:01 said hello\"}");
         assertThat(answer.peer().nickName()).isEqualTo("host3");
     }
 
@@ -127,12 +135,12 @@ class PeerRpcTest {
     void aNodeAnswersItselfWithoutTheMesh() {
         RpcResult answer = asked.request(PeerName.of(3), "echo", TEXT, LONG).join();
 
-        assertThat(answer.fields()).containsEntry("from", "00:00:00:00:00:03");
+        assertThat(answer.json()).contains("00:00:00:00:00:03");
     }
 
     @Test
     void aRefusalHasItsReasonInOneLine() {
-        asked.register("fail", Access.MEMBERS, (from, arguments) -> {
+        asked.register(kind("fail", Access.MEMBERS), (from, request) -> {
             throw new IOException("disk full\u001b[2J\nreally");
         });
 
@@ -140,6 +148,27 @@ class PeerRpcTest {
 
         assertThat(answer.outcome()).isEqualTo(Outcome.REFUSED);
         assertThat(answer.reason()).isEqualTo("disk full\\x1b[2J\\nreally");
+    }
+
+    @Test
+    void eachStepHasItsOwnHandlerAndOthersAreRefused() {
+        asked.register(step("one"), (from, request) -> new Text("first"));
+        asked.register(step("two"), (from, request) -> new Text("second"));
+        asked.refuseOtherSteps("verify", "test");
+
+        assertThat(requestStep("one").json()).contains("first");
+        assertThat(requestStep("two").json()).contains("second");
+        assertThat(requestStep("three").reason())
+                .isEqualTo("its version of fastdp does not support the test step 'three'");
+    }
+
+    private static RpcKind<Text, Text> step(String name) {
+        return RpcKind.ofStep("verify", name, Text.class, Text.class);
+    }
+
+    private RpcResult requestStep(String name) {
+        return asker.request(PeerName.of(3), "verify", step(name).arguments(new Text("")), LONG)
+                .join();
     }
 
     @Test
@@ -152,7 +181,7 @@ class PeerRpcTest {
 
     @Test
     void withoutAPasswordOnlyTheNodeItselfMayAskForWhatNeedsOne() {
-        asked.register("capture", Access.WITH_PASSWORD, (from, arguments) -> Map.of());
+        asked.register(kind("capture", Access.WITH_PASSWORD), (from, request) -> request);
 
         RpcResult foreign = asker.request(PeerName.of(3), "capture", TEXT, LONG).join();
         RpcResult own = asked.request(PeerName.of(3), "capture", TEXT, LONG).join();
@@ -165,19 +194,19 @@ class PeerRpcTest {
     @Test
     void anAnswererThatTakesTooLongIsInterrupted() {
         CountDownLatch interrupted = new CountDownLatch(1);
-        asked.register("sleep", Access.MEMBERS, (from, arguments) -> {
+        asked.register(kind("sleep", Access.MEMBERS), (from, request) -> {
             try {
                 Thread.sleep(LONG.toMillis());
             } finally {
                 interrupted.countDown();
             }
-            return Map.of();
+            return request;
         });
 
         RpcResult answer = asker.request(PeerName.of(3), "sleep", TEXT, Duration.ofMillis(200))
                 .join();
 
-        assertThat(answer.isAnswered()).isFalse();
+        assertThat(answer.outcome()).isNotEqualTo(Outcome.ANSWERED);
         assertThat(await(interrupted)).isTrue();
     }
 
@@ -221,18 +250,18 @@ class PeerRpcTest {
         wire.get(PeerName.of(3)).onUnicast(PeerName.of(1), new byte[] {1, 0, 0});
         wire.get(PeerName.of(3)).onUnicast(PeerName.of(1), new byte[20]);
 
-        assertThat(asker.request(PeerName.of(3), "echo", TEXT, LONG).join().isAnswered())
-                .isTrue();
+        assertThat(asker.request(PeerName.of(3), "echo", TEXT, LONG).join().outcome())
+                .isEqualTo(Outcome.ANSWERED);
     }
 
     @Test
     void anotherPeerCannotAnswerForTheOneThatWasAsked() {
-        asked.register("wait", Access.MEMBERS, (from, arguments) -> Map.of("by", "host3"));
+        asked.register(kind("wait", Access.MEMBERS), (from, request) -> new Text("host3"));
         forges = true;
 
         RpcResult answer = asker.request(PeerName.of(3), "wait", TEXT, LONG).join();
 
-        assertThat(answer.fields()).containsEntry("by", "host3");
+        assertThat(answer.json()).contains("host3");
     }
 
     private static boolean await(CountDownLatch latch) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.rpc.RpcMessage.MalformedMessageException;
 import io.fastdp.mesh.testing.Fuzzing;
 import java.io.ByteArrayOutputStream;
@@ -25,7 +27,13 @@ class RpcMessageTest {
 
         assertThat(read.type()).isEqualTo(RpcMessage.Type.REQUEST);
         assertThat(read.requestId()).isEqualTo(-5);
-        assertThat(read.content()).isEqualTo(CONTENT);
+        assertThat(read.content().members()).isEqualTo(CONTENT);
+    }
+
+    @Test
+    void requestHasTheReleasedFormat() {
+        assertThat(JsonWriter.compact(new RpcMessage.Request("doctor", 9000, JsonField.root(Map.of()))))
+                .isEqualTo("{\"kind\":\"doctor\",\"within\":9000,\"arguments\":{}}");
     }
 
     @Test
@@ -41,7 +49,10 @@ class RpcMessageTest {
         RpcMessage answer = RpcMessage.response(1, Map.of("flows", "f".repeat(RpcMessage.MAX_RESPONSE_SIZE)));
 
         assertThat(answer.type()).isEqualTo(RpcMessage.Type.REFUSAL);
-        assertThat(answer.content()).extractingByKey("reason").asString().contains("too large");
+        assertThat(answer.content().members())
+                .extractingByKey("reason")
+                .asString()
+                .contains("too large");
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.diagnostics.rpc.RpcFormats;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.RemoteTrace.Row;
 import io.fastdp.diagnostics.trace.StepCounters.Count;
@@ -35,14 +35,23 @@ class RemoteTraceTest {
                 Verdict.STOPS,
                 false);
 
-        assertThat(RemoteTrace.read("node02", Json.read(Json.write(told.fields()))))
+        TraceResponse sent = new TraceResponse(
+                told.name(),
+                Optional.of(told.arrives()),
+                Optional.of(told.answered()),
+                told.arrived(),
+                told.rows().stream().map(TraceResponse.Step::of).toList());
+
+        assertThat(RpcFormats.transmit(TraceRpcHandler.KIND, sent).toTrace("node02"))
                 .isEqualTo(told);
     }
 
     @Test
     void textOfAnotherNodeMovesNoCursor() {
-        RemoteTrace read = RemoteTrace.read(
-                "node02", Map.of("name", "a\u001b[2J", "steps", List.of(Map.of("name", "b\n", "what", "\u0007"))));
+        RemoteTrace read = RpcFormats.transmit(
+                        TraceRpcHandler.KIND,
+                        Map.of("name", "a\u001b[2J", "steps", List.of(Map.of("name", "b\n", "what", "\u0007"))))
+                .toTrace("node02");
 
         assertThat((read.name() + read.rows()).chars().noneMatch(Character::isISOControl))
                 .isTrue();

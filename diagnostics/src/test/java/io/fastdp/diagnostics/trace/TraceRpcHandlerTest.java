@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.trace;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.mesh.peer.PeerName;
@@ -28,7 +29,9 @@ class TraceRpcHandlerTest {
             "mark", "c0ffee"));
 
     private void assertRefused(String reason) {
-        assertThatThrownBy(() -> witness.handle(PeerName.parse("00:00:00:00:00:02"), question))
+        assertThatThrownBy(() -> witness.handle(
+                        PeerName.parse("00:00:00:00:00:02"),
+                        TraceRpcHandler.KIND.readRequest(JsonField.root(question))))
                 .hasMessageContaining(reason);
     }
 

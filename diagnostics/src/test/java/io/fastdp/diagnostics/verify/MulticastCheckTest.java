@@ -3,12 +3,14 @@ package io.fastdp.diagnostics.verify;
 import static com.google.common.net.InetAddresses.forString;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.diagnostics.rpc.RpcFormats;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.verify.MulticastCheck.Node;
-import io.fastdp.diagnostics.verify.VerifyResponses.Endpoint;
-import io.fastdp.diagnostics.verify.VerifyResponses.Multicast;
-import io.fastdp.diagnostics.verify.VerifyResponses.Received;
-import io.fastdp.diagnostics.verify.VerifyResponses.Sent;
+import io.fastdp.diagnostics.verify.VerifyRpc.Endpoint;
+import io.fastdp.diagnostics.verify.VerifyRpc.Multicast;
+import io.fastdp.diagnostics.verify.VerifyRpc.Received;
+import io.fastdp.diagnostics.verify.VerifyRpc.Sent;
 import io.fastdp.multicast.group.Group;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -112,7 +114,8 @@ class MulticastCheckTest {
     @Test
     void earlierReleaseIsNotAskedAndReportedAsNotTested() throws IOException {
         add("a", true, false).add("b", true, false);
-        nodes.add(new Node("old", "old", VerifyResponses.endpoint(Map.of("address", "10.32.0.9", "exposed", false))));
+        nodes.add(new Node(
+                "old", "old", RpcFormats.transmit(VerifyRpc.BEGIN, Map.of("address", "10.32.0.9", "exposed", false))));
 
         MulticastCheck check = run();
 
@@ -141,6 +144,16 @@ class MulticastCheckTest {
     }
 
     @Test
+    void stepsHaveTheReleasedFormat() {
+        String round = "{'run':'1','group':'239.1.1.1','round':2,'peers':'a b','step':";
+        RpcFormats.assertFormat(VerifyRpc.JOIN, "verify", round + "'group-join'}", "{}");
+        RpcFormats.assertFormat(
+                VerifyRpc.SEND, "verify", round + "'group-send'}", "{'error':'','withheld':['b'],'kernelError':''}");
+        RpcFormats.assertFormat(
+                VerifyRpc.COUNT, "verify", round + "'group-count'}", "{'received':[{'distinct':3,'copies':4}]}");
+    }
+
+    @Test
     void randomGroupsCanBeFiltered() {
         Random random = new Random(1);
         for (int i = 0; i < 2000; i++) {
@@ -151,7 +164,7 @@ class MulticastCheckTest {
     private MulticastCheckTest add(String name, boolean isAllowed, boolean isSnooping) {
         Endpoint endpoint =
                 new Endpoint("10.32.0.1", "", false, false, false, Optional.of(new Multicast(isAllowed, isSnooping)));
-        nodes.add(new Node(name, name, VerifyResponses.endpoint(endpoint.fields())));
+        nodes.add(new Node(name, name, RpcFormats.transmit(VerifyRpc.BEGIN, endpoint)));
         if (isSnooping) {
             snooping.add(name);
         }
@@ -159,36 +172,33 @@ class MulticastCheckTest {
     }
 
     private MulticastCheck run() throws IOException {
-        MulticastCheck check = new MulticastCheck(nodes, this::respond);
+        MulticastCheck check = new MulticastCheck("1", nodes, this::respond);
         check.test(GROUP, reaches);
         return check;
     }
 
     /** A full mesh, in which a node that snoops spares those that snoop and have not joined. */
-    private Map<String, Map<String, Object>> respond(String step, Map<String, Object> arguments, List<String> peers)
-            throws IOException {
-        List<String> named = List.of(Json.text(arguments, "peers").split(" "));
-        Map<String, Map<String, Object>> responses = new HashMap<>();
+    private <R extends JsonRecord> Map<String, R> respond(
+            RpcKind<VerifyRpc.Round, R> step, VerifyRpc.Round request, List<String> peers) throws IOException {
+        List<String> named = List.of(request.peers().split(" "));
+        Map<String, R> responses = new HashMap<>();
         asked.addAll(peers);
         for (String peer : peers) {
-            Map<String, Object> response = Map.of();
-            if (step.equals(MulticastSteps.JOIN)) {
+            JsonRecord response = new RpcKind.Empty();
+            if (step.equals(VerifyRpc.JOIN)) {
                 joined.addAll(named);
-            } else if (step.equals(MulticastSteps.SEND)) {
+            } else if (step.equals(VerifyRpc.SEND)) {
                 haveSent.add(peer);
                 response = new Sent(
-                                "",
-                                snooping.stream().filter(to -> spares(peer, to)).toList(),
-                                "")
-                        .fields();
+                        "", snooping.stream().filter(to -> spares(peer, to)).toList(), "");
             } else {
-                response = VerifyResponses.ofReceived(named.stream()
+                response = new VerifyRpc.Counts(named.stream()
                         .map(from -> broken.getOrDefault(List.of(from, peer), spares(from, peer) ? NONE : ALL))
                         .toList());
             }
-            responses.put(peer, Json.read(Json.write(response)));
+            responses.put(peer, RpcFormats.transmit(step, response));
         }
-        if (step.equals(MulticastSteps.COUNT) && healsAfterOneRound) {
+        if (step.equals(VerifyRpc.COUNT) && healsAfterOneRound) {
             broken.clear();
         }
         return responses;

@@ -36,12 +36,12 @@ class PathProberTest {
 
     @Test
     void eachPathHasItsRoundTripAndItsLargestPacket() throws IOException, InterruptedException {
-        List<PathProber.Result> results = test.run(1450);
+        List<ReachabilityMatrix.Path> results = test.run(1450);
 
-        assertThat(results).extracting(PathProber.Result::mtu).containsExactly(1450, 1376, 0, 1413);
-        assertThat(results).extracting(PathProber.Result::limit).containsExactly(1450, 1450, 1450, 1413);
+        assertThat(results).extracting(ReachabilityMatrix.Path::mtu).containsExactly(1450, 1376, 0, 1413);
+        assertThat(results).extracting(ReachabilityMatrix.Path::limit).containsExactly(1450, 1450, 1450, 1413);
         assertThat(results.get(0).micros()).isBetween(2_990, 3_000);
-        assertThat(results.get(2).isReached()).isFalse();
+        assertThat(results.get(2).mtu()).isZero();
     }
 
     @Test
@@ -50,6 +50,6 @@ class PathProberTest {
         test.onReply(4, 1450, 1);
         test.onReply(2, 10, 1);
 
-        assertThat(test.run(1450).get(2).isReached()).isFalse();
+        assertThat(test.run(1450).get(2).mtu()).isZero();
     }
 }

@@ -108,10 +108,9 @@ class ReachabilityMatrixTest {
 
     @Test
     void programsGetEachPairOnce() {
-        assertThat(table(3, (one, other) -> new Path(420, MTU, MTU)).fields())
+        assertThat(table(3, (one, other) -> new Path(420, MTU, MTU)).allPairs())
                 .hasSize(3)
                 .first()
-                .asString()
-                .isEqualTo("{one=node00, other=node01, micros=420, mtu=1376}");
+                .isEqualTo(new ReachabilityMatrix.Pair("node00", "node01", 420, 1376));
     }
 }

@@ -10,6 +10,7 @@ import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerMatch;
 import io.fastdp.diagnostics.lookup.DockerContainers;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
+import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.dns.DomainNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -55,10 +56,8 @@ public record ContainerDirectoryFactory(AgentClient agent, Map<String, String> e
     private List<ContainerMatch> queryPeers(String name) {
         try {
             return new PeerRpcClient(agent)
-                            .request(
-                                    LookupRpcHandler.KIND, LookupRpcHandler.arguments(name), PeerRpcClient.ALL, TIMEOUT)
-                            .stream()
-                            .flatMap(reply -> LookupRpcHandler.read(reply.node(), reply.answer()).stream())
+                    .request(LookupRpcHandler.KIND, new LookupRpcHandler.Request(name), RpcClient.ALL, TIMEOUT).stream()
+                            .flatMap(reply -> reply.answer().on(reply.node()).stream())
                             .toList();
         } catch (IOException e) {
             return List.of(); // the directory already reports that the agent is not responding

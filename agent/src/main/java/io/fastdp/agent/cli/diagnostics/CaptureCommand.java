@@ -10,13 +10,12 @@ import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.base.json.Json;
-import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerMatch;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.trace.Capture;
 import io.fastdp.diagnostics.trace.Capture.Limits;
 import io.fastdp.diagnostics.trace.Capture.Summary;
@@ -33,7 +32,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -116,7 +114,7 @@ public final class CaptureCommand {
         console.err()
                 .println("fastdp: " + node + " is capturing for up to "
                         + limits.time().toSeconds() + " s");
-        PeerRpcClient.Reply reply = request(node, ends, limits);
+        RpcReply<CaptureRpcHandler.Response> reply = request(node, ends, limits);
         ConnectionArguments addresses = reply.refusal().isPresent() ? resolved(ends) : ends;
         if (!addresses.equals(ends)) {
             reply = request(node, addresses, limits);
@@ -125,23 +123,20 @@ public final class CaptureCommand {
             return console.failed(
                     reply.refusal().get() + "\non " + node + ": fastdp capture " + String.join(" ", ends.words()));
         }
-        Map<String, Object> captured = reply.answer();
-        byte[] file = CaptureRpcHandler.file(captured);
+        CaptureRpcHandler.Response captured = reply.answer();
+        byte[] file = captured.decodedFile();
         return write(named, out -> {
             out.write(file);
-            return new Summary(
-                    Json.number(captured, "packets"),
-                    file.length,
-                    0,
-                    LogMessageFormatter.singleLine(Json.text(captured, "end")));
+            return new Summary(captured.packets(), file.length, 0, captured.end());
         });
     }
 
-    private PeerRpcClient.Reply request(String node, ConnectionArguments ends, Limits limits) throws IOException {
+    private RpcReply<CaptureRpcHandler.Response> request(String node, ConnectionArguments ends, Limits limits)
+            throws IOException {
         return new PeerRpcClient(agent)
                 .requestOne(
                         CaptureRpcHandler.KIND,
-                        CaptureRpcHandler.arguments(ends.names(), ends.protocol(), ends.port(), limits),
+                        CaptureRpcHandler.Request.of(ends.names(), ends.protocol(), ends.port(), limits),
                         node,
                         limits.time().plusSeconds(GRACE_SECONDS));
     }

@@ -1,9 +1,5 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.collect.Streams;
-import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.help.DiagnosticsHelp;
@@ -19,7 +15,9 @@ import io.fastdp.agent.diagnostics.KubeletReportCheck;
 import io.fastdp.agent.kubernetes.KubernetesIntegration;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.process.ChildProcess;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ListenAddress;
@@ -27,12 +25,15 @@ import io.fastdp.diagnostics.doctor.ClusterFindings;
 import io.fastdp.diagnostics.doctor.ClusterFindings.Shared;
 import io.fastdp.diagnostics.doctor.Doctor;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.doctor.DoctorRpcHandler.Response;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.NodeReadings;
 import io.fastdp.diagnostics.doctor.OpenMesh;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
@@ -46,7 +47,6 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -151,26 +151,18 @@ public final class DoctorCommand {
      * @param node the name of the node; empty for this one
      */
     record OpenNode(Optional<String> node, List<InetAddress> addresses) {
-        /** Reads the response of another node, and ignores whatever is not an address. */
-        static Optional<OpenNode> of(PeerRpcClient.Reply reply) {
-            List<InetAddress> addresses = Json.texts(reply.answer(), DoctorRpcHandler.OPEN_ADDRESSES).stream()
-                    .filter(text -> text.matches("[0-9a-f:.]+") && InetAddresses.isInetAddress(text))
-                    .map(InetAddresses::forString)
-                    .toList();
+        /** Returns empty if the other node names no such address. */
+        static Optional<OpenNode> of(RpcReply<Response> reply) {
+            List<InetAddress> addresses = reply.answer().openAddresses();
             return addresses.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new OpenNode(Optional.of(reply.node()), addresses));
         }
 
-        Map<String, Object> fields() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            node.ifPresent(name -> fields.put("node", name));
-            fields.put("what", OpenMesh.describe(addresses));
-            fields.put("toDo", SET_A_PASSWORD);
-            fields.put(
-                    "addresses",
-                    addresses.stream().map(InetAddresses::toAddrString).toList());
-            return fields;
+        OfNode toJson() {
+            return new OfNode(
+                    node,
+                    new DoctorNote(OpenMesh.describe(addresses), SET_A_PASSWORD, new DoctorNote.Addresses(addresses)));
         }
     }
 
@@ -178,7 +170,7 @@ public final class DoctorCommand {
         AgentClient client = new AgentClient(address);
         Optional<String> node = options.option("--node");
         // --fix repairs only this node, so the others are not queried.
-        Future<List<PeerRpcClient.Reply>> replies = options.has("--local") || options.has("--fix")
+        Future<List<RpcReply<Response>>> replies = options.has("--local") || options.has("--fix")
                 ? CompletableFuture.completedFuture(List.of())
                 : queryOtherNodes(new PeerRpcClient(client), node);
         ClusterFindings findings = new ClusterFindings();
@@ -197,9 +189,9 @@ public final class DoctorCommand {
             if (!result.openAddresses().isEmpty()) {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
             }
-            result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo(), Map.of())));
+            result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo())));
             InstalledSettings.warnings(Path.of(options.option("--host-root").orElse("/")), environment, unseen::add)
-                    .forEach(warning -> advice.add(new DoctorNote(warning.what(), warning.fix(), Map.of())));
+                    .forEach(warning -> advice.add(new DoctorNote(warning.what(), warning.fix())));
             advice.addAll(DoctorNote.ofDirectRouting(result.directRoutingCandidates()));
             result.lastingMulticast().map(DoctorNote::ofFloodedNodes).ifPresent(advice::addAll);
             flooded = result.flooded();
@@ -214,16 +206,16 @@ public final class DoctorCommand {
         return new Result(findings.list(), unseen, inconclusive && responses == 0, responses, notes, versions, advice);
     }
 
-    private static Future<List<PeerRpcClient.Reply>> queryOtherNodes(PeerRpcClient others, Optional<String> node) {
-        FutureTask<List<PeerRpcClient.Reply>> task = new FutureTask<>(() ->
-                others.request(DoctorRpcHandler.KIND, Map.of(), node.stream().toList(), PEER_TIMEOUT));
+    private static Future<List<RpcReply<Response>>> queryOtherNodes(PeerRpcClient others, Optional<String> node) {
+        FutureTask<List<RpcReply<Response>>> task = new FutureTask<>(() -> others.request(
+                DoctorRpcHandler.KIND, new RpcKind.Empty(), node.stream().toList(), PEER_TIMEOUT));
         Threads.start("fastdp-doctor-others", task);
         return task;
     }
 
     /** Adds the findings of the other nodes, and returns how many nodes responded. */
     private int addRemoteFindings(
-            Future<List<PeerRpcClient.Reply>> replies,
+            Future<List<RpcReply<Response>>> replies,
             ClusterFindings findings,
             List<String> unseen,
             List<OpenNode> notes,
@@ -231,12 +223,12 @@ public final class DoctorCommand {
         int responses = 0;
         try {
             progress().accept("other nodes");
-            for (PeerRpcClient.Reply reply : replies.get()) {
+            for (RpcReply<Response> reply : replies.get()) {
                 reply.refusal().ifPresent(why -> unseen.add(reply.node() + ": " + why));
                 responses += reply.refusal().isPresent() ? 0 : 1;
-                Json.objects(reply.answer(), "findings").stream()
+                reply.answer().findings().stream()
                         .limit(MAX_FINDINGS_PER_NODE)
-                        .flatMap(fields -> Finding.read(fields).stream())
+                        .flatMap(finding -> finding.toFinding().stream())
                         .forEach(finding -> findings.add(reply.node(), finding));
                 OpenNode.of(reply).ifPresent(notes::add);
                 versions.add(reply);
@@ -374,36 +366,35 @@ public final class DoctorCommand {
                 + " (" + rough + ")";
     }
 
-    /** Findings of other nodes have the field {@code node}. The key {@code notes} is omitted if there are none. */
+    /** A finding or note in the output of {@code --json}. Only those of other nodes name their node. */
+    record OfNode(
+            Optional<String> node,
+            @JsonMember(inline = true) JsonRecord content) implements JsonRecord {}
+
+    private record Output(
+            List<JsonRecord> findings,
+            List<String> notSeen,
+            @JsonMember(omitEmpty = true) List<JsonRecord> notes) implements JsonRecord {}
+
     static String json(
             List<Shared> findings,
             List<String> unseen,
             List<OpenNode> notes,
             NodeVersions versions,
             List<DoctorNote> advice) {
-        List<Object> all = new ArrayList<>();
+        List<JsonRecord> all = new ArrayList<>();
         for (Shared shared : findings) {
+            Finding.Plain finding = shared.finding().withoutMarkup();
             if (shared.here()) {
-                all.add(shared.finding().fields());
+                all.add(finding);
             }
-            for (String node : shared.others()) {
-                Map<String, Object> fields = new LinkedHashMap<>(Map.of("node", node));
-                fields.putAll(shared.finding().fields());
-                all.add(fields);
-            }
+            shared.others().forEach(node -> all.add(new OfNode(Optional.of(node), finding)));
         }
-        Map<String, Object> view = new LinkedHashMap<>();
-        view.put("findings", all);
-        view.put("notSeen", unseen);
-        List<Map<String, Object>> allNotes = Streams.concat(
-                        notes.stream().map(OpenNode::fields),
-                        versions.fields().stream(),
-                        advice.stream().map(DoctorNote::fields))
-                .toList();
-        if (!allNotes.isEmpty()) {
-            view.put("notes", allNotes);
-        }
-        return new String(Json.write(view), UTF_8);
+        List<JsonRecord> allNotes = new ArrayList<>();
+        notes.forEach(note -> allNotes.add(note.toJson()));
+        versions.note().ifPresent(allNotes::add);
+        allNotes.addAll(advice);
+        return JsonWriter.compact(new Output(all, unseen, allNotes));
     }
 
     /** Runs the repair commands of this node's findings, and returns whether there were any. */

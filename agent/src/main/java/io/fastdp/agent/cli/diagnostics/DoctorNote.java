@@ -1,16 +1,20 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.report.FloodReasonText;
 import io.fastdp.diagnostics.report.MulticastReport;
+import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.multicast.group.FloodReason;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A note of {@code fastdp doctor} on how this node's configuration could be improved. That is advice, and not a
@@ -18,8 +22,21 @@ import java.util.Map;
  *
  * @param details the further fields of the note's JSON form
  */
-record DoctorNote(String what, String toDo, Map<String, Object> details) {
+record DoctorNote(
+        String what, String toDo, @JsonMember(inline = true) JsonRecord details) implements JsonRecord {
     private static final double MEGABIT = 1e6;
+
+    record Addresses(List<InetAddress> addresses) implements JsonRecord {}
+
+    record Versions(Map<String, List<String>> versions) implements JsonRecord {}
+
+    private record Peers(Optional<String> reason, List<String> peers) implements JsonRecord {}
+
+    private record Rate(long bitsPerSecond) implements JsonRecord {}
+
+    DoctorNote(String what, String toDo) {
+        this(what, toDo, new RpcKind.Empty());
+    }
 
     /** @param peers the nodes on this node's Ethernet segment to which traffic is not encrypted */
     static List<DoctorNote> ofDirectRouting(List<String> peers) {
@@ -32,7 +49,7 @@ record DoctorNote(String what, String toDo, Map<String, Object> details) {
                         + " is faster",
                 "if pod addresses may appear on that segment, start the agents with --direct-routing"
                         + " (DIRECT_ROUTING=1)",
-                Map.of("peers", peers)));
+                new Peers(Optional.empty(), peers)));
     }
 
     /** Suggests multicast snooping if it could save much. */
@@ -51,7 +68,7 @@ record DoctorNote(String what, String toDo, Map<String, Object> details) {
                                 : "this node receives groups that none of its containers has joined"),
                 "if all receivers join their groups, start the agents with --multicast-snooping"
                         + " (MULTICAST_SNOOPING=1)",
-                Map.of("bitsPerSecond", traffic.flooded())));
+                new Rate(traffic.flooded())));
     }
 
     /** One note for each reason why nodes are sent all groups. A fault of this node is a finding instead. */
@@ -67,30 +84,16 @@ record DoctorNote(String what, String toDo, Map<String, Object> details) {
                                         ? peer.name()
                                         : LogMessageFormatter.singleLine(peer.nickName())));
         List<DoctorNote> notes = new ArrayList<>();
-        byReason.forEach((reason, nodes) -> {
-            Map<String, Object> details = new LinkedHashMap<>();
-            details.put("reason", reason.code());
-            details.put("peers", nodes);
-            notes.add(new DoctorNote(
-                    DoctorCommand.names(nodes) + (nodes.size() == 1 ? " is" : " are") + " sent all multicast groups: "
-                            + FloodReasonText.of(reason),
-                    FloodReasonText.toDo(reason),
-                    details));
-        });
+        byReason.forEach((reason, nodes) -> notes.add(new DoctorNote(
+                DoctorCommand.names(nodes) + (nodes.size() == 1 ? " is" : " are") + " sent all multicast groups: "
+                        + FloodReasonText.of(reason),
+                FloodReasonText.toDo(reason),
+                new Peers(Optional.of(reason.code()), nodes))));
         return notes;
     }
 
     /** Returns the lines of the note. */
     String text() {
         return "note: " + what + "\n    fix: " + toDo + "\n";
-    }
-
-    /** Returns the fields of the note's JSON form. */
-    Map<String, Object> fields() {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("what", what);
-        fields.put("toDo", toDo);
-        fields.putAll(details);
-        return fields;
     }
 }

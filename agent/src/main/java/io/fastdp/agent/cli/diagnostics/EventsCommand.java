@@ -7,7 +7,9 @@ import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
+import io.fastdp.base.log.LogLevel;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.diagnostics.events.EventFile;
@@ -15,13 +17,10 @@ import io.fastdp.diagnostics.events.LivenessRecord;
 import io.fastdp.diagnostics.events.RecordedEvent;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -105,12 +104,8 @@ public final class EventsCommand {
     }
 
     private static String json(RecordedEvent event) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("number", Json.numeral(event.number()));
-        fields.put("time", event.time().toString());
-        fields.put("level", event.level().toString());
-        fields.put("text", clean(event));
-        return new String(Json.write(fields), StandardCharsets.UTF_8);
+        record Line(long number, Instant time, LogLevel level, String text) implements JsonRecord {}
+        return JsonWriter.compact(new Line(event.number(), event.time(), event.level(), clean(event)));
     }
 
     /** Describes what the agent could not record itself: that it was killed, or that it hangs. */

@@ -1,8 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import io.fastdp.agent.cli.client.PeerRpcClient.Reply;
-import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,8 +32,8 @@ final class NodeVersions {
     }
 
     /** Adds another node, unless its reply to the doctor's request says nothing about its program. */
-    void add(Reply reply) {
-        String version = Json.text(reply.answer(), DoctorRpcHandler.VERSION);
+    void add(RpcReply<DoctorRpcHandler.Response> reply) {
+        String version = reply.answer().version();
         switch (reply.detail()) {
             case WEAVE_NET -> add(WEAVE_NET, reply.node());
             case UNACKNOWLEDGED -> add(UNKNOWN, reply.node());
@@ -73,16 +72,13 @@ final class NodeVersions {
         return text + (areDifferent() ? "    fix: " + ADVICE + "\n" : "");
     }
 
-    /** Returns the fields of the note's JSON form, unless all nodes run one version. */
-    Optional<Map<String, Object>> fields() {
+    /** Returns the note for {@code --json}, unless all nodes run one version. */
+    Optional<DoctorNote> note() {
         if (nodesByVersion.size() < 2) {
             return Optional.empty();
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("what", what());
-        fields.put("toDo", areDifferent() ? ADVICE : "run 'fastdp version' on the nodes whose version is unknown");
-        fields.put("versions", nodesByVersion);
-        return Optional.of(fields);
+        String toDo = areDifferent() ? ADVICE : "run 'fastdp version' on the nodes whose version is unknown";
+        return Optional.of(new DoctorNote(what(), toDo, new DoctorNote.Versions(nodesByVersion)));
     }
 
     /** Whether other nodes have replied, and all of them run Weave Net. */

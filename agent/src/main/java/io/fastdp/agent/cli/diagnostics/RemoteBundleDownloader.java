@@ -2,8 +2,10 @@ package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.terminal.Console;
-import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler;
+import io.fastdp.diagnostics.bundle.BundleRpcHandler.Request;
+import io.fastdp.diagnostics.bundle.BundleRpcHandler.Response;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,9 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -55,8 +56,8 @@ final class RemoteBundleDownloader {
                         + (nodes.isEmpty() ? "the bundles of the other nodes" : "the bundle of " + nodes.get(0))
                         + ", which takes up to " + CREATE_TIMEOUT.toSeconds() + " s");
         int status = Console.OK;
-        for (PeerRpcClient.Reply reply : others.request(
-                BundleRpcHandler.KIND, Map.of(BundleRpcHandler.ANONYMOUS, anonymous), nodes, CREATE_TIMEOUT)) {
+        Request create = new Request(Optional.of(anonymous), Optional.empty(), Optional.empty());
+        for (RpcReply<Response> reply : others.request(BundleRpcHandler.KIND, create, nodes, CREATE_TIMEOUT)) {
             if (reply.refusal().isPresent()) {
                 status = console.failed(
                         reply.node() + ": " + reply.refusal().get() + "\non " + reply.node() + ": fastdp bundle");
@@ -74,18 +75,13 @@ final class RemoteBundleDownloader {
         return status;
     }
 
-    private void copy(PeerRpcClient.Reply created, OutputStream out) throws IOException {
-        int size = Json.number(created.answer(), BundleRpcHandler.SIZE);
-        Map<String, Object> request = new HashMap<>();
-        request.put(BundleRpcHandler.ID, Json.text(created.answer(), BundleRpcHandler.ID));
+    private void copy(RpcReply<Response> created, OutputStream out) throws IOException {
+        int size = created.answer().size().orElse(0);
         for (int from = 0; from < size; ) {
-            request.put(BundleRpcHandler.FROM, Json.numeral(from));
-            PeerRpcClient.Reply reply =
-                    others.requestOne(BundleRpcHandler.KIND, request, created.peer(), CHUNK_TIMEOUT);
-            if (reply.refusal().isPresent()) {
-                throw new IOException(reply.refusal().get());
-            }
-            byte[] chunk = Base64.getDecoder().decode(Json.text(reply.answer(), BundleRpcHandler.CHUNK));
+            Request request = new Request(Optional.empty(), created.answer().id(), Optional.of(from));
+            RpcReply<Response> reply = others.requestOne(BundleRpcHandler.KIND, request, created.peer(), CHUNK_TIMEOUT);
+            byte[] chunk =
+                    Base64.getDecoder().decode(reply.answerOrThrow().chunk().orElse(""));
             if (chunk.length == 0) {
                 throw new IOException("its bundle is truncated");
             }

@@ -1,14 +1,11 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.container.ContainerDirectoryFactory;
 import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.base.json.Json;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.multicast.GroupProbe;
@@ -74,8 +71,7 @@ public final class TraceCommand {
                     ends.protocol() == 0 ? ProbePacket.ICMP : ends.protocol(),
                     ends.port());
             TraceFormatter page = new TraceFormatter(trace);
-            console.out()
-                    .print(options.has("--json") ? new String(Json.write(page.fields()), UTF_8) + "\n" : page.text());
+            console.out().print(options.has("--json") ? page.json() + "\n" : page.text());
             return trace.outcome() == Trace.Outcome.LEFT
                     ? INCONCLUSIVE
                     : trace.isReached() ? Console.OK : Console.FAILED;
@@ -90,10 +86,10 @@ public final class TraceCommand {
     private int traceGroup(String source, InetAddress group, int port, HostResourceNames defaults, boolean json)
             throws IOException {
         TraceAgentClient client = new TraceAgentClient(agent);
-        GroupTrace trace = new GroupTracer(client, client, new SecureRandom())
+        GroupTrace trace = new GroupTracer(client, new SecureRandom())
                 .trace(LocalSource.resolve(source, client, names.ofNetwork(), defaults), group, port);
         GroupTraceFormatter page = new GroupTraceFormatter(trace);
-        console.out().print(json ? new String(Json.write(page.fields()), UTF_8) + "\n" : page.text());
+        console.out().print(json ? page.json() + "\n" : page.text());
         return switch (trace.outcome()) {
             case ARRIVED -> Console.OK;
             case LOST, NO_SUBSCRIBER -> Console.FAILED;

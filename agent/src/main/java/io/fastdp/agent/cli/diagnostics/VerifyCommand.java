@@ -1,26 +1,27 @@
 package io.fastdp.agent.cli.diagnostics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.collect.Maps;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
-import io.fastdp.agent.cli.client.PeerRpcClient.Reply;
 import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.multicast.GroupProbe;
+import io.fastdp.diagnostics.rpc.RpcClient;
+import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.verify.MulticastCheck;
+import io.fastdp.diagnostics.verify.MulticastCheck.Node;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix;
 import io.fastdp.diagnostics.verify.ReachabilityMatrix.NodeResult;
-import io.fastdp.diagnostics.verify.VerifyResponses;
-import io.fastdp.diagnostics.verify.VerifyResponses.Endpoint;
-import io.fastdp.diagnostics.verify.VerifyRpcHandler;
+import io.fastdp.diagnostics.verify.VerifyRpc;
+import io.fastdp.diagnostics.verify.VerifyRpc.Endpoint;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -30,7 +31,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -125,8 +125,11 @@ public final class VerifyCommand {
 
     private int test(boolean json, Optional<InetAddress> group) throws IOException {
         progress("creating endpoints");
-        List<Reply> started = successful(request("begin", PeerRpcClient.ALL));
+        List<RpcReply<Endpoint>> begun = successful(request(VerifyRpc.BEGIN, "", RpcClient.ALL));
         hasBegun = true;
+        List<Node> started = begun.stream()
+                .map(reply -> new Node(reply.peer(), reply.node(), reply.answer()))
+                .toList();
         if (started.size() > MAX_NODES) {
             untested.add((started.size() - MAX_NODES) + " nodes: at most " + MAX_NODES + " are tested in one run");
             started = started.subList(0, MAX_NODES);
@@ -139,8 +142,8 @@ public final class VerifyCommand {
         awaitDirectRouting(started, false);
         ReachabilityMatrix table = new ReachabilityMatrix(testPairs(started, Endpoint::ipv4));
         List<String> faults = new ArrayList<>(table.faults());
-        List<Reply> withIpv6 = started.stream()
-                .filter(reply -> !endpoint(reply).ipv6().isEmpty())
+        List<Node> withIpv6 = started.stream()
+                .filter(node -> !node.endpoint().ipv6().isEmpty())
                 .toList();
         awaitDirectRouting(withIpv6, true);
         Optional<ReachabilityMatrix> ipv6Table = withIpv6.size() < 2
@@ -163,7 +166,10 @@ public final class VerifyCommand {
         outside.addAll(0, multicast.lines());
         progress("");
         if (json) {
-            console.out().println(json(faults, table, ipv6Table, throughputs, multicast));
+            Optional<List<ReachabilityMatrix.Pair>> paths6 = ipv6Table.map(ReachabilityMatrix::allPairs);
+            Output output = new Output(
+                    faults, table.allPairs(), paths6, throughputs, directPaths, multicast.summary(), untested);
+            console.out().println(JsonWriter.compact(output));
         } else {
             show(table, ipv6Table, faults, throughputs, outside);
         }
@@ -171,8 +177,8 @@ public final class VerifyCommand {
     }
 
     /** Says whether unicast works between two peers. */
-    private static BiPredicate<String, String> reaches(List<Reply> tested, ReachabilityMatrix table) {
-        List<String> peers = tested.stream().map(Reply::peer).toList();
+    private static BiPredicate<String, String> reaches(List<Node> tested, ReachabilityMatrix table) {
+        List<String> peers = tested.stream().map(Node::peer).toList();
         return (one, other) -> table.reaches(peers.indexOf(one), peers.indexOf(other));
     }
 
@@ -183,16 +189,12 @@ public final class VerifyCommand {
      * @param overIpv6 empty if fewer than two endpoints have IPv6
      */
     private MulticastCheck testMulticast(
-            List<Reply> started,
+            List<Node> started,
             Optional<InetAddress> named,
             BiPredicate<String, String> overIpv4,
             Optional<BiPredicate<String, String>> overIpv6)
             throws IOException {
-        MulticastCheck check = new MulticastCheck(
-                started.stream()
-                        .map(reply -> new MulticastCheck.Node(reply.peer(), reply.node(), endpoint(reply)))
-                        .toList(),
-                this::requestMulticast);
+        MulticastCheck check = new MulticastCheck(run, started, this::answers);
         SecureRandom random = new SecureRandom();
         List<InetAddress> groups = named.map(List::of)
                 .orElseGet(() ->
@@ -211,51 +213,41 @@ public final class VerifyCommand {
         return check;
     }
 
-    private Map<String, Map<String, Object>> requestMulticast(
-            String step, Map<String, Object> fields, List<String> asked) throws IOException {
-        Map<String, Object> arguments = new HashMap<>(fields);
-        arguments.putAll(Map.of("run", run, "step", step));
-        return Maps.transformValues(
-                byPeer(successful(nodes.request(VerifyRpcHandler.KIND, arguments, asked, STEP_TIMEOUT))),
-                Reply::answer);
+    /** Returns the responses by peer name, and records the other nodes as untested. */
+    private <Q extends JsonRecord, R extends JsonRecord> Map<String, R> answers(
+            RpcKind<Q, R> step, Q request, List<String> asked) throws IOException {
+        return byPeer(successful(nodes.request(step, request, asked, STEP_TIMEOUT)));
     }
 
     /** One direction between two nodes, in which the probes were routed directly. */
-    private record DirectPath(String from, String to, boolean ipv6) {}
+    private record DirectPath(String from, String to, int ipVersion) implements JsonRecord {}
 
-    private static List<String> withDirectRouting(List<Reply> started) {
+    private static List<String> withDirectRouting(List<Node> started) {
         return started.stream()
-                .filter(reply -> endpoint(reply).directRouting())
-                .map(Reply::peer)
+                .filter(node -> node.endpoint().directRouting())
+                .map(Node::peer)
                 .toList();
     }
 
     /** Waits until the endpoints' packets take the direct paths that the containers' packets take. */
-    private void awaitDirectRouting(List<Reply> started, boolean ipv6) throws IOException {
+    private void awaitDirectRouting(List<Node> started, boolean ipv6) throws IOException {
         List<String> asked = withDirectRouting(started);
         if (asked.size() < 2) {
             return;
         }
         progress("waiting for direct routing");
-        Map<String, Object> arguments = Map.of(
-                "run",
+        VerifyRpc.PeerTargets request = new VerifyRpc.PeerTargets(
                 run,
-                "step",
-                "direct",
-                "to",
-                started.stream()
-                        .map(VerifyCommand::endpoint)
-                        .map(ipv6 ? Endpoint::ipv6 : Endpoint::ipv4)
-                        .collect(Collectors.joining(" ")),
-                "peers",
-                started.stream().map(Reply::peer).collect(Collectors.joining(" ")));
-        for (Reply from : successful(nodes.request(VerifyRpcHandler.KIND, arguments, asked, STEP_TIMEOUT))) {
-            VerifyResponses.Direct direct = VerifyResponses.direct(from.answer());
-            for (Reply to : started) {
+                addresses(started, ipv6 ? Endpoint::ipv6 : Endpoint::ipv4),
+                started.stream().map(Node::peer).collect(Collectors.joining(" ")));
+        for (RpcReply<VerifyRpc.Direct> from :
+                successful(nodes.request(VerifyRpc.DIRECT, request, asked, STEP_TIMEOUT))) {
+            VerifyRpc.Direct direct = from.answer();
+            for (Node to : started) {
                 if (direct.routed().contains(to.peer())) {
-                    directPaths.add(new DirectPath(from.node(), to.node(), ipv6));
+                    directPaths.add(new DirectPath(from.node(), to.name(), ipv6 ? 6 : 4));
                 } else if (direct.pending().contains(to.peer())) {
-                    untested.add("the direct " + (ipv6 ? "IPv6 " : "") + "path from " + from.node() + " to " + to.node()
+                    untested.add("the direct " + (ipv6 ? "IPv6 " : "") + "path from " + from.node() + " to " + to.name()
                             + ": the test packets stayed in the tunnel");
                 }
             }
@@ -266,13 +258,13 @@ public final class VerifyCommand {
      * Tests the tunnels beside the direct paths, because ARP and broadcasts need them. Adds the failures to {@code faults}
      * and returns a summary. The endpoints' packets stay in the tunnel afterwards.
      */
-    private String testTunnels(List<Reply> started, List<Reply> withIpv6, List<String> faults) throws IOException {
+    private String testTunnels(List<Node> started, List<Node> withIpv6, List<String> faults) throws IOException {
         if (directPaths.isEmpty()) {
             return "Direct routing: no pair of nodes uses it ('fastdp status connections' says why)";
         }
-        var unused = successful(request("tunnel", withDirectRouting(started)));
+        var unused = successful(request(VerifyRpc.TUNNEL, "", withDirectRouting(started)));
         List<String> found = new ArrayList<>(new ReachabilityMatrix(testPairs(started, Endpoint::ipv4)).faults());
-        if (directPaths.stream().anyMatch(DirectPath::ipv6)) {
+        if (directPaths.stream().anyMatch(path -> path.ipVersion() == 6)) {
             List<String> ofIpv4 = List.copyOf(found);
             new ReachabilityMatrix(testPairs(withIpv6, Endpoint::ipv6))
                     .faults().stream()
@@ -290,59 +282,49 @@ public final class VerifyCommand {
                 + (work ? "work, too" : "have faults");
     }
 
-    private List<Reply> request(String step, List<String> asked) throws IOException {
-        return request(step, "", asked);
-    }
-
-    private List<Reply> request(String step, String to, List<String> asked) throws IOException {
-        return nodes.request(VerifyRpcHandler.KIND, Map.of("run", run, "step", step, "to", to), asked, STEP_TIMEOUT);
+    private <R extends JsonRecord> List<RpcReply<R>> request(
+            RpcKind<VerifyRpc.Targets, R> step, String to, List<String> asked) throws IOException {
+        return nodes.request(step, new VerifyRpc.Targets(run, to), asked, STEP_TIMEOUT);
     }
 
     /** Returns the successful replies, and records the other nodes as untested. */
-    private List<Reply> successful(List<Reply> replies) {
-        for (Reply reply : replies) {
+    private <R> List<RpcReply<R>> successful(List<RpcReply<R>> replies) {
+        for (RpcReply<R> reply : replies) {
             String node = nicknames.computeIfAbsent(reply.peer(), any -> reply.node());
             reply.refusal().ifPresent(why -> untested.add(node + ": " + why));
         }
         return replies.stream().filter(reply -> reply.refusal().isEmpty()).toList();
     }
 
-    private List<NodeResult> testPairs(List<Reply> started, Function<Endpoint, String> family) throws IOException {
-        List<String> names = started.stream().map(Reply::peer).toList();
-        String addresses =
-                started.stream().map(reply -> family.apply(endpoint(reply))).collect(Collectors.joining(" "));
+    private List<NodeResult> testPairs(List<Node> started, Function<Endpoint, String> family) throws IOException {
+        List<String> names = started.stream().map(Node::peer).toList();
         progress("testing " + started.size() * (started.size() - 1) / 2 + " pairs of " + started.size() + " nodes");
-        Map<String, Reply> paths = byPeer(successful(request("paths", addresses, names)));
+        Map<String, VerifyRpc.Paths> paths =
+                answers(VerifyRpc.PATHS, new VerifyRpc.Targets(run, addresses(started, family)), names);
         boolean isComplete = paths.values().stream()
-                .flatMap(reply -> VerifyResponses.paths(reply.answer()).stream())
+                .flatMap(answer -> answer.paths().stream())
                 .allMatch(path -> path.mtu() > 0);
         // Which probes each node received shows the direction in which packets are lost.
-        Map<String, Reply> heard = isComplete ? Map.of() : byPeer(request("heard", names));
-        List<NodeResult> ends = new ArrayList<>();
-        for (Reply reply : started) {
-            ends.add(new NodeResult(
-                    reply.node(),
-                    family.apply(endpoint(reply)),
-                    Optional.ofNullable(paths.get(reply.peer())).stream()
-                            .flatMap(answer -> VerifyResponses.paths(answer.answer()).stream())
-                            .toList(),
-                    Optional.ofNullable(heard.get(reply.peer()))
-                            .map(VerifyCommand::heard)
-                            .orElse(Set.of())));
-        }
-        return ends;
+        Map<String, VerifyRpc.Heard> heard = isComplete ? Map.of() : byPeer(request(VerifyRpc.HEARD, "", names));
+        return started.stream()
+                .map(node -> new NodeResult(
+                        node.name(),
+                        family.apply(node.endpoint()),
+                        paths.getOrDefault(node.peer(), new VerifyRpc.Paths(List.of()))
+                                .paths(),
+                        heard.getOrDefault(node.peer(), new VerifyRpc.Heard(Set.of()))
+                                .heard()))
+                .toList();
     }
 
-    private static Map<String, Reply> byPeer(List<Reply> replies) {
-        return replies.stream().collect(Collectors.toMap(Reply::peer, reply -> reply, (one, other) -> one));
+    private static <R> Map<String, R> byPeer(List<RpcReply<R>> replies) {
+        return replies.stream()
+                .filter(reply -> reply.refusal().isEmpty())
+                .collect(Collectors.toMap(RpcReply::peer, RpcReply::answer, (one, other) -> one));
     }
 
-    private static Endpoint endpoint(Reply reply) {
-        return VerifyResponses.endpoint(reply.answer());
-    }
-
-    private static Set<String> heard(Reply reply) {
-        return new HashSet<>(VerifyResponses.senders(reply.answer()));
+    private static String addresses(List<Node> started, Function<Endpoint, String> family) {
+        return started.stream().map(Node::endpoint).map(family).collect(Collectors.joining(" "));
     }
 
     /**
@@ -350,18 +332,20 @@ public final class VerifyCommand {
      *
      * @param megabits megabits per second
      */
-    private record Throughput(String from, String to, int megabits) {}
+    private record Throughput(
+            String from, String to, @JsonMember("mbits") long megabits) implements JsonRecord {}
 
     /** Measures a few pairs, one at a time because each test saturates the link. Returns the slowest first. */
-    private List<Throughput> measureThroughput(List<Reply> started) throws IOException {
+    private List<Throughput> measureThroughput(List<Node> started) throws IOException {
         List<Throughput> throughputs = new ArrayList<>();
         int step = (started.size() + MAX_THROUGHPUT_TESTS - 1) / MAX_THROUGHPUT_TESTS;
         for (int from = 0; from < started.size() && throughputs.size() < MAX_THROUGHPUT_TESTS; from += step) {
-            Reply to = started.get((from + 1) % started.size());
+            Node to = started.get((from + 1) % started.size());
             String sender = started.get(from).peer();
-            request("load", endpoint(to).ipv4(), List.of(sender)).stream()
+            request(VerifyRpc.LOAD, to.endpoint().ipv4(), List.of(sender)).stream()
                     .filter(reply -> reply.refusal().isEmpty())
-                    .map(reply -> new Throughput(reply.node(), to.node(), VerifyResponses.megabits(reply.answer())))
+                    .map(reply -> new Throughput(
+                            reply.node(), to.name(), reply.answer().mbits()))
                     .forEach(throughputs::add);
         }
         throughputs.sort(Comparator.comparing(Throughput::megabits));
@@ -369,18 +353,20 @@ public final class VerifyCommand {
     }
 
     /** Tests destinations outside the pod network. Adds the failures to {@code faults} and returns a summary. */
-    private List<String> testOutside(List<Reply> started, List<String> faults) throws IOException {
-        if (started.stream().allMatch(reply -> endpoint(reply).secondary())) {
+    private List<String> testOutside(List<Node> started, List<String> faults) throws IOException {
+        if (started.stream().allMatch(node -> node.endpoint().secondary())) {
             return List.of("Outside: does not apply, because a secondary network leads to no host or Service");
         }
         List<String> exposed = started.stream()
-                .filter(reply -> endpoint(reply).exposed())
-                .map(Reply::peer)
+                .filter(node -> node.endpoint().exposed())
+                .map(Node::peer)
                 .toList();
         int reached = 0;
         int tried = 0;
-        for (Reply reply : exposed.isEmpty() ? List.<Reply>of() : successful(request("outside", exposed))) {
-            for (VerifyResponses.Attempt attempt : VerifyResponses.attempts(reply.answer())) {
+        List<RpcReply<VerifyRpc.Outside>> replies =
+                exposed.isEmpty() ? List.of() : successful(request(VerifyRpc.OUTSIDE, "", exposed));
+        for (RpcReply<VerifyRpc.Outside> reply : replies) {
+            for (VerifyRpc.Attempt attempt : reply.answer().ways()) {
                 String failure = attempt.failure();
                 tried++;
                 reached += failure.isEmpty() ? 1 : 0;
@@ -422,49 +408,20 @@ public final class VerifyCommand {
         untested.forEach(line -> console.err().println("not tested: " + line));
     }
 
-    private String json(
+    /** The output of {@code --json}. */
+    record Output(
             List<String> faults,
-            ReachabilityMatrix table,
-            Optional<ReachabilityMatrix> ipv6Table,
-            List<Throughput> throughputs,
-            MulticastCheck multicast) {
-        Map<String, Object> all = new LinkedHashMap<>();
-        all.put("faults", faults);
-        all.put("paths", table.fields());
-        ipv6Table.ifPresent(it -> all.put("paths6", it.fields()));
-        all.put(
-                "throughput",
-                throughputs.stream()
-                        .map(throughput -> Map.of(
-                                "from",
-                                throughput.from(),
-                                "to",
-                                throughput.to(),
-                                "mbits",
-                                Json.numeral(throughput.megabits())))
-                        .toList());
-        if (!directPaths.isEmpty()) {
-            all.put(
-                    "direct",
-                    directPaths.stream()
-                            .map(path -> Map.of(
-                                    "from",
-                                    path.from(),
-                                    "to",
-                                    path.to(),
-                                    "ipVersion",
-                                    Json.numeral(path.ipv6() ? 6 : 4)))
-                            .toList());
-        }
-        all.put("multicast", multicast.fields());
-        all.put("notTested", List.copyOf(untested));
-        return new String(Json.write(all), UTF_8);
-    }
+            List<ReachabilityMatrix.Pair> paths,
+            Optional<List<ReachabilityMatrix.Pair>> paths6,
+            List<Throughput> throughput,
+            @JsonMember(omitEmpty = true) List<DirectPath> direct,
+            MulticastCheck.Summary multicast,
+            Set<String> notTested)
+            implements JsonRecord {}
 
     private void removeEndpoints() {
         try {
-            var unused = nodes.request(
-                    VerifyRpcHandler.KIND, Map.of("run", run, "step", "end"), PeerRpcClient.ALL, CLEANUP_TIMEOUT);
+            var unused = nodes.request(VerifyRpc.END, new VerifyRpc.End(run), RpcClient.ALL, CLEANUP_TIMEOUT);
         } catch (IOException e) {
             if (hasBegun) {
                 console.err().println("the test endpoints are removed automatically within a minute");

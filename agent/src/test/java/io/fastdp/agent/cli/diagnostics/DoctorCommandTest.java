@@ -3,17 +3,19 @@ package io.fastdp.agent.cli.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.diagnostics.DoctorCommand.OpenNode;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.doctor.ClusterFindings;
 import io.fastdp.diagnostics.doctor.ClusterFindings.Shared;
+import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.report.MulticastReport;
 import io.fastdp.diagnostics.report.MulticastReport.FloodedPeer;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.rpc.RpcResult.Detail;
 import io.fastdp.multicast.group.FloodReason;
 import java.io.ByteArrayOutputStream;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class DoctorCommandTest {
@@ -105,7 +108,7 @@ class DoctorCommandTest {
     void aResponseWithoutValidAddressesGivesNoNote() {
         assertThat(OpenNode.of(reply("node02", "\033[2J", "1.2.3", "fe80::1%x")))
                 .isEmpty();
-        assertThat(OpenNode.of(new PeerRpcClient.Reply("released", "", Optional.empty(), Detail.NONE, Map.of())))
+        assertThat(OpenNode.of(new RpcReply<>("released", "", Optional.empty(), Detail.NONE, response(Map.of()))))
                 .isEmpty();
     }
 
@@ -159,16 +162,20 @@ class DoctorCommandTest {
         versions.addOwn("0.5.0");
         assertThat(versions.areAllOthersWeaveNet()).isFalse();
 
-        versions.add(new PeerRpcClient.Reply("weave", "", Optional.of("Weave Net"), Detail.WEAVE_NET, Map.of()));
+        versions.add(new RpcReply<>("weave", "", Optional.of("Weave Net"), Detail.WEAVE_NET, response(Map.of())));
         assertThat(versions.areAllOthersWeaveNet()).isTrue();
 
         versions.add(reply("node03"));
         assertThat(versions.areAllOthersWeaveNet()).isFalse();
     }
 
-    private static PeerRpcClient.Reply reply(String node, String... addresses) {
-        return new PeerRpcClient.Reply(
-                node, "", Optional.empty(), Detail.NONE, Map.of("openAddresses", List.of(addresses)));
+    private static Supplier<DoctorRpcHandler.Response> response(Map<String, Object> members) {
+        return () -> DoctorRpcHandler.KIND.readResponse(JsonField.root(members));
+    }
+
+    private static RpcReply<DoctorRpcHandler.Response> reply(String node, String... addresses) {
+        return new RpcReply<>(
+                node, "", Optional.empty(), Detail.NONE, response(Map.of("openAddresses", List.of(addresses))));
     }
 
     @Test

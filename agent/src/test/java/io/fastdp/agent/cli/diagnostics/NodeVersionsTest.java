@@ -2,7 +2,10 @@ package io.fastdp.agent.cli.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.cli.client.PeerRpcClient.Reply;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.rpc.RpcResult.Detail;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +29,7 @@ class NodeVersionsTest {
         versions.add(failed("disconnected", Detail.NONE));
 
         assertThat(text()).isEmpty();
-        assertThat(versions.fields()).isEmpty();
+        assertThat(versions.note()).isEmpty();
     }
 
     @Test
@@ -42,7 +45,7 @@ class NodeVersionsTest {
                     Weave Net: node04
                     fix: finish the upgrade or the migration, so that all nodes run one version
                 """);
-        assertThat(versions.fields().orElseThrow())
+        assertThat(versions.note().map(JsonObject::of).orElseThrow().entries())
                 .containsEntry(
                         "versions",
                         Map.of(
@@ -76,11 +79,21 @@ class NodeVersionsTest {
         return versions.text(nodes -> String.join(", ", nodes));
     }
 
-    private static Reply answered(String node, Map<String, Object> answer) {
-        return new Reply(node, "", Optional.empty(), Detail.NONE, answer);
+    private static RpcReply<DoctorRpcHandler.Response> answered(String node, Map<String, Object> answer) {
+        return new RpcReply<>(
+                node,
+                "",
+                Optional.empty(),
+                Detail.NONE,
+                () -> DoctorRpcHandler.KIND.readResponse(JsonField.root(answer)));
     }
 
-    private static Reply failed(String node, Detail detail) {
-        return new Reply(node, "", Optional.of("no response"), detail, Map.of());
+    private static RpcReply<DoctorRpcHandler.Response> failed(String node, Detail detail) {
+        return new RpcReply<>(
+                node,
+                "",
+                Optional.of("no response"),
+                detail,
+                answered(node, Map.of()).response());
     }
 }

@@ -21,7 +21,6 @@ import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -137,12 +136,6 @@ class TraceIT {
                             ? new Tracer.Reply(
                                     200, cluster.agent(1).http(page).orFail().output())
                             : new Tracer.Reply(404, "");
-                }
-
-                @Override
-                public Tracer.PeerResponse request(
-                        String peer, String kind, Map<String, Object> arguments, Duration within) {
-                    return new Tracer.PeerResponse(Optional.of("it is not asked"), Map.of());
                 }
             };
             Tracer tracer = new Tracer(

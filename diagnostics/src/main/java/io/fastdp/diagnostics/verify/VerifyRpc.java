@@ -1,0 +1,132 @@
+package io.fastdp.diagnostics.verify;
+
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.rpc.RpcKind.Empty;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The steps of {@code fastdp verify}, with their requests and responses. Each request has the id of its run. */
+public final class VerifyRpc {
+    static final String KIND = "verify";
+
+    /** Creates the node's test endpoint. */
+    public static final RpcKind<Targets, Endpoint> BEGIN = RpcKind.ofStep(KIND, "begin", Targets.class, Endpoint.class);
+
+    /** Waits for direct routing. */
+    public static final RpcKind<PeerTargets, Direct> DIRECT =
+            RpcKind.ofStep(KIND, "direct", PeerTargets.class, Direct.class);
+
+    /** Keeps all further packets in the tunnel. */
+    public static final RpcKind<Targets, Empty> TUNNEL = RpcKind.ofStep(KIND, "tunnel", Targets.class, Empty.class);
+
+    public static final RpcKind<Targets, Paths> PATHS = RpcKind.ofStep(KIND, "paths", Targets.class, Paths.class);
+    public static final RpcKind<Targets, Heard> HEARD = RpcKind.ofStep(KIND, "heard", Targets.class, Heard.class);
+    public static final RpcKind<Targets, Load> LOAD = RpcKind.ofStep(KIND, "load", Targets.class, Load.class);
+    public static final RpcKind<Targets, Outside> OUTSIDE =
+            RpcKind.ofStep(KIND, "outside", Targets.class, Outside.class);
+    static final RpcKind<Round, Empty> JOIN = RpcKind.ofStep(KIND, "group-join", Round.class, Empty.class);
+    static final RpcKind<Round, Sent> SEND = RpcKind.ofStep(KIND, "group-send", Round.class, Sent.class);
+    static final RpcKind<Round, Counts> COUNT = RpcKind.ofStep(KIND, "group-count", Round.class, Counts.class);
+    public static final RpcKind<End, Empty> END = RpcKind.ofStep(KIND, "end", End.class, Empty.class);
+
+    private VerifyRpc() {}
+
+    /** A request with the addresses of other endpoints, separated by spaces; blank if the step needs none. */
+    public record Targets(String run, String to) implements JsonRecord {}
+
+    /** Like {@link Targets}, with the peer names of those endpoints' nodes. */
+    public record PeerTargets(String run, String to, String peers) implements JsonRecord {}
+
+    /** A request for one of the {@link MulticastSteps}. The peer names are separated by spaces. */
+    public record Round(String run, String group, int round, String peers) implements JsonRecord {}
+
+    /** The request to remove the test endpoint. */
+    public record End(String run) implements JsonRecord {}
+
+    /**
+     * The endpoint that the step {@code begin} created.
+     *
+     * @param ipv6 blank if it has no IPv6 address
+     * @param exposed whether the node's bridge has an address
+     * @param directRouting whether the node has direct routing turned on
+     * @param secondary whether the node is part of a secondary network, which leads to no other network
+     * @param multicast empty if the node's release has no multicast test
+     */
+    public record Endpoint(
+            @JsonMember("address") String ipv4,
+
+            @JsonMember(value = "address6", lenient = true) String ipv6,
+
+            boolean exposed,
+            @JsonMember(lenient = true) boolean directRouting,
+            @JsonMember(lenient = true) boolean secondary,
+            Optional<Multicast> multicast)
+            implements JsonRecord {
+        public Endpoint {
+            ipv4 = ipv4.replaceAll("[^0-9a-f:.]", "");
+            ipv6 = ipv6.replaceAll("[^0-9a-f:.]", "");
+        }
+    }
+
+    /**
+     * How a node treats multicast.
+     *
+     * @param isAllowed false with {@code --allow-mcast=false}
+     * @param isSnooping whether it runs with {@code --multicast-snooping}
+     */
+    public record Multicast(
+            @JsonMember("allowed") boolean isAllowed,
+            @JsonMember("snooping") boolean isSnooping) implements JsonRecord {}
+
+    /**
+     * The result of the step {@code group-send}.
+     *
+     * @param error why the kernel refused a datagram; blank if it sent all
+     * @param withheld the peer names of the neighbours that the node's filter spared throughout
+     * @param kernelError why the node's kernel does not apply that filter; blank if it does
+     */
+    record Sent(String error, @JsonMember(required = true) List<String> withheld, String kernelError)
+            implements JsonRecord {}
+
+    /**
+     * The datagrams of one sender in the result of the step {@code group-count}.
+     *
+     * @param distinct how many of them have arrived
+     * @param copies the same, including duplicates
+     */
+    record Received(int distinct, int copies) implements JsonRecord {}
+
+    record Counts(@JsonMember(required = true) List<Received> received) implements JsonRecord {}
+
+    /**
+     * The result of the step {@code direct}, in peer names.
+     *
+     * @param routed the nodes to whose endpoints this node's endpoint sends without a tunnel
+     * @param pending the nodes with a direct path, which the packets of the endpoints do not take
+     */
+    public record Direct(
+            @JsonMember(required = true) List<String> routed,
+            @JsonMember(required = true) List<String> pending) implements JsonRecord {}
+
+    /**
+     * One connection attempt of the step {@code outside}.
+     *
+     * @param failure blank if the address was reached
+     */
+    public record Attempt(String name, String failure) implements JsonRecord {}
+
+    /** The attempts to connect to external targets. */
+    public record Outside(@JsonMember(required = true) List<Attempt> ways) implements JsonRecord {}
+
+    /** The results of probing the targets, in their order. */
+    public record Paths(@JsonMember(required = true) List<ReachabilityMatrix.Path> paths) implements JsonRecord {}
+
+    /** The addresses from which probes arrived. */
+    public record Heard(@JsonMember(required = true) Set<String> heard) implements JsonRecord {}
+
+    /** The throughput to the target, in megabits per second. */
+    public record Load(long mbits) implements JsonRecord {}
+}
