@@ -278,6 +278,7 @@ public final class AgentLifecycle {
         String root = config.identity().hostRoot();
         Path host = Path.of(root.isEmpty() ? "/" : root);
         return new Doctor(
+                kernel,
                 new InProcessDoctorClient(facade),
                 new Doctor.Environment(
                         parts(config),
@@ -295,6 +296,7 @@ public final class AgentLifecycle {
         Function<InetAddress, GroupView> groups = group ->
                 GroupView.of(group, extension.allowsMulticast(), facade.status().multicast());
         VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
+                kernel,
                 agent.attachments(),
                 () -> externalTargets(facade.status()),
                 rpc::isReachable,
@@ -303,17 +305,19 @@ public final class AgentLifecycle {
                 groups));
         tests.registerWith(rpc);
         ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
-        rpc.register(LookupRpcHandler.KIND, new LookupRpcHandler(parts(config).bridge(), docker));
+        rpc.register(
+                LookupRpcHandler.KIND,
+                new LookupRpcHandler(kernel, parts(config).bridge(), docker));
 
         rpc.register(NextHopRpcHandler.KIND, new NextHopRpcHandler(pages));
         rpc.register(
                 TraceRpcHandler.KIND,
-                new TraceRpcHandler(parts(config), config.mesh().port(), docker, PolicyCounters::drops, pages));
+                new TraceRpcHandler(kernel, parts(config), config.mesh().port(), docker, PolicyCounters::drops, pages));
 
-        new GroupTraceRpcHandler(parts(config).bridge(), docker, groups).registerWith(rpc);
+        new GroupTraceRpcHandler(kernel, parts(config).bridge(), docker, groups).registerWith(rpc);
         rpc.register(
                 CaptureRpcHandler.KIND,
-                new CaptureRpcHandler(parts(config), "fastdp " + ProgramVersion.text(), docker));
+                new CaptureRpcHandler(kernel, parts(config), "fastdp " + ProgramVersion.text(), docker));
         rpc.register(BundleRpcHandler.KIND, new BundleRpcHandler(parts(config).dbPrefix()));
     }
 

@@ -2,12 +2,12 @@ package io.fastdp.firewall;
 
 import io.fastdp.firewall.BackendChoice.HostScan;
 import io.fastdp.firewall.backend.FilterRule;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend;
 import io.fastdp.firewall.iptables.Iptables;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
 import io.fastdp.firewall.iptables.IptablesBackend;
 import io.fastdp.firewall.iptables.IptablesTables;
+import io.fastdp.netlink.IpVersion;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
@@ -24,7 +24,7 @@ final class BackendSelector implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackendSelector.class);
 
     private final FirewallTools tools;
-    private final IpFamily family;
+    private final IpVersion family;
     private final FirewallMode requested;
     private final String bridge;
     private boolean expectPolicy;
@@ -37,7 +37,7 @@ final class BackendSelector implements AutoCloseable {
     /** Why some tables could not be read; blank if all were. */
     private String readError = "";
 
-    BackendSelector(FirewallTools tools, IpFamily family, FirewallMode requested, RuleOptions options) {
+    BackendSelector(FirewallTools tools, IpVersion family, FirewallMode requested, RuleOptions options) {
         this.family = family;
         this.tools = tools;
         this.requested = requested;
@@ -59,7 +59,7 @@ final class BackendSelector implements AutoCloseable {
 
     /** Records whether an external policy controller filters packets. It takes effect at the next scan. */
     void expectPolicy(boolean expected) {
-        expectPolicy = expected && family == IpFamily.IPV4;
+        expectPolicy = expected && family == IpVersion.IPV4;
     }
 
     /** Records that the kernel rejected the agent's nftables table. Returns whether another backend may be tried. */
@@ -111,8 +111,8 @@ final class BackendSelector implements AutoCloseable {
         choice = next;
         LOG.info(
                 "Host firewall rules{} use the backend {}",
-                family.logSuffix(),
-                family.withProgramName(current.map(RuleBackend::name).orElse("none")));
+                RulesStatus.logSuffix(family),
+                Iptables.withProgramName(family, current.map(RuleBackend::name).orElse("none")));
         for (Optional<Iptables> other : Arrays.asList(legacy, nft)) {
             if (other.isPresent()
                     && !other.get()

@@ -1,9 +1,10 @@
 package io.fastdp.firewall;
 
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend;
+import io.fastdp.firewall.iptables.Iptables;
 import io.fastdp.firewall.iptables.IptablesPlan;
+import io.fastdp.netlink.IpVersion;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ final class FamilyReconciler implements AutoCloseable {
     private static final Duration SCAN_INTERVAL = Duration.ofMinutes(1);
     private static final Logger LOG = LoggerFactory.getLogger(HostRulesReconciler.class);
 
-    private final IpFamily family;
+    private final IpVersion family;
     private final BackendSelector backends;
     private RulesStatus status = new RulesStatus("not in place yet", "");
     private @Nullable HostRules last;
@@ -29,7 +30,7 @@ final class FamilyReconciler implements AutoCloseable {
     private boolean isSettled;
     private long nextScan = System.nanoTime();
 
-    FamilyReconciler(FirewallTools tools, IpFamily family, FirewallMode requested, RuleOptions options) {
+    FamilyReconciler(FirewallTools tools, IpVersion family, FirewallMode requested, RuleOptions options) {
         this.family = family;
         this.backends = new BackendSelector(tools, family, requested, options);
     }
@@ -69,7 +70,7 @@ final class FamilyReconciler implements AutoCloseable {
             if (last == null && backends.fallBackFromNftables()) {
                 LOG.info(
                         "The kernel rejected the nftables table for the firewall rules{}: {}",
-                        family.logSuffix(),
+                        RulesStatus.logSuffix(family),
                         e.getMessage());
                 nextScan = System.nanoTime();
                 return reconcile(wanted, restored);
@@ -92,7 +93,7 @@ final class FamilyReconciler implements AutoCloseable {
             return false;
         }
         boolean iptables = backend.name().startsWith("iptables");
-        String name = family.withProgramName(iptables ? "iptables" : backend.name());
+        String name = Iptables.withProgramName(family, iptables ? "iptables" : backend.name());
         if (outcome == RuleBackend.Outcome.FLUSHED) {
             if (iptables) {
                 LOG.info("{} canary mangle/{} deleted", name, IptablesPlan.CANARY);
@@ -118,9 +119,9 @@ final class FamilyReconciler implements AutoCloseable {
 
     /** Logs a problem once, until it ends or changes. */
     private void report(String reason, boolean done) {
-        String trouble = family.withProgramName(reason);
-        String where =
-                family.withProgramName(backends.current().map(RuleBackend::name).orElse("none"));
+        String trouble = Iptables.withProgramName(family, reason);
+        String where = Iptables.withProgramName(
+                family, backends.current().map(RuleBackend::name).orElse("none"));
         isSettled = done;
         status = new RulesStatus(where, done ? trouble : "not in place: " + trouble);
         String kind = trouble.replaceAll("\\d+", "0"); // messages may contain a process id
@@ -128,9 +129,13 @@ final class FamilyReconciler implements AutoCloseable {
             return;
         }
         if (trouble.isEmpty()) {
-            LOG.info("Host firewall rules{} are in place again", family.logSuffix());
+            LOG.info("Host firewall rules{} are in place again", RulesStatus.logSuffix(family));
         } else {
-            LOG.warn("Host firewall rules{}{}: {}", family.logSuffix(), done ? "" : " are not in place", trouble);
+            LOG.warn(
+                    "Host firewall rules{}{}: {}",
+                    RulesStatus.logSuffix(family),
+                    done ? "" : " are not in place",
+                    trouble);
         }
         reported = kind;
     }

@@ -1,12 +1,12 @@
 package io.fastdp.firewall;
 
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend;
 import io.fastdp.firewall.iptables.IpSet;
 import io.fastdp.firewall.iptables.Iptables;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
 import io.fastdp.firewall.nftables.NftablesBackend;
 import io.fastdp.firewall.nftables.ThirdPartyTables;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftNetlink;
@@ -31,11 +31,11 @@ interface FirewallTools {
 
     /** Returns this host's tools for IPv4. */
     static FirewallTools host(NetlinkKernel kernel) {
-        return host(kernel, IpFamily.IPV4);
+        return host(kernel, IpVersion.IPV4);
     }
 
     /** Returns this host's tools for an IP family. */
-    static FirewallTools host(NetlinkKernel kernel, IpFamily family) {
+    static FirewallTools host(NetlinkKernel kernel, IpVersion family) {
         return new FirewallTools() {
             @Override
             public Optional<Iptables> iptables(Flavour flavour) throws IOException {
@@ -44,7 +44,7 @@ interface FirewallTools {
 
             @Override
             public Optional<IpSet> ipset() {
-                return family == IpFamily.IPV4 ? IpSet.find() : Optional.empty();
+                return family == IpVersion.IPV4 ? IpSet.find() : Optional.empty();
             }
 
             @Override

@@ -8,7 +8,7 @@ import io.fastdp.firewall.backend.FilterMatch.Protocol;
 import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.FilterRule.Verdict;
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -87,13 +87,13 @@ final class HostRulesPlanner {
 
     /** Returns all rules that an agent may have left in shared chains, with or without a policy controller. */
     static Set<FilterRule> known(RuleOptions options) {
-        return known(options, IpFamily.IPV4);
+        return known(options, IpVersion.IPV4);
     }
 
-    static Set<FilterRule> known(RuleOptions options, IpFamily family) {
+    static Set<FilterRule> known(RuleOptions options, IpVersion family) {
         Set<FilterRule> known = new HashSet<>();
         for (boolean policy : new boolean[] {false, true}) {
-            HostRules rules = family == IpFamily.IPV4
+            HostRules rules = family == IpVersion.IPV4
                     ? ipv4(options.expecting(policy), new HostRulesReconciler.State(List.of(), List.of(), true))
                     : ipv6(
                             options.expecting(policy),

@@ -1,8 +1,8 @@
 package io.fastdp.firewall;
 
 import io.fastdp.base.concurrent.Threads;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
@@ -65,8 +65,8 @@ public final class HostRulesReconciler implements AutoCloseable {
             ExternalPolicyMode hooks,
             Supplier<State> state) {
         this.tools = tools;
-        this.ipv4 = new FamilyReconciler(tools, IpFamily.IPV4, requested, options);
-        this.ipv6Factory = () -> new FamilyReconciler(ofIpv6, IpFamily.IPV6, requested, options);
+        this.ipv4 = new FamilyReconciler(tools, IpVersion.IPV4, requested, options);
+        this.ipv6Factory = () -> new FamilyReconciler(ofIpv6, IpVersion.IPV6, requested, options);
         this.options = options;
         this.hooks = hooks;
         this.hasPolicyController = options.expectPolicy();
@@ -89,7 +89,7 @@ public final class HostRulesReconciler implements AutoCloseable {
             Supplier<State> state) {
         HostRulesReconciler reconciler = new HostRulesReconciler(
                 FirewallTools.host(kernel),
-                FirewallTools.host(kernel, IpFamily.IPV6),
+                FirewallTools.host(kernel, IpVersion.IPV6),
                 requested,
                 options,
                 hooks,

@@ -1,11 +1,12 @@
 package io.fastdp.firewall;
 
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend;
 import io.fastdp.firewall.iptables.IpSet;
+import io.fastdp.firewall.iptables.Iptables;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
 import io.fastdp.firewall.iptables.IptablesBackend;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
 import java.io.IOException;
@@ -29,17 +30,17 @@ public final class RulesRemoval {
     public static List<String> removeAll(NetlinkKernel kernel, String bridge) throws IOException {
         List<String> removed = new ArrayList<>(removeAll(FirewallTools.host(kernel), bridge));
         if (Sysctl.hasIpv6()) {
-            removeAll(FirewallTools.host(kernel, IpFamily.IPV6), IpFamily.IPV6, bridge)
-                    .forEach(what -> removed.add(IpFamily.IPV6.withProgramName(what) + " for IPv6"));
+            removeAll(FirewallTools.host(kernel, IpVersion.IPV6), IpVersion.IPV6, bridge)
+                    .forEach(what -> removed.add(Iptables.withProgramName(IpVersion.IPV6, what) + " for IPv6"));
         }
         return removed;
     }
 
     static List<String> removeAll(FirewallTools tools, String bridge) throws IOException {
-        return removeAll(tools, IpFamily.IPV4, bridge);
+        return removeAll(tools, IpVersion.IPV4, bridge);
     }
 
-    private static List<String> removeAll(FirewallTools tools, IpFamily family, String bridge) throws IOException {
+    private static List<String> removeAll(FirewallTools tools, IpVersion family, String bridge) throws IOException {
         RuleOptions options = RuleOptions.ofBridge(bridge);
         List<RuleBackend> backends = new ArrayList<>();
         for (Flavour flavour : Flavour.values()) {

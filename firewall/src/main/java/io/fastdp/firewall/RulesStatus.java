@@ -1,5 +1,7 @@
 package io.fastdp.firewall;
 
+import io.fastdp.netlink.IpVersion;
+
 /**
  * The status of the host's firewall rules, as {@code fastdp status} shows it. Immutable.
  *
@@ -20,5 +22,10 @@ public record RulesStatus(String backend, String problem) {
     @Override
     public String toString() {
         return problem.isEmpty() ? backend : backend + " (" + problem + ")";
+    }
+
+    /** Returns the suffix that log lines append to the word "rules". */
+    static String logSuffix(IpVersion family) {
+        return family == IpVersion.IPV4 ? "" : " for IPv6";
     }
 }

@@ -5,13 +5,13 @@ import static io.fastdp.firewall.SampleRules.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend;
 import io.fastdp.firewall.iptables.FakeIpSet;
 import io.fastdp.firewall.iptables.FakeIptables;
 import io.fastdp.firewall.iptables.IpSet;
 import io.fastdp.firewall.iptables.Iptables;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
+import io.fastdp.netlink.IpVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -227,7 +227,7 @@ class HostRulesReconcilerTest {
     void rulesMoveToIptablesOnceTheHostUsesIt() {
         Kernel kernel = new Kernel(false);
         tools.kernel = Optional.of(kernel);
-        BackendSelector selector = new BackendSelector(tools, IpFamily.IPV4, FirewallMode.AUTO, PLAIN);
+        BackendSelector selector = new BackendSelector(tools, IpVersion.IPV4, FirewallMode.AUTO, PLAIN);
         check(selector);
         nft.forwardPolicy = "DROP";
         flush(nft);

@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftHook;
@@ -65,8 +66,8 @@ final class AntiSpoofingTable {
                         UNROUTED,
                         List.of(FilterChains.range("::/128"), FilterChains.range("fe80::/10")),
                         FieldType.IPV6_ADDRESS),
-                FilterChains.groups(IpFamily.IPV6)));
-        for (IpFamily family : IpFamily.values()) {
+                FilterChains.groups(IpVersion.IPV6)));
+        for (IpVersion family : IpVersion.values()) {
             sets.add(sources(family, pods));
         }
         return Table.of(id, List.of(REFUSE), sets, chains());
@@ -79,13 +80,13 @@ final class AntiSpoofingTable {
     }
 
     /** The allowed pairs of bridge port and source address. */
-    private static SetSpec sources(IpFamily family, Collection<AttachedContainer> pods) {
+    private static SetSpec sources(IpVersion family, Collection<AttachedContainer> pods) {
         List<FieldValue> keys = pods.stream()
                 .flatMap(pod -> pod.addresses().stream()
-                        .filter(address -> IpFamily.of(address) == family)
+                        .filter(address -> IpVersion.of(address) == family)
                         .map(address -> FieldValue.joined(FieldValue.u32(pod.link()), FieldValue.address(address))))
                 .toList();
-        return SetSpec.of(SOURCES + family.suffix, keys, FieldType.INTERFACE_INDEX, family.type());
+        return SetSpec.of(SOURCES + family.number(), keys, FieldType.INTERFACE_INDEX, FieldType.address(family));
     }
 
     private List<Chain> chains() {
@@ -136,9 +137,9 @@ final class AntiSpoofingTable {
                     Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)));
             rules.add(Rule.of(NftVerdict.DROP, new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, true)));
         }
-        for (IpFamily family : IpFamily.values()) {
-            rules.add(
-                    Rule.of(NftVerdict.ACCEPT, Match.in(SOURCES + family.suffix, Field.INCOMING_LINK, family.source)));
+        for (IpVersion family : IpVersion.values()) {
+            rules.add(Rule.of(
+                    NftVerdict.ACCEPT, Match.in(SOURCES + family.number(), Field.INCOMING_LINK, Field.source(family))));
         }
         rules.add(Rule.of(NftVerdict.ACCEPT, Match.in(UNROUTED, Field.IPV6_SOURCE)));
         rules.add(Rule.of(NftVerdict.goTo(REFUSE)));

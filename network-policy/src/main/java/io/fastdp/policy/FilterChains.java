@@ -1,5 +1,7 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftVerdict;
@@ -79,8 +81,8 @@ final class FilterChains {
     }
 
     /** The map from addresses of this node's pods to verdicts. */
-    static String map(PolicyType type, IpFamily family) {
-        return type + "-pods" + family.suffix;
+    static String map(PolicyType type, IpVersion family) {
+        return type + "-pods" + family.number();
     }
 
     /**
@@ -89,7 +91,7 @@ final class FilterChains {
      * @param own names of the sets of addresses that only pods of this node can have
      * @param network names of the sets of the addresses of all pods, if they are known
      */
-    List<Chain> chains(Collection<IpFamily> families, Map<IpFamily, String> own, Map<IpFamily, String> network) {
+    List<Chain> chains(Collection<IpVersion> families, Map<IpVersion, String> own, Map<IpVersion, String> network) {
         List<Chain> chains = new ArrayList<>();
         for (PolicyType type : PolicyType.values()) {
             int priority = type == PolicyType.EGRESS ? EGRESS_PRIORITY : INGRESS_PRIORITY;
@@ -103,14 +105,16 @@ final class FilterChains {
             if (type == PolicyType.EGRESS) {
                 // Each tunnel packet gets here, since its outer flow has no replies. The set spares it a route lookup.
                 network.forEach((family, set) -> output.add(Rule.of(
-                        new RuleAction.Label(family.service(), true), Match.in(set, family.destination), isOwn)));
+                        new RuleAction.Label(Field.service(family), true),
+                        Match.in(set, Field.destination(family)),
+                        isOwn)));
             }
             output.addAll(List.of(Rule.of(NftVerdict.ACCEPT, isOwn), evaluate, undecided));
             chains.add(Chain.at(NftHook.OUTPUT, priority, type + "-ipvs", output));
             List<Rule> opened = dispatch(type, families, own);
             if (type == PolicyType.INGRESS) {
-                for (IpFamily family : IpFamily.values()) {
-                    opened.add(Rule.of(new RuleAction.Label(family.service(), false), family.labelled(true)));
+                for (IpVersion family : IpVersion.values()) {
+                    opened.add(Rule.of(new RuleAction.Label(Field.service(family), false), labelled(family, true)));
                 }
             }
             opened.add(Rule.of(NftVerdict.ACCEPT));
@@ -149,11 +153,11 @@ final class FilterChains {
                 NftVerdict.ACCEPT, new Match.Bits(Field.CONNECTION_STATE, Field.ESTABLISHED | Field.RELATED, true));
     }
 
-    private List<Rule> dispatch(PolicyType type, Collection<IpFamily> families, Map<IpFamily, String> own) {
+    private List<Rule> dispatch(PolicyType type, Collection<IpVersion> families, Map<IpVersion, String> own) {
         List<Rule> rules = new ArrayList<>();
-        for (IpFamily family : IpFamily.values()) {
+        for (IpVersion family : IpVersion.values()) {
             if (families.contains(family)) {
-                if (family == IpFamily.IPV6) {
+                if (family == IpVersion.IPV6) {
                     rules.addAll(neighbourDiscovery(NftVerdict.ACCEPT));
                 }
                 // Multicast destinations are in no verdict map, so ingress needs no such rule.
@@ -161,13 +165,14 @@ final class FilterChains {
                     rules.add(Rule.of(
                             NftVerdict.ACCEPT,
                             // Saves the interval set lookup for nearly all packets.
-                            new Match.Between(family.destinationFirstOctet, family.firstMulticastOctet, 255),
-                            Match.in(GROUPS + family.suffix, family.destination)));
+                            new Match.Between(
+                                    Field.destinationFirstOctet(family), family == IpVersion.IPV4 ? 224 : 255, 255),
+                            Match.in(GROUPS + family.number(), Field.destination(family))));
                 }
                 Field pod = field(type, family);
                 rules.add(Rule.of(new RuleAction.Dispatch(List.of(pod), map(type, family))));
                 // On older kernels a lookup can miss an element while a transaction replaces it.
-                rules.add(Rule.of(NftVerdict.goTo(unknown(type)), Match.in(SELVES + family.suffix, pod, pod)));
+                rules.add(Rule.of(NftVerdict.goTo(unknown(type)), Match.in(SELVES + family.number(), pod, pod)));
             }
         }
         own.forEach((family, set) ->
@@ -175,8 +180,8 @@ final class FilterChains {
         return rules;
     }
 
-    private static Field field(PolicyType type, IpFamily family) {
-        return type == PolicyType.EGRESS ? family.source : family.destination;
+    private static Field field(PolicyType type, IpVersion family) {
+        return type == PolicyType.EGRESS ? Field.source(family) : Field.destination(family);
     }
 
     /** Rules for IPv6 neighbour discovery, and for MLD, which bridges need in order to forward it. */
@@ -223,28 +228,29 @@ final class FilterChains {
     }
 
     /** Rules for packets that are not logged as a blocked connection. */
-    private static List<Rule> exceptions(PolicyType type, Collection<IpFamily> families) {
+    private static List<Rule> exceptions(PolicyType type, Collection<IpVersion> families) {
         List<Rule> rules = new ArrayList<>(List.of(invalid(), nonSyn(type == PolicyType.EGRESS ? RESET : STRAY)));
         rules.addAll(hairpin(families));
         return rules;
     }
 
     /** Accepts hairpin connections, which a pod makes to itself through a Service address. */
-    private static List<Rule> hairpin(Collection<IpFamily> families) {
+    private static List<Rule> hairpin(Collection<IpVersion> families) {
         return families.stream()
                 .sorted()
-                .map(family ->
-                        Rule.of(NftVerdict.ACCEPT, Match.in(SELVES + family.suffix, family.source, family.destination)))
+                .map(family -> Rule.of(
+                        NftVerdict.ACCEPT,
+                        Match.in(SELVES + family.number(), Field.source(family), Field.destination(family))))
                 .toList();
     }
 
     /** The set that matches hairpin packets: each address paired with itself, as source and destination. */
-    static SetSpec selves(IpFamily family, Collection<FieldValue> addresses) {
+    static SetSpec selves(IpVersion family, Collection<FieldValue> addresses) {
         return SetSpec.of(
-                SELVES + family.suffix,
+                SELVES + family.number(),
                 addresses.stream().map(each -> FieldValue.joined(each, each)).toList(),
-                family.type(),
-                family.type());
+                FieldType.address(family),
+                FieldType.address(family));
     }
 
     /** A chain that logs the reason, counts and drops, after some exceptions. */
@@ -257,14 +263,19 @@ final class FilterChains {
     }
 
     /** The set of multicast addresses and, for IPv4, the broadcast address. */
-    static SetSpec groups(IpFamily family) {
-        List<Range> groups = family == IpFamily.IPV4
+    static SetSpec groups(IpVersion family) {
+        List<Range> groups = family == IpVersion.IPV4
                 ? List.of(range("224.0.0.0/4"), range("255.255.255.255/32"))
                 : List.of(range("ff00::/8"));
-        return SetSpec.ofRanges(GROUPS + family.suffix, groups, family.type());
+        return SetSpec.ofRanges(GROUPS + family.number(), groups, FieldType.address(family));
     }
 
     static Range range(String prefix) {
         return Range.of(AddressParser.prefix(prefix).orElseThrow());
+    }
+
+    /** Matches packets with the label, or without it. */
+    static Match labelled(IpVersion family, boolean is) {
+        return new Match.Bits(Field.service(family), RuleAction.Label.bit(Field.service(family)), is);
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.model.NamespacedName;
@@ -45,7 +47,7 @@ final class NodePolicyCompiler {
      * @param guard the anti-spoofing table, unless it is disabled
      */
     record Plan(
-            Set<IpFamily> families,
+            Set<IpVersion> families,
             Set<NamespacedName> policies,
             Map<String, SetSpec> sets,
             Map<String, Chain> chains,
@@ -84,7 +86,7 @@ final class NodePolicyCompiler {
         private final PolicyObjectCache cluster;
         private final NodeInputs now;
         private final List<ActivePod> local;
-        private final Set<IpFamily> families;
+        private final Set<IpVersion> families;
         private final Set<NamespacedName> policies = new HashSet<>();
         private final Map<String, SetSpec> sets = new HashMap<>();
         private final Map<String, Chain> chains = new HashMap<>();
@@ -102,14 +104,14 @@ final class NodePolicyCompiler {
             this.families = Stream.of(
                             local.stream()
                                     .flatMap(member -> member.addresses().stream())
-                                    .map(IpFamily::of),
+                                    .map(IpVersion::of),
                             cluster.attachments().stream()
                                     .flatMap(each -> each.addresses().stream())
-                                    .map(IpFamily::of),
-                            now.own().stream().map(range -> IpFamily.of(range.first())))
+                                    .map(IpVersion::of),
+                            now.own().stream().map(range -> range.first().ipVersion()))
                     .flatMap(Function.identity())
                     // In a fixed order, since the names of chains follow from the order of their rules.
-                    .collect(Collectors.toCollection(() -> EnumSet.noneOf(IpFamily.class)));
+                    .collect(Collectors.toCollection(() -> EnumSet.noneOf(IpVersion.class)));
         }
 
         private Plan plan() {
@@ -149,12 +151,12 @@ final class NodePolicyCompiler {
             for (PolicyType type : PolicyType.values()) {
                 NftVerdict verdict = by.apply(type);
                 for (InetAddress address : addresses) {
-                    verdicts(type, IpFamily.of(address)).put(FieldValue.address(address), verdict);
+                    verdicts(type, IpVersion.of(address)).put(FieldValue.address(address), verdict);
                 }
             }
         }
 
-        private SortedMap<FieldValue, NftVerdict> verdicts(PolicyType type, IpFamily family) {
+        private SortedMap<FieldValue, NftVerdict> verdicts(PolicyType type, IpVersion family) {
             return verdicts.computeIfAbsent(FilterChains.map(type, family), name -> new TreeMap<>());
         }
 
@@ -178,26 +180,28 @@ final class NodePolicyCompiler {
         }
 
         private void addFixedParts() {
-            Map<IpFamily, String> ownSets = new EnumMap<>(IpFamily.class);
-            for (IpFamily family : families) {
+            Map<IpVersion, String> ownSets = new EnumMap<>(IpVersion.class);
+            for (IpVersion family : families) {
                 add(FilterChains.groups(family));
                 for (PolicyType type : PolicyType.values()) {
-                    add(SetSpec.ofMap(FilterChains.map(type, family), verdicts(type, family), family.type()));
+                    add(SetSpec.ofMap(
+                            FilterChains.map(type, family), verdicts(type, family), FieldType.address(family)));
                 }
                 add(FilterChains.selves(
                         family, verdicts(PolicyType.INGRESS, family).keySet()));
                 List<Range> own = own(family);
                 if (!own.isEmpty() && (now.complete() || !settings.openUntilKnown())) {
-                    SetSpec set = PolicyChain.ranges("own" + family.suffix, own, family.type());
+                    SetSpec set = PolicyChain.ranges("own" + family.number(), own, FieldType.address(family));
                     add(set);
                     ownSets.put(family, set.name());
                 }
             }
-            Map<IpFamily, String> network = new EnumMap<>(IpFamily.class);
+            Map<IpVersion, String> network = new EnumMap<>(IpVersion.class);
             now.network().stream()
-                    .collect(Collectors.groupingBy(range -> IpFamily.of(range.first())))
+                    .collect(Collectors.groupingBy(range -> range.first().ipVersion()))
                     .forEach((family, ranges) -> {
-                        SetSpec set = PolicyChain.ranges("network" + family.suffix, ranges, family.type());
+                        SetSpec set =
+                                PolicyChain.ranges("network" + family.number(), ranges, FieldType.address(family));
                         add(set);
                         network.put(family, set.name());
                     });
@@ -209,9 +213,9 @@ final class NodePolicyCompiler {
         }
 
         /** The node's addresses without those that pods of other nodes still have. */
-        private List<Range> own(IpFamily family) {
+        private List<Range> own(IpVersion family) {
             List<Range> all = now.own().stream()
-                    .filter(range -> IpFamily.of(range.first()) == family)
+                    .filter(range -> range.first().ipVersion() == family)
                     .toList();
             if (all.isEmpty()) {
                 return all;
@@ -219,7 +223,7 @@ final class NodePolicyCompiler {
             List<Range> elsewhere = cluster.activePods().stream()
                     .filter(member -> !isLocal(member))
                     .flatMap(member -> member.addresses().stream())
-                    .filter(address -> IpFamily.of(address) == family)
+                    .filter(address -> IpVersion.of(address) == family)
                     .map(FieldValue::address)
                     .map(key -> new Range(key, key))
                     .toList();

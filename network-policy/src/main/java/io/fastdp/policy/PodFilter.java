@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
@@ -49,14 +50,14 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
         private record Inputs(
                 ActivePod member,
                 List<NetworkPolicy> namespacePolicies,
-                Set<IpFamily> families,
+                Set<IpVersion> families,
                 List<NodeSourceAddress> nodes,
                 Set<NamespacedName> refused) {}
 
         private record CacheEntry(Inputs inputs, PodFilter isolation) {}
 
         private record Compiled(
-                NetworkPolicy policy, Set<IpFamily> families, List<NodeSourceAddress> nodes, PolicyChain chain) {}
+                NetworkPolicy policy, Set<IpVersion> families, List<NodeSourceAddress> nodes, PolicyChain chain) {}
 
         private Map<NamespacedName, CacheEntry> pods = new HashMap<>();
         private Map<NamespacedName, CacheEntry> usedPods = new HashMap<>();
@@ -74,7 +75,7 @@ record PodFilter(Set<NamespacedName> policies, Side egress, Side ingress) {
         PodFilter of(
                 ActivePod member,
                 List<NetworkPolicy> namespacePolicies,
-                Set<IpFamily> families,
+                Set<IpVersion> families,
                 List<NodeSourceAddress> nodes,
                 Set<NamespacedName> refused) {
             NamespacedName name = member.pod().name();

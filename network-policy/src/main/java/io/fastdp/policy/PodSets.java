@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.policy.PodSetDefinition.Named;
@@ -47,26 +48,26 @@ final class PodSets {
 
         private PodSet(String name, PodSetDefinition id) {
             this.id = id;
-            ipv4 = new Elements(name, id, IpFamily.IPV4);
-            ipv6 = new Elements(name, id, IpFamily.IPV6);
+            ipv4 = new Elements(name, id, IpVersion.IPV4);
+            ipv6 = new Elements(name, id, IpVersion.IPV6);
         }
 
-        private Elements of(IpFamily family) {
-            return family == IpFamily.IPV4 ? ipv4 : ipv6;
+        private Elements of(IpVersion family) {
+            return family == IpVersion.IPV4 ? ipv4 : ipv6;
         }
 
         private void change(ActivePod member, boolean add) {
             if (id instanceof Selected selected) {
                 if (matches(selected, member)) {
                     for (InetAddress address : member.addresses()) {
-                        of(IpFamily.of(address)).changes.put(FieldValue.address(address), add);
+                        of(IpVersion.of(address)).changes.put(FieldValue.address(address), add);
                     }
                 }
             } else if (id instanceof Named named && (!named.local() || isLocal.test(member.pod()))) {
                 for (Pod.Port port : member.pod().ports()) {
                     if (named.any().contains(port.name())) {
                         for (InetAddress address : member.addresses()) {
-                            of(IpFamily.of(address)).changes.put(key(address, port), add);
+                            of(IpVersion.of(address)).changes.put(key(address, port), add);
                         }
                     }
                 }
@@ -100,10 +101,10 @@ final class PodSets {
         private SetSpec spec;
         private final Map<FieldValue, Boolean> changes = new HashMap<>();
 
-        private Elements(String name, PodSetDefinition id, IpFamily family) {
+        private Elements(String name, PodSetDefinition id, IpVersion family) {
             FieldType[] key = id instanceof Named
-                    ? new FieldType[] {family.type(), FieldType.PROTOCOL, FieldType.PORT}
-                    : new FieldType[] {family.type()};
+                    ? new FieldType[] {FieldType.address(family), FieldType.PROTOCOL, FieldType.PORT}
+                    : new FieldType[] {FieldType.address(family)};
             spec = SetSpec.of(nameOf(name, family), List.of(), key);
         }
 
@@ -117,8 +118,8 @@ final class PodSets {
     }
 
     /** The name of a family's set in the table. */
-    static String nameOf(String name, IpFamily family) {
-        return name + "-" + family.suffix;
+    static String nameOf(String name, IpVersion family) {
+        return name + "-" + family.number();
     }
 
     /** Applies changes of pods. */
@@ -174,10 +175,10 @@ final class PodSets {
     }
 
     /** All sets of these families. */
-    List<SetSpec> specs(Collection<IpFamily> families) {
+    List<SetSpec> specs(Collection<IpVersion> families) {
         List<SetSpec> all = new ArrayList<>(sets.size() * families.size());
         for (PodSet set : sets.values()) {
-            for (IpFamily family : families) {
+            for (IpVersion family : families) {
                 all.add(set.of(family).spec);
             }
         }

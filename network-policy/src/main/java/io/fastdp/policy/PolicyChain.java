@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftVerdict;
@@ -71,7 +72,7 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
 
     /** Compiles one direction of a policy. */
     static PolicyChain of(
-            NetworkPolicy policy, PolicyType type, Collection<IpFamily> families, List<NodeSourceAddress> nodes) {
+            NetworkPolicy policy, PolicyType type, Collection<IpVersion> families, List<NodeSourceAddress> nodes) {
         // A bridge address stands for its node only as a source.
         Compiler compiler = new Compiler(type, families, type == PolicyType.INGRESS ? nodes : List.of());
         policy.rules(type).orElse(List.of()).forEach(compiler::add);
@@ -125,13 +126,13 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
     /** Collects rules and sets. Confined to one thread. */
     private static final class Compiler {
         private final PolicyType type;
-        private final Collection<IpFamily> families;
+        private final Collection<IpVersion> families;
         private final List<NodeSourceAddress> nodes;
         private final Set<Rule> rules = new LinkedHashSet<>();
         private final Map<String, SetSpec> ranges = new LinkedHashMap<>();
         private final Map<String, PodSetDefinition> podSets = new HashMap<>();
 
-        private Compiler(PolicyType type, Collection<IpFamily> families, List<NodeSourceAddress> nodes) {
+        private Compiler(PolicyType type, Collection<IpVersion> families, List<NodeSourceAddress> nodes) {
             this.type = type;
             this.families = families;
             this.nodes = nodes;
@@ -143,7 +144,7 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
             if (rule.peers().isEmpty()) {
                 numbers.forEach(ports -> accept(List.of(), ports));
             }
-            for (IpFamily family : families) {
+            for (IpVersion family : families) {
                 List<List<Match>> peers = peers(rule.peers(), family);
                 List<Match> named = names.isEmpty() ? List.of() : named(names, family);
                 for (List<Match> each : peers) {
@@ -164,11 +165,11 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
         }
 
         /** Alternative matches on the peer, of which one must apply. */
-        private List<List<Match>> peers(List<PolicyPeer> peers, IpFamily family) {
+        private List<List<Match>> peers(List<PolicyPeer> peers, IpVersion family) {
             if (peers.isEmpty()) {
                 return List.of(List.of());
             }
-            Field field = type == PolicyType.INGRESS ? family.source : family.destination;
+            Field field = type == PolicyType.INGRESS ? Field.source(family) : Field.destination(family);
             List<PodSelector> selectors = new ArrayList<>();
             List<Range> blocks = new ArrayList<>();
             List<Range> listed = new ArrayList<>();
@@ -177,7 +178,7 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
                 if (peer instanceof PodSelector selector) {
                     selectors.add(selector);
                 } else if (peer instanceof IpBlock block
-                        && IpFamily.of(block.network().address()) == family) {
+                        && IpVersion.of(block.network().address()) == family) {
                     blocks.addAll(addresses(block, family));
                     listed.addAll(nodes(family, node -> !block.contains(node.bridgeAddress()) && node.isIn(block)));
                     excepted.addAll(nodes(family, node -> block.contains(node.bridgeAddress()) && !node.isIn(block)));
@@ -191,7 +192,8 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
                     : List.of(new Selected(selectors));
             sets.forEach(each -> any.add(List.of(Match.in(podSet(each, family), field))));
             if (!blocks.isEmpty()) {
-                any.add(List.of(Match.in(ranges("blocks" + family.suffix, blocks, family.type()), field)));
+                any.add(List.of(
+                        Match.in(ranges("blocks" + family.number(), blocks, FieldType.address(family)), field)));
             }
             if (!listed.isEmpty()) {
                 any.add(nodes(listed, family, true));
@@ -202,19 +204,19 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
             return any;
         }
 
-        private List<Range> addresses(IpBlock block, IpFamily family) {
+        private List<Range> addresses(IpBlock block, IpVersion family) {
             List<Range> holes = new ArrayList<>();
             block.except().stream()
-                    .filter(each -> IpFamily.of(each.address()) == family)
+                    .filter(each -> IpVersion.of(each.address()) == family)
                     .forEach(each -> holes.add(Range.of(each)));
             holes.addAll(nodes(family, node -> block.contains(node.bridgeAddress()) && !node.isIn(block)));
             return Ranges.without(Range.of(block.network()), holes);
         }
 
         /** The bridge addresses of the matching nodes. */
-        private List<Range> nodes(IpFamily family, Predicate<NodeSourceAddress> which) {
+        private List<Range> nodes(IpVersion family, Predicate<NodeSourceAddress> which) {
             return nodes.stream()
-                    .filter(node -> IpFamily.of(node.bridgeAddress()) == family)
+                    .filter(node -> IpVersion.of(node.bridgeAddress()) == family)
                     .filter(which)
                     .map(node -> FieldValue.address(node.bridgeAddress()))
                     .map(address -> new Range(address, address))
@@ -222,10 +224,12 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
         }
 
         /** @param own whether to match the nodes' own traffic, or the traffic that they forward */
-        private List<Match> nodes(List<Range> addresses, IpFamily family, boolean own) {
+        private List<Match> nodes(List<Range> addresses, IpVersion family, boolean own) {
             return List.of(
-                    family.labelled(own),
-                    Match.in(ranges("nodes" + family.suffix, addresses, family.type()), family.source));
+                    FilterChains.labelled(family, own),
+                    Match.in(
+                            ranges("nodes" + family.number(), addresses, FieldType.address(family)),
+                            Field.source(family)));
         }
 
         /** Alternative matches on port numbers, of which one must apply; none if the rule has only named ports. */
@@ -272,12 +276,12 @@ record PolicyChain(Chain chain, List<SetSpec> ranges, Map<String, PodSetDefiniti
             return names;
         }
 
-        private List<Match> named(SortedSet<PortName> names, IpFamily family) {
+        private List<Match> named(SortedSet<PortName> names, IpVersion family) {
             String set = podSet(new Named(names, type == PolicyType.INGRESS), family);
-            return List.of(Match.in(set, family.destination, Field.PROTOCOL, Field.DESTINATION_PORT));
+            return List.of(Match.in(set, Field.destination(family), Field.PROTOCOL, Field.DESTINATION_PORT));
         }
 
-        private String podSet(PodSetDefinition id, IpFamily family) {
+        private String podSet(PodSetDefinition id, IpVersion family) {
             String name = id.prefix() + "-" + ContentHash.of(id.parts());
             podSets.put(name, id);
             return PodSets.nameOf(name, family);

@@ -10,6 +10,8 @@ import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.docker.DockerApi;
 import io.fastdp.docker.DockerIntegration;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;
@@ -97,7 +99,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
                         servers(root.resolve(DockerDnsCheck.SETTINGS)),
                         networks,
                         docker.list("/containers/json"))
-                .findings(FirewallSimulator.read(false));
+                .findings(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4));
     }
 
     private static boolean listens(Path socket) {

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
+import io.fastdp.netlink.testing.FakeRouteKernel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,8 @@ class DockerDnsCheckTest {
                         asked,
                         networks.stream().map(DockerNetwork::of).toList(),
                         containers)
-                .findings(FirewallSimulator.of("*filter\n:INPUT ACCEPT [0:0]\n" + input + "COMMIT\n"));
+                .findings(FirewallSimulator.of(
+                        new FakeRouteKernel(), "*filter\n:INPUT ACCEPT [0:0]\n" + input + "COMMIT\n"));
     }
 
     @Test

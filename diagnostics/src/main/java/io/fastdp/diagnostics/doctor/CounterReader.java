@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import com.google.common.primitives.Longs;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
+import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.netlink.Sysctl;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +19,6 @@ import java.util.Map;
  */
 final class CounterReader {
     private static final Path NET = Path.of("/proc/thread-self/net");
-    /** The index of the received multicast packets among a device's counters in {@code /proc/net/dev}. */
-    private static final int MULTICAST = 7;
 
     private static final List<String> SETTINGS = List.of(
             "bridge/bridge-nf-call-iptables",
@@ -37,7 +36,7 @@ final class CounterReader {
      */
     Map<String, Long> first() throws IOException {
         Map<String, Long> all = new HashMap<>();
-        devices(lines("dev"), all);
+        devices(all);
         tables(all);
         return all;
     }
@@ -45,7 +44,7 @@ final class CounterReader {
     Map<String, Long> last() throws IOException {
         Map<String, Long> all = new HashMap<>();
         tables(all);
-        devices(lines("dev"), all);
+        devices(all);
         return all;
     }
 
@@ -71,18 +70,10 @@ final class CounterReader {
         }
     }
 
-    private static void devices(List<String> lines, Map<String, Long> into) {
-        for (String line : lines) {
-            int colon = line.indexOf(':');
-            if (colon > 0) {
-                String[] numbers = line.substring(colon + 1).strip().split("\\s+", -1);
-                put("received " + line.substring(0, colon).strip(), numbers.length > 1 ? numbers[1] : "", 10, into);
-                put(
-                        "multicast " + line.substring(0, colon).strip(),
-                        numbers.length > MULTICAST ? numbers[MULTICAST] : "",
-                        10,
-                        into);
-            }
+    private static void devices(Map<String, Long> into) throws IOException {
+        for (DeviceCounters device : DeviceCounters.read()) {
+            into.put("received " + device.name(), device.received().packets());
+            into.put("multicast " + device.name(), device.multicast());
         }
     }
 

@@ -42,12 +42,14 @@ import java.util.stream.Collectors;
 final class DeviceReader {
     private static final int NOARP = 0x40;
 
+    private final NetlinkKernel kernel;
     private final HostResourceNames parts;
     private final boolean agentIsDown;
     private int neighbours;
 
     /** @param agentIsDown whether no agent is running that would restore missing neighbour entries */
-    DeviceReader(HostResourceNames parts, boolean agentIsDown) {
+    DeviceReader(NetlinkKernel kernel, HostResourceNames parts, boolean agentIsDown) {
+        this.kernel = kernel;
         this.parts = parts;
         this.agentIsDown = agentIsDown;
     }
@@ -72,7 +74,7 @@ final class DeviceReader {
     }
 
     Devices read(DoctorFileReader files) throws IOException {
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             List<Link> links = route.links().list();
             Optional<Link> bridge = links.stream()
                     .filter(link -> link.name().equals(parts.bridge()))
@@ -80,7 +82,7 @@ final class DeviceReader {
             Set<InetAddress> installed = countNeighbours(route, links, bridge);
             Optional<Set<String>> vports = Optional.empty();
             long flows = 0;
-            try (OdpClient odp = OdpClient.open(NetlinkKernel.host())) {
+            try (OdpClient odp = OdpClient.open(kernel)) {
                 Optional<Datapath> separate = odp.datapaths().get(parts.datapath());
                 // Without a separate datapath, the bridge itself may be one.
                 Optional<Datapath> datapath =

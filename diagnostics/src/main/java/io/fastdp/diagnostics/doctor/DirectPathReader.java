@@ -12,6 +12,7 @@ import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.direct.kernel.SegmentLookup;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
@@ -39,19 +40,21 @@ final class DirectPathReader {
      *
      * @param mayReadFirewall whether the process has the privilege to list firewall rules
      */
-    static DirectPaths read(AgentReport report, String bridge, boolean mayReadFirewall) throws IOException {
+    static DirectPaths read(NetlinkKernel kernel, AgentReport report, String bridge, boolean mayReadFirewall)
+            throws IOException {
         if (report.directRouting().isEmpty()) {
-            return new DirectPaths(candidates(report, bridge), Map.of());
+            return new DirectPaths(candidates(kernel, report, bridge), Map.of());
         }
         return mayReadFirewall
                 ? new DirectPaths(
-                        List.of(), dropRules(report, report.directRouting().get(), bridge))
+                        List.of(),
+                        dropRules(kernel, report, report.directRouting().get(), bridge))
                 : DirectPaths.NONE;
     }
 
-    private static List<String> candidates(AgentReport report, String bridge) throws IOException {
+    private static List<String> candidates(NetlinkKernel kernel, AgentReport report, String bridge) throws IOException {
         List<String> peers = new ArrayList<>();
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             if (report.ipam().isEmpty()
                     || route.links()
                             .get(bridge)
@@ -74,7 +77,7 @@ final class DirectPathReader {
     }
 
     private static Map<DirectRoutingReport.Path, FirewallRuleDescription> dropRules(
-            AgentReport report, DirectRoutingReport routing, String bridge) throws IOException {
+            NetlinkKernel kernel, AgentReport report, DirectRoutingReport routing, String bridge) throws IOException {
         Map<DirectRoutingReport.Path, FirewallRuleDescription> rules = new HashMap<>();
         for (boolean ipv6 : new boolean[] {false, true}) {
             List<DirectRoutingReport.Path> lost = routing.paths().stream()
@@ -88,7 +91,7 @@ final class DirectPathReader {
                     InetAddresses.forString(routing.probeAddress().get());
             InetAddress own = ofVersion(report, address, ipv6);
             InetAddress other = ofVersion(report, neighbourOf(address), ipv6);
-            FirewallSimulator firewall = FirewallSimulator.read(ipv6);
+            FirewallSimulator firewall = FirewallSimulator.read(kernel, IpVersion.of(ipv6));
             Map<String, Optional<FirewallRuleDescription>> byLink = new HashMap<>();
             for (DirectRoutingReport.Path path : lost) {
                 byLink.computeIfAbsent(

@@ -59,6 +59,7 @@ public final class Doctor {
     /** The multicast frames that the bridge must count during the scan for its traffic to be sampled. */
     private static final int MIN_MULTICAST_FRAMES = 15;
 
+    private final NetlinkKernel kernel;
     private final Agent agent;
     private final Environment environment;
     private final boolean mayCapture;
@@ -70,7 +71,8 @@ public final class Doctor {
      * @param environment where the agent's devices and files are on this host
      * @param mayCapture whether it may capture the headers of packets from other nodes
      */
-    public Doctor(Agent agent, Environment environment, boolean mayCapture) {
+    public Doctor(NetlinkKernel kernel, Agent agent, Environment environment, boolean mayCapture) {
+        this.kernel = kernel;
         this.agent = agent;
         this.environment = environment;
         this.mayCapture = mayCapture;
@@ -139,7 +141,7 @@ public final class Doctor {
         FutureTask<Map<String, Long>> arrivals = arrivals(agentReader);
         DoctorFileReader files = new DoctorFileReader(environment.root(), environment.cni());
         Optional<Service> service = scan.read("service", Optional.empty(), () -> new ServiceReader(files).read());
-        DeviceReader reader = new DeviceReader(parts, agentReader.isDown());
+        DeviceReader reader = new DeviceReader(kernel, parts, agentReader.isDown());
         Devices devices = scan.read("devices", DeviceReader.unknown(parts), () -> reader.read(files));
         List<PodInterfaceSnapshot> pods = pods(scan, parts.bridge());
         List<Duplicate> duplicates = duplicates(scan, parts.bridge(), pods, agentReader);
@@ -158,7 +160,7 @@ public final class Doctor {
                 : scan.read(
                         "devices",
                         DeviceReader.unknown(parts),
-                        () -> new DeviceReader(parts, agentReader.isDown()).read(files));
+                        () -> new DeviceReader(kernel, parts, agentReader.isDown()).read(files));
         List<PodInterfaceSnapshot> ends =
                 pods.stream().noneMatch(PodCheck::isBroken) ? pods : pods(scan, parts.bridge());
         Map<String, Long> grown = CounterReader.increases(before, scan.read("counters", Map.of(), counters::last));
@@ -198,10 +200,10 @@ public final class Doctor {
         return arrivals;
     }
 
-    private static List<PodInterfaceSnapshot> pods(DoctorScan scan, String bridge) {
+    private List<PodInterfaceSnapshot> pods(DoctorScan scan, String bridge) {
         return scan.read("pods", List.of(), () -> {
             List<PodInterfaceSnapshot> found = new ArrayList<>();
-            try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            try (RouteNetlink route = RouteNetlink.open(kernel)) {
                 int hidden = PodInterfaceSnapshot.search(route, bridge, found).size();
                 if (hidden > 0) {
                     scan.markUnknown(
@@ -213,11 +215,13 @@ public final class Doctor {
         });
     }
 
-    private static List<Duplicate> duplicates(
+    private List<Duplicate> duplicates(
             DoctorScan scan, String bridge, List<PodInterfaceSnapshot> pods, AgentReader agentReader) {
         return NetAdminCapability.isGiven()
                 ? scan.read(
-                        "addresses", List.of(), () -> DuplicateAddressReader.read(bridge, pods, agentReader::nodeOf))
+                        "addresses",
+                        List.of(),
+                        () -> DuplicateAddressReader.read(kernel, bridge, pods, agentReader::nodeOf))
                 : List.of();
     }
 
@@ -244,14 +248,14 @@ public final class Doctor {
         return scan.read(
                 "packet filter",
                 nothing,
-                () -> FirewallReader.read(parts, meshPort, agentReader.connections(), ipv6Only, environment.root()));
+                () -> FirewallReader.read(
+                        kernel, parts, meshPort, agentReader.connections(), ipv6Only, environment.root()));
     }
 
     private List<Finding> external(DoctorScan scan, Devices devices, Optional<AgentReport> report) {
-        List<Finding> found = new ArrayList<>(HostRulesCheck.isolation(scan, devices));
+        List<Finding> found = new ArrayList<>(HostRulesCheck.isolation(kernel, scan, devices));
         if (report.isEmpty() && NetAdminCapability.isGiven()) {
-            found.addAll(
-                    scan.read("packet filter", List.of(), () -> HostRulesCheck.flushedTables(NetlinkKernel.host())));
+            found.addAll(scan.read("packet filter", List.of(), () -> HostRulesCheck.flushedTables(kernel)));
         }
         for (ExternalCheck check : environment.external()) {
             found.addAll(scan.read(check.subject(), List.of(), () -> check.run(report)));
@@ -259,23 +263,23 @@ public final class Doctor {
         return found;
     }
 
-    private static List<InetAddress> openAddresses(DoctorScan scan, Optional<AgentReport> report) {
+    private List<InetAddress> openAddresses(DoctorScan scan, Optional<AgentReport> report) {
         return report.isEmpty()
                 ? List.of()
-                : scan.read("listening addresses", List.of(), () -> OpenMesh.read(report.get()));
+                : scan.read("listening addresses", List.of(), () -> OpenMesh.read(kernel, report.get()));
     }
 
-    private static DirectPaths directPaths(DoctorScan scan, Optional<AgentReport> report, String bridge) {
+    private DirectPaths directPaths(DoctorScan scan, Optional<AgentReport> report, String bridge) {
         return report.isEmpty()
                 ? DirectPaths.NONE
                 : scan.read(
                         "direct routing",
                         DirectPaths.NONE,
-                        () -> DirectPathReader.read(report.get(), bridge, NetAdminCapability.isGiven()));
+                        () -> DirectPathReader.read(kernel, report.get(), bridge, NetAdminCapability.isGiven()));
     }
 
     /** Samples the multicast of a node without snooping, unless there is little of it or only one other node. */
-    private static FloodedTraffic flooded(DoctorScan scan, AgentSnapshot agentState, String bridge, Host host) {
+    private FloodedTraffic flooded(DoctorScan scan, AgentSnapshot agentState, String bridge, Host host) {
         boolean couldSave = agentState
                 .report()
                 .filter(report -> report.multicast().isEmpty())
@@ -291,7 +295,8 @@ public final class Doctor {
         int neighbours = (int) agentState.connections().stream()
                 .filter(connection -> connection.state() == ConnectionState.ESTABLISHED)
                 .count();
-        return scan.read("multicast traffic", FloodedTraffic.NONE, () -> FloodSampler.sample(bridge, neighbours));
+        return scan.read(
+                "multicast traffic", FloodedTraffic.NONE, () -> FloodSampler.sample(kernel, bridge, neighbours));
     }
 
     private static HostFiles files(DoctorScan scan, DoctorFileReader files, String prefix, List<String> holders) {

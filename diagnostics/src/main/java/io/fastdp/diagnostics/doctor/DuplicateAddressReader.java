@@ -68,9 +68,12 @@ final class DuplicateAddressReader {
 
     /** @param nodes finds the name of the node on which a MAC address is */
     static List<Duplicate> read(
-            String bridgeName, List<PodInterfaceSnapshot> pods, Function<MacAddress, Optional<String>> nodes)
+            NetlinkKernel kernel,
+            String bridgeName,
+            List<PodInterfaceSnapshot> pods,
+            Function<MacAddress, Optional<String>> nodes)
             throws NetlinkException {
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             Optional<Link> bridge = route.links().get(bridgeName);
             if (bridge.isEmpty()) {
                 return List.of();

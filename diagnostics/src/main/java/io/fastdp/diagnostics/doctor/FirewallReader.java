@@ -12,6 +12,7 @@ import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.firewall.InstalledRules;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -51,19 +52,24 @@ final class FirewallReader {
      * @param root the host's root directory
      */
     static Filter read(
-            HostResourceNames parts, int meshPort, List<ConnectionReport> connections, boolean ipv6Only, Path root)
+            NetlinkKernel kernel,
+            HostResourceNames parts,
+            int meshPort,
+            List<ConnectionReport> connections,
+            boolean ipv6Only,
+            Path root)
             throws IOException {
-        FirewallSimulator filter = FirewallSimulator.read(false);
+        FirewallSimulator filter = FirewallSimulator.read(kernel, IpVersion.IPV4);
         Optional<InstalledRules> rules = HostRulesReconciler.isOff(parts.dbPrefix())
                 ? Optional.empty()
-                : Optional.of(InstalledRules.scan(NetlinkKernel.host(), parts.bridge()));
+                : Optional.of(InstalledRules.scan(kernel, parts.bridge()));
         // If fastdp's own rules are faulty, that fault is reported instead of the drops that it causes.
         boolean rulesIntact = rules.filter(
                         found -> found.backends().isEmpty() || !found.problem().isEmpty())
                 .isEmpty();
         List<InetAddress> peers = peers(connections, Inet4Address.class);
         List<InetAddress> ipv6Peers = peers(connections, Inet6Address.class);
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             List<Blockage> cuts = new ArrayList<>(
                     ipv6Only
                             ? List.of()
@@ -82,14 +88,14 @@ final class FirewallReader {
             boolean hasIpv6 = hasDerivedIpv6Address(route, parts.bridge());
             boolean servicesOfIpv6 = false;
             List<IpPrefix> clusterCidrs = new ArrayList<>();
-            filter.clusterCidr(false).ifPresent(clusterCidrs::add);
+            filter.clusterCidr().ifPresent(clusterCidrs::add);
             if (hasIpv6 || !ipv6Peers.isEmpty()) {
-                FirewallSimulator ipv6Filter = FirewallSimulator.read(true);
+                FirewallSimulator ipv6Filter = FirewallSimulator.read(kernel, IpVersion.IPV6);
                 cuts.addAll(
                         ReachabilityCheck.check(route, parts.bridge(), true, ipv6Peers, Optional.of(ipv6Filter), root));
                 blocks.addAll(blocks(new NodeTrafficBlockFinder(ipv6Filter, meshPort), route, connections, ipv6Peers));
                 servicesOfIpv6 = hasIpv6 && ipv6Filter.hasServices();
-                ipv6Filter.clusterCidr(true).ifPresent(clusterCidrs::add);
+                ipv6Filter.clusterCidr().ifPresent(clusterCidrs::add);
             }
             return new Filter(rules, blocks, !ipv6Only && filter.hasServices(), cuts, servicesOfIpv6, clusterCidrs);
         }

@@ -57,14 +57,14 @@ final class HostRulesCheck implements Check {
      * Checks the tables that isolate a secondary network from its host. Without root, the scan already reports the
      * packet filter as unknown.
      */
-    static List<Finding> isolation(DoctorScan scan, Devices devices) {
+    static List<Finding> isolation(NetlinkKernel kernel, DoctorScan scan, Devices devices) {
         if (!devices.isSecondary() || !NetAdminCapability.isGiven()) {
             return List.of();
         }
         return scan.read(
                 "packet filter",
                 List.of(),
-                () -> IsolationTables.missing(NetlinkKernel.host(), devices.bridge()).stream()
+                () -> IsolationTables.missing(kernel, devices.bridge()).stream()
                         .map(table -> Finding.of(
                                 Severity.CRITICAL,
                                 "the nftables table " + table + " is missing or incomplete, so pods of the secondary"

@@ -5,9 +5,9 @@ import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,13 +41,12 @@ public final class NodeTrafficBlockFinder {
     /**
      * Creates an instance for the IP version of a peer, and reads the rules again if they are of the other version.
      *
-     * @param ipv6 whether {@code filter} holds the IPv6 rules
      * @param peer the address of the other node; IPv4 is assumed if it is absent
      */
-    public static NodeTrafficBlockFinder of(
-            FirewallSimulator filter, boolean ipv6, Optional<InetAddress> peer, int meshPort) throws IOException {
-        boolean isIpv6Peer = peer.filter(Inet6Address.class::isInstance).isPresent();
-        return new NodeTrafficBlockFinder(ipv6 == isIpv6Peer ? filter : FirewallSimulator.read(isIpv6Peer), meshPort);
+    public static NodeTrafficBlockFinder of(FirewallSimulator filter, Optional<InetAddress> peer, int meshPort)
+            throws IOException {
+        return new NodeTrafficBlockFinder(
+                filter.forVersion(peer.map(IpVersion::of).orElse(IpVersion.IPV4)), meshPort);
     }
 
     /** Returns a rule's packet counter, or empty if it has none. */

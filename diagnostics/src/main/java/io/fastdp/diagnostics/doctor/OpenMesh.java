@@ -82,8 +82,8 @@ public final class OpenMesh {
     }
 
     /** Returns the addresses of all interfaces in this network namespace. */
-    public static List<InetAddress> hostAddresses() throws NetlinkException {
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+    public static List<InetAddress> hostAddresses(NetlinkKernel kernel) throws NetlinkException {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             return route.addresses().list().stream()
                     .map(each -> each.prefix().address())
                     .toList();
@@ -102,14 +102,14 @@ public final class OpenMesh {
     }
 
     /** Returns the public addresses on which a running agent listens; none if it has a password. */
-    static List<InetAddress> read(AgentReport report) throws IOException {
+    static List<InetAddress> read(NetlinkKernel kernel, AgentReport report) throws IOException {
         if (!report.lacksPassword()) {
             return List.of();
         }
         List<IpPrefix> ranges = new ArrayList<>();
         report.ipam().ifPresent(ipam -> ranges.add(ipam.range().prefix()));
         report.ipv6().ifPresent(ipv6 -> ranges.add(ipv6.prefix()));
-        List<InetAddress> ofHost = hostAddresses();
+        List<InetAddress> ofHost = hostAddresses(kernel);
         // The report does not have --host, but the kernel knows where the agent of any release listens.
         return listeners(Path.of("/proc/thread-self/net"), report.router().port()).stream()
                 .flatMap(bound -> publicAddresses(bound, ofHost, ranges).stream())

@@ -3,9 +3,9 @@ package io.fastdp.diagnostics.flooding;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.flooding.FloodTally.Edge;
+import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.PacketTap;
 import io.fastdp.netlink.packet.SocketFilter;
@@ -36,9 +36,6 @@ public final class FloodSampler {
     private static final int POLL_MILLIS = 20;
     private static final int GROUP_BIT = 1;
 
-    /** The column of the transmitted bytes in {@code /proc/net/dev}, after the name; received bytes come first. */
-    private static final int SENT_BYTES = 8;
-
     /** The columns of {@code /proc/net/dev_mcast}: index, device, two reference counts and the address. */
     private static final int MCAST_COLUMNS = 5;
 
@@ -49,8 +46,8 @@ public final class FloodSampler {
      *
      * @param neighbours the nodes to which this one is directly connected
      */
-    public static FloodedTraffic sample(String bridge, int neighbours) throws IOException {
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+    public static FloodedTraffic sample(NetlinkKernel kernel, String bridge, int neighbours) throws IOException {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             List<Link> links = route.links().list();
             Map<LinkIndex, Edge> edges = new HashMap<>();
             links.forEach(link -> edge(link.name(), bridge).ifPresent(edge -> edges.put(link.index(), edge)));
@@ -98,23 +95,18 @@ public final class FloodSampler {
     }
 
     private static long edgeBytes(String bridge) throws IOException {
-        long bytes = 0;
-        for (String line : Files.readAllLines(NET.resolve("dev"))) {
-            int colon = line.indexOf(':');
-            if (colon > 0 && edge(line.substring(0, colon).strip(), bridge).isPresent()) {
-                String[] numbers = line.substring(colon + 1).strip().split("\\s+", -1);
-                bytes += Long.parseLong(numbers[0]) + Long.parseLong(numbers[SENT_BYTES]);
-            }
-        }
-        return bytes;
+        return DeviceCounters.read().stream()
+                .filter(device -> edge(device.name(), bridge).isPresent())
+                .mapToLong(device -> device.received().bytes() + device.sent().bytes())
+                .sum();
     }
 
     /** The multicast MAC addresses that the bridge itself and the containers' interfaces receive. */
     private static Set<MacAddress> joined(RouteNetlink route, String bridge) throws IOException {
         Set<MacAddress> joined = new HashSet<>(joinedOn(bridge));
         for (ContainerDevice container : ContainerDevice.search(route, bridge)) {
-            try (NetworkNamespace namespace = NetworkNamespace.ofPath(container.namespace())) {
-                joined.addAll(namespace.call(() -> joinedOn(container.device())));
+            try {
+                joined.addAll(container.call(() -> joinedOn(container.device())));
             } catch (IOException e) {
                 if (Files.exists(container.namespace())) {
                     throw e; // else its container has just gone

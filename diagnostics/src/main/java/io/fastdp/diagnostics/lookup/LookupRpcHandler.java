@@ -21,10 +21,12 @@ public final class LookupRpcHandler implements RpcHandler<LookupRpcHandler.Reque
 
     private static final int MAX_MATCHES = 8;
 
+    private final NetlinkKernel kernel;
     private final String bridge;
     private final ContainerRuntime docker;
 
-    public LookupRpcHandler(String bridge, ContainerRuntime docker) {
+    public LookupRpcHandler(NetlinkKernel kernel, String bridge, ContainerRuntime docker) {
+        this.kernel = kernel;
         this.bridge = bridge;
         this.docker = docker;
     }
@@ -50,7 +52,7 @@ public final class LookupRpcHandler implements RpcHandler<LookupRpcHandler.Reque
     @Override
     public Response handle(PeerName requester, Request request) throws IOException {
         List<LocalInterface> all;
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             all = ContainerDevice.search(route, bridge).stream()
                     .map(LocalInterface::of)
                     .toList();

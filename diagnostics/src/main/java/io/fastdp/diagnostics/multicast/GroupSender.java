@@ -2,7 +2,6 @@ package io.fastdp.diagnostics.multicast;
 
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.trace.LocalSource;
-import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteAnswer;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -32,29 +31,27 @@ record GroupSender(
         Optional<InetAddress> address,
         Optional<String> routedBy) {
 
-    /** Reads the state of the calling thread's network namespace, which must be the source's. */
-    static GroupSender read(LocalSource source, InetAddress group) throws IOException {
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
-            RouteAnswer answer = route.routes().ask(RouteQuestion.to(group));
-            Optional<String> routedBy = answer.refusal().isPresent()
-                    ? Optional.empty()
-                    : route.links().get(answer.link()).map(Link::name);
-            List<String> devices = source.interfaces().isEmpty()
-                    ? List.of(source.bridge())
-                    : source.interfaces().stream().map(ContainerDevice::device).toList();
-            Link link = link(route, routedBy.filter(devices::contains).orElse(devices.get(0)));
-            return new GroupSender(
-                    source.name(),
-                    source.interfaces().stream().anyMatch(each -> each.pod().isPresent()),
-                    link.name(),
-                    link.mac().toString(),
-                    link.isRunning(),
-                    route.addresses().of(link.index()).stream()
-                            .map(each -> each.prefix().address())
-                            .filter(address -> address.getClass() == group.getClass())
-                            .min(Comparator.comparing(InetAddress::isLinkLocalAddress)),
-                    routedBy);
-        }
+    /** Reads the source's state through a socket in its network namespace. */
+    static GroupSender read(RouteNetlink route, LocalSource source, InetAddress group) throws IOException {
+        RouteAnswer answer = route.routes().ask(RouteQuestion.to(group));
+        Optional<String> routedBy = answer.refusal().isPresent()
+                ? Optional.empty()
+                : route.links().get(answer.link()).map(Link::name);
+        List<String> devices = source.interfaces().isEmpty()
+                ? List.of(source.bridge())
+                : source.interfaces().stream().map(ContainerDevice::device).toList();
+        Link link = link(route, routedBy.filter(devices::contains).orElse(devices.get(0)));
+        return new GroupSender(
+                source.name(),
+                source.interfaces().stream().anyMatch(each -> each.pod().isPresent()),
+                link.name(),
+                link.mac().toString(),
+                link.isRunning(),
+                route.addresses().of(link.index()).stream()
+                        .map(each -> each.prefix().address())
+                        .filter(address -> address.getClass() == group.getClass())
+                        .min(Comparator.comparing(InetAddress::isLinkLocalAddress)),
+                routedBy);
     }
 
     static Link link(RouteNetlink route, String device) throws IOException {

@@ -12,7 +12,6 @@ import io.fastdp.multicast.snoop.ProcNet;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.PacketTap;
 import io.fastdp.netlink.route.Link;
@@ -37,7 +36,8 @@ import java.util.function.Function;
  * @param docker gives containers their names
  * @param views returns what this agent knows about a group
  */
-public record GroupTraceRpcHandler(String bridge, ContainerRuntime docker, Function<InetAddress, GroupView> views) {
+public record GroupTraceRpcHandler(
+        NetlinkKernel kernel, String bridge, ContainerRuntime docker, Function<InetAddress, GroupView> views) {
     private static final String KIND = "trace-group";
     static final RpcKind<ViewRequest, GroupView> VIEW =
             RpcKind.ofStep(KIND, "view", ViewRequest.class, GroupView.class);
@@ -91,7 +91,7 @@ public record GroupTraceRpcHandler(String bridge, ContainerRuntime docker, Funct
 
     private NodeMembers members(GroupProbe probe, int port) throws IOException {
         List<Joined> joined = new ArrayList<>();
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             joined.addAll(containers(route, probe.group(), port));
             host(route, probe.group(), port).ifPresent(joined::add);
         }
@@ -133,8 +133,8 @@ public record GroupTraceRpcHandler(String bridge, ContainerRuntime docker, Funct
     }
 
     private static Tables tables(ContainerDevice pod, InetAddress group, int port) throws IOException {
-        try (NetworkNamespace namespace = NetworkNamespace.ofPath(pod.namespace())) {
-            return namespace.call(() -> Tables.read(group, port));
+        try {
+            return pod.call(() -> Tables.read(group, port));
         } catch (NetlinkException e) {
             if (e.is(Errno.ENOENT, Errno.ESRCH)) {
                 return new Tables(List.of(), true); // the container has just ended

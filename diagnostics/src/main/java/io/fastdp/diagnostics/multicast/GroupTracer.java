@@ -14,7 +14,7 @@ import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.trace.LocalSource;
 import io.fastdp.diagnostics.trace.Tracer;
 import io.fastdp.netlink.Errno;
-import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.UdpSocket;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -60,26 +60,18 @@ public final class GroupTracer {
      */
     public GroupTrace trace(LocalSource source, InetAddress group, int port) throws IOException {
         try (NetworkNamespace namespace = source.interfaces().isEmpty()
-                ? NetworkNamespace.current()
-                : NetworkNamespace.ofPath(source.interfaces().get(0).namespace())) {
-            GroupSender sender = namespace.call(() -> GroupSender.read(source, group));
-            try (UdpSocket socket = namespace.call(() -> open(sender, group))) {
+                        ? NetworkNamespace.current()
+                        : NetworkNamespace.ofPath(source.interfaces().get(0).namespace());
+                RouteNetlink route = RouteNetlink.open(namespace.kernel())) {
+            GroupSender sender = GroupSender.read(route, source, group);
+            InetAddress any = IpAddresses.of(new byte[group.getAddress().length]);
+            try (UdpSocket socket = namespace.call(() -> UdpSocket.open(any, 0, RECEIVE_BYTES))) {
+                if (sender.canSend()) {
+                    socket.sendMulticastBy(
+                            GroupSender.link(route, sender.device()).index());
+                }
                 return trace(sender, socket, new GroupProbe(group, random.nextLong()), port);
             }
-        }
-    }
-
-    private static UdpSocket open(GroupSender sender, InetAddress group) throws IOException {
-        UdpSocket socket =
-                UdpSocket.open(InetAddress.getByAddress(new byte[group.getAddress().length]), 0, RECEIVE_BYTES);
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
-            if (sender.canSend()) {
-                socket.sendMulticastBy(GroupSender.link(route, sender.device()).index());
-            }
-            return socket;
-        } catch (IOException | RuntimeException e) {
-            socket.close();
-            throw e;
         }
     }
 

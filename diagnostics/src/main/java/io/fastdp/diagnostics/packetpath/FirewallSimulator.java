@@ -5,6 +5,7 @@ import io.fastdp.diagnostics.packetpath.NftRegisters.Value;
 import io.fastdp.diagnostics.packetpath.NftablesMatcher.SetContent;
 import io.fastdp.direct.kernel.DirectRoutingSets;
 import io.fastdp.firewall.iptables.IptablesSnapshot;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldType;
@@ -50,6 +51,8 @@ public final class FirewallSimulator {
     /** {@code NF_IP_PRI_NAT_DST}: where conntrack gives the reply to a masqueraded packet its real destination. */
     private static final int DESTINATION_NAT = -100;
 
+    private final NetlinkKernel kernel;
+    private final IpVersion version;
     private final IptablesEvaluator iptables;
     private final IptablesEvaluator legacy;
     private final Ruleset rules;
@@ -57,7 +60,14 @@ public final class FirewallSimulator {
     private final Map<String, Optional<SetContent>> sets = new HashMap<>();
 
     private FirewallSimulator(
-            IptablesEvaluator iptables, IptablesEvaluator legacy, Ruleset rules, Map<String, Integer> devices) {
+            NetlinkKernel kernel,
+            IpVersion version,
+            IptablesEvaluator iptables,
+            IptablesEvaluator legacy,
+            Ruleset rules,
+            Map<String, Integer> devices) {
+        this.kernel = kernel;
+        this.version = version;
         this.iptables = iptables;
         this.legacy = legacy;
         this.rules = rules;
@@ -104,40 +114,44 @@ public final class FirewallSimulator {
         }
     }
 
-    /**
-     * Reads the host's current rules. Blocks on iptables.
-     *
-     * @param ipv6 whether to read the rules for IPv6 rather than IPv4
-     */
-    public static FirewallSimulator read(boolean ipv6) throws IOException {
-        return read(IptablesSnapshot.readLegacy(ipv6), Optional.empty());
+    /** Reads the host's current rules for one IP version. Blocks on iptables. */
+    public static FirewallSimulator read(NetlinkKernel kernel, IpVersion version) throws IOException {
+        return read(kernel, version, Optional.empty());
     }
 
     /** Like {@link #read}, but also lists the rules of iptables-nft, which are needed to resolve services. */
-    public static FirewallSimulator readWithServices(boolean ipv6) throws IOException {
-        return read(IptablesSnapshot.readLegacy(ipv6), IptablesSnapshot.readNft(ipv6));
+    public static FirewallSimulator readWithServices(NetlinkKernel kernel, IpVersion version) throws IOException {
+        return read(kernel, version, IptablesSnapshot.readNft(version));
     }
 
-    private static FirewallSimulator read(Optional<IptablesSnapshot> legacy, Optional<IptablesSnapshot> nft)
+    private static FirewallSimulator read(NetlinkKernel kernel, IpVersion version, Optional<IptablesSnapshot> nft)
             throws IOException {
+        Optional<IptablesSnapshot> legacy = IptablesSnapshot.readLegacy(version);
         Map<String, Integer> devices = new HashMap<>();
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             for (Link link : route.links().list()) {
                 devices.put(link.name(), link.index().value());
             }
         }
         return new FirewallSimulator(
+                kernel,
+                version,
                 new IptablesEvaluator(
                         Stream.concat(legacy.stream(), nft.stream()).toList()),
                 new IptablesEvaluator(legacy.stream().toList()),
-                Ruleset.read(NetlinkKernel.host()),
+                Ruleset.read(kernel),
                 devices);
     }
 
+    /** Returns these rules if they are of this IP version, and otherwise reads those of the other. */
+    public FirewallSimulator forVersion(IpVersion wanted) throws IOException {
+        return wanted == version ? this : read(kernel, wanted);
+    }
+
     /** Uses the rules in the output of {@code iptables-save}. */
-    public static FirewallSimulator of(String listing) {
+    public static FirewallSimulator of(NetlinkKernel kernel, String listing) {
         IptablesEvaluator rules = IptablesEvaluator.of(listing);
-        return new FirewallSimulator(rules, rules, Ruleset.empty(), Map.of());
+        return new FirewallSimulator(kernel, IpVersion.IPV4, rules, rules, Ruleset.empty(), Map.of());
     }
 
     /** Returns an evaluator for the iptables rules that were listed. */
@@ -153,13 +167,9 @@ public final class FirewallSimulator {
                                 || table.getValue().containsKey(SERVICES));
     }
 
-    /**
-     * Returns the network outside of which kube-proxy masquerades the clients of Services, if its rules name one.
-     *
-     * @param ipv6 as for {@link #read}
-     */
-    public Optional<IpPrefix> clusterCidr(boolean ipv6) {
-        return KubeProxyClusterCidr.in(rules, ipv6).or(legacy::clusterCidr);
+    /** Returns the network outside of which kube-proxy masquerades the clients of Services, if its rules name one. */
+    public Optional<IpPrefix> clusterCidr() {
+        return KubeProxyClusterCidr.in(rules, version).or(legacy::clusterCidr);
     }
 
     /** Returns the packet counter of a rule, or empty if there is no such rule or it has no counter. */
@@ -204,8 +214,8 @@ public final class FirewallSimulator {
         return legacy.mayMasquerade(packet);
     }
 
-    private static Optional<InetAddress> sourceTowards(InetAddress destination) {
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+    private Optional<InetAddress> sourceTowards(InetAddress destination) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             return route.routes().ask(RouteQuestion.to(destination)).source();
         } catch (NetlinkException e) {
             return Optional.empty();
@@ -303,8 +313,7 @@ public final class FirewallSimulator {
     }
 
     private List<Chain> chains(Hook hook, SyntheticPacket packet) {
-        boolean ipv6 = packet.isIpv6();
-        Set<NftFamily> ip = Set.of(NftFamily.INET, ipv6 ? NftFamily.IP6 : NftFamily.IP);
+        Set<NftFamily> ip = Set.of(NftFamily.INET, NftFamily.of(packet.version()));
         Stream<Chain> found = switch (hook) {
             case INGRESS ->
                 Stream.concat(
@@ -333,7 +342,7 @@ public final class FirewallSimulator {
         if (!devices.containsKey(device)) {
             return List.of();
         }
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             String place = "tc filter show dev " + device + (hook == Hook.INGRESS ? " ingress" : " egress");
             return route.links().droppingFilters(new LinkIndex(devices.get(device)), hook == Hook.INGRESS).stream()
                     .map(filter -> new Refusal(
@@ -367,7 +376,7 @@ public final class FirewallSimulator {
 
     private Optional<SetContent> set(TableName table, String name) {
         return sets.computeIfAbsent(table + " " + name, key -> {
-            try (NftNetlink nft = NftNetlink.open(NetlinkKernel.host())) {
+            try (NftNetlink nft = NftNetlink.open(kernel)) {
                 for (NftSet set : nft.sets(table)) {
                     boolean isClear = set.key().size() < 2 || !set.key().contains(FieldType.OTHER);
                     if (set.name().equals(name) && isClear) {

@@ -10,7 +10,6 @@ import io.fastdp.diagnostics.packetpath.ChainTraversal.Return;
 import io.fastdp.firewall.iptables.IptablesSnapshot;
 import io.fastdp.netlink.nft.NftExpression;
 import io.fastdp.netlink.route.IpPrefix;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +41,7 @@ final class IptablesMatcher implements ChainTraversal.Matcher<String, List<Strin
     /** Evaluates an xtables {@code match} expression that iptables-nft has put into a rule of nftables. */
     static RuleMatchResult matchExpression(NftExpression expression, SyntheticPacket packet) {
         return new IptablesMatcher(NO_TABLES, "", packet)
-                .matches(IptablesSnapshot.decode(expression, packet.source() instanceof Inet6Address));
+                .matches(IptablesSnapshot.decode(expression, packet.version()));
     }
 
     /** Returns whether any rule that has been evaluated may translate the packet's source address. */

@@ -1,7 +1,8 @@
 package io.fastdp.diagnostics.packetpath;
 
-import com.google.common.net.InetAddresses;
 import io.fastdp.firewall.iptables.IptablesSnapshot;
+import io.fastdp.netlink.IpAddresses;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftExpression;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftRule;
@@ -26,11 +27,6 @@ final class KubeProxyClusterCidr {
     private static final String IPTABLES_SERVICE = "KUBE-SVC-";
     private static final Set<String> MARK_CHAINS = Set.of(IPTABLES_MARK, "mark-for-masquerade");
 
-    /** The offsets of the source address in the IP header (RFC 791, RFC 8200). */
-    private static final int IPV4_SOURCE = 12;
-
-    private static final int IPV6_SOURCE = 8;
-
     /** Attributes and values of {@code linux/netfilter/nf_tables.h}. */
     private static final int PAYLOAD_BASE = 2;
 
@@ -44,13 +40,13 @@ final class KubeProxyClusterCidr {
     private KubeProxyClusterCidr() {}
 
     /** Searches the tables of kube-proxy's nftables mode and of iptables-nft. */
-    static Optional<IpPrefix> in(Ruleset rules, boolean ipv6) {
+    static Optional<IpPrefix> in(Ruleset rules, IpVersion version) {
         return rules.chains().values().stream()
                 .flatMap(table -> table.values().stream())
-                .filter(chain -> chain.table().family() == (ipv6 ? NftFamily.IP6 : NftFamily.IP))
+                .filter(chain -> chain.table().family() == NftFamily.of(version))
                 .filter(chain -> isOfServices(chain.name()))
                 .flatMap(chain -> chain.rules().stream())
-                .flatMap(rule -> exemptSource(rule.expressions(), ipv6).stream())
+                .flatMap(rule -> exemptSource(rule.expressions(), version).stream())
                 .findFirst();
     }
 
@@ -60,7 +56,7 @@ final class KubeProxyClusterCidr {
                 || chain.startsWith("service");
     }
 
-    private static Optional<IpPrefix> exemptSource(List<NftExpression> rule, boolean ipv6) {
+    private static Optional<IpPrefix> exemptSource(List<NftExpression> rule, IpVersion version) {
         if (new NftRule(rule, "")
                 .verdict()
                 .filter(it -> MARK_CHAINS.contains(it.chain()))
@@ -77,14 +73,12 @@ final class KubeProxyClusterCidr {
                 byte[] value = NftablesMatcher.data(each, CMP_DATA);
                 int length =
                         mask.map(bits -> new BigInteger(1, bits).bitCount()).orElse(value.length * Byte.SIZE);
-                BigInteger network = new BigInteger(1, Arrays.copyOf(value, ipv6 ? 16 : 4));
-                return Optional.of(new IpPrefix(
-                        ipv6 ? InetAddresses.fromIPv6BigInteger(network) : InetAddresses.fromIPv4BigInteger(network),
-                        length));
+                return Optional.of(
+                        new IpPrefix(IpAddresses.exact(Arrays.copyOf(value, version.addressLength())), length));
             } else {
                 isSource = each.name().equals("payload")
                         && has(each, PAYLOAD_BASE, NETWORK_HEADER)
-                        && has(each, PAYLOAD_OFFSET, ipv6 ? IPV6_SOURCE : IPV4_SOURCE);
+                        && has(each, PAYLOAD_OFFSET, version.sourceOffset());
                 mask = Optional.empty();
             }
         }

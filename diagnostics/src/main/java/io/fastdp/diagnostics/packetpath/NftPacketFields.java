@@ -3,6 +3,8 @@ package io.fastdp.diagnostics.packetpath;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.diagnostics.packetpath.NftRegisters.Value;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.nft.PacketField;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -20,10 +22,6 @@ import java.util.Map;
  */
 record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boolean tracked) {
     private static final int IFNAMSIZ = 16;
-    private static final int ETHERTYPE_IPV4 = 0x0800;
-    private static final int ETHERTYPE_IPV6 = 0x86dd;
-    private static final int NFPROTO_IPV4 = 2;
-    private static final int NFPROTO_IPV6 = 10;
 
     // linux/netfilter/nf_tables.h: enum nft_meta_keys, nft_ct_keys, nft_payload_bases
     private static final int LINK_HEADER = 0;
@@ -41,7 +39,7 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boo
     private static final int RTN_LOCAL = 2;
 
     boolean isIpv6() {
-        return packet.isIpv6();
+        return packet.version() == IpVersion.IPV6;
     }
 
     static Value host(int value) {
@@ -66,13 +64,14 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boo
     /** Returns a {@code meta} value. The mark is not supplied here, because rules change it. */
     Value meta(int key) {
         return switch (key) {
-            case 1 -> be16(isIpv6() ? ETHERTYPE_IPV6 : ETHERTYPE_IPV4);
+            case 1 -> be16(packet.version().etherType());
             case 4 -> host(devices.getOrDefault(packet.in(), 0));
             case 5 -> host(devices.getOrDefault(packet.out(), 0));
             case 6 -> name(packet.in());
             case 7 -> name(packet.out());
-            case 15 -> u8(isIpv6() ? NFPROTO_IPV6 : NFPROTO_IPV4);
-            case 16 -> u8(packet.protocol() == ProbePacket.ICMP && isIpv6() ? ProbePacket.ICMPV6 : packet.protocol());
+            case 15 -> Value.of(PacketField.valueOf(packet.version()).octets());
+            case 16 ->
+                u8(packet.protocol() == ProbePacket.ICMP ? packet.version().icmp() : packet.protocol());
             case 19 -> u8(0); // PACKET_HOST
             case 25 -> u8(0); // no IPsec
             default -> Value.unknown(IFNAMSIZ);
@@ -114,16 +113,12 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boo
 
     private Value networkHeader() {
         Value header = Value.unknown(40);
-        if (isIpv6()) {
-            fill(header, 6, meta(16).octets);
-            fill(header, 8, packet.source().getAddress());
-            fill(header, 24, packet.destination().getAddress());
-        } else {
+        fill(header, packet.version().protocolOffset(), meta(16).octets);
+        fill(header, packet.version().sourceOffset(), packet.source().getAddress());
+        fill(header, packet.version().destinationOffset(), packet.destination().getAddress());
+        if (!isIpv6()) {
             fill(header, 0, (byte) 0x45, (byte) 0);
             fill(header, 6, (byte) 0x40, (byte) 0); // not a fragment
-            fill(header, 9, (byte) packet.protocol());
-            fill(header, 12, packet.source().getAddress());
-            fill(header, 16, packet.destination().getAddress());
         }
         return header;
     }

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.packetpath;
 
 import com.google.common.collect.Sets;
-import java.net.Inet6Address;
+import io.fastdp.netlink.IpVersion;
 import java.net.InetAddress;
 import java.util.Set;
 
@@ -53,7 +53,7 @@ public record SyntheticPacket(
                 source, host, protocol, port, in, out, bridged, Sets.union(localAddresses, Set.of(host)), isReply);
     }
 
-    boolean isIpv6() {
-        return destination instanceof Inet6Address;
+    IpVersion version() {
+        return IpVersion.of(destination);
     }
 }

@@ -13,7 +13,6 @@ import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.PolicyExplanation;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.RouterReport;
-import io.fastdp.diagnostics.trace.SocketFilterBuilder.IpHeader;
 import io.fastdp.diagnostics.trace.TraceContext.Agent;
 import io.fastdp.diagnostics.trace.TraceContext.Owner;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
@@ -21,6 +20,7 @@ import io.fastdp.diagnostics.trace.TraceContext.Policies;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -85,12 +85,12 @@ final class AgentQueries {
     }
 
     /** The IP versions that the underlay uses; both if no connection is known. */
-    Set<IpHeader> underlay() {
-        Set<IpHeader> used = report.stream()
+    Set<IpVersion> underlay() {
+        Set<IpVersion> used = report.stream()
                 .flatMap(it -> it.router().connections().stream())
-                .map(each -> IpHeader.of(each.address().startsWith("[")))
+                .map(each -> IpVersion.of(each.address().startsWith("[")))
                 .collect(Collectors.toSet());
-        return used.isEmpty() ? Set.of(IpHeader.IPV4, IpHeader.IPV6) : used;
+        return used.isEmpty() ? Set.of(IpVersion.IPV4, IpVersion.IPV6) : used;
     }
 
     String nodeName() {

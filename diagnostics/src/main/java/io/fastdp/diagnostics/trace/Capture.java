@@ -1,20 +1,15 @@
 package io.fastdp.diagnostics.trace;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
-import io.fastdp.diagnostics.trace.SocketFilterBuilder.IpHeader;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.PacketTap;
 import io.fastdp.netlink.packet.PacketTap.Packet;
-import io.fastdp.netlink.route.Link;
-import io.fastdp.netlink.route.LinkIndex;
-import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.netlink.packet.SocketFilter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,11 +18,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -46,14 +38,11 @@ public final class Capture implements Closeable {
     private final String node;
     private final String bridge;
     private final Endpoint pod;
-    private final int snapLength;
     private final int vxlanPort;
-    private final Set<IpHeader> underlay;
-    private final List<Tap> taps = new ArrayList<>();
-    private final List<Seen> waiting = new ArrayList<>();
+    /** The host's tap, followed by the pod's. */
+    private final List<NamespaceTap> taps = new ArrayList<>();
 
-    /** The packet socket and the devices of one network namespace. */
-    private record Tap(PacketTap tap, Optional<String> owner, Map<LinkIndex, Link> devices) {}
+    private final List<Seen> waiting = new ArrayList<>();
 
     /**
      * The limits at which a capture stops.
@@ -70,13 +59,11 @@ public final class Capture implements Closeable {
      */
     public record Summary(long packets, long octets, long lost, String end) {}
 
-    private Capture(TraceContextReader reader, Endpoint pod, int snapLength) {
-        this.underlay = reader.underlay();
+    private Capture(TraceContextReader reader, Endpoint pod) {
         this.node = reader.nodeName();
         this.bridge = reader.bridge();
         this.vxlanPort = reader.meshPort() + 1;
         this.pod = pod;
-        this.snapLength = snapLength;
     }
 
     /**
@@ -90,6 +77,7 @@ public final class Capture implements Closeable {
      * @throws CannotTraceException if an endpoint is unknown or ambiguous, or the container is not on this node
      */
     public static Capture open(
+            NetlinkKernel kernel,
             Tracer.Agent agent,
             ContainerDirectory directory,
             HostResourceNames defaults,
@@ -100,7 +88,7 @@ public final class Capture implements Closeable {
             throws IOException {
         String pod = ends.get(0);
         Optional<String> other = ends.stream().skip(1).findFirst();
-        try (TraceContextReader reader = new TraceContextReader(agent, directory, defaults)) {
+        try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
             Endpoint end = reader.ends().source(pod, other.orElse(""));
             Optional<InetAddress> far = other.isPresent()
                     ? Optional.of(reader.ends().destination(other.get(), end).address())
@@ -109,12 +97,12 @@ public final class Capture implements Closeable {
             List<InetAddress> own = isOneAddress
                     ? List.of(end.address())
                     : reader.ends().addressesOf(end.pod().get());
-            CaptureFilter filter = new CaptureFilter(own, far, protocol, port);
-            Capture capture = new Capture(reader, end, snapLength);
+            SocketFilter filter = new CaptureFilter(own, far, protocol, port).program(reader.underlay());
+            Capture capture = new Capture(reader, end);
             try {
-                capture.listen(filter, Optional.empty());
+                capture.taps.add(NamespaceTap.open(kernel, Optional.empty(), filter, snapLength, BUFFER));
                 if (end.pod().isPresent()) {
-                    capture.listen(filter, end.pod());
+                    capture.taps.add(NamespaceTap.open(kernel, end.pod(), filter, snapLength, BUFFER));
                 }
                 return capture;
             } catch (IOException | RuntimeException | Error e) {
@@ -122,28 +110,6 @@ public final class Capture implements Closeable {
                 throw e;
             }
         }
-    }
-
-    private void listen(CaptureFilter filter, Optional<ContainerDevice> of) throws IOException {
-        if (of.isEmpty()) {
-            taps.add(listenHere(filter, Optional.empty()));
-            return;
-        }
-        try (NetworkNamespace namespace = NetworkNamespace.ofPath(of.get().namespace())) {
-            taps.add(namespace.call(() -> listenHere(filter, Optional.of(pod.name()))));
-        }
-    }
-
-    private Tap listenHere(CaptureFilter filter, Optional<String> owner) throws IOException {
-        return new Tap(PacketTap.open(filter.program(underlay), snapLength, BUFFER), owner, devices());
-    }
-
-    private static Map<LinkIndex, Link> devices() throws IOException {
-        Map<LinkIndex, Link> devices = new HashMap<>();
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
-            route.links().list().forEach(link -> devices.put(link.index(), link));
-        }
-        return devices;
     }
 
     /**
@@ -157,7 +123,8 @@ public final class Capture implements Closeable {
         long start = System.nanoTime();
         long packets = 0;
         Optional<String> end = Optional.empty();
-        try (PacketPoll poll = PacketPoll.open(taps.stream().map(Tap::tap).toArray(PacketTap[]::new))) {
+        try (PacketPoll poll =
+                PacketPoll.open(taps.stream().map(NamespaceTap::socket).toArray(PacketTap[]::new))) {
             while (end.isEmpty()) {
                 poll.await(STEP_MILLIS);
                 boolean isLast = isStopped.getAsBoolean()
@@ -178,8 +145,8 @@ public final class Capture implements Closeable {
             }
         }
         long lost = 0;
-        for (Tap tap : taps) {
-            lost += tap.tap().drops();
+        for (NamespaceTap tap : taps) {
+            lost += tap.socket().drops();
         }
         file.end(Instant.now(), lost);
         return new Summary(packets, file.size(), lost, end.get());
@@ -193,11 +160,11 @@ public final class Capture implements Closeable {
      * @param until later packets are held back, since another namespace may still have earlier ones
      */
     private List<Seen> receive(Instant until) throws IOException {
-        for (Tap tap : taps) {
-            List<Packet> packets = tap.tap().receive();
+        for (NamespaceTap tap : taps) {
+            List<Packet> packets = tap.socket().receive();
             for (int i = 0; i < MAX_READS && !packets.isEmpty(); i++) {
                 packets.forEach(packet -> waiting.add(seen(tap, packet)));
-                packets = tap.tap().receive();
+                packets = tap.socket().receive();
             }
             packets.forEach(packet -> waiting.add(seen(tap, packet)));
         }
@@ -211,17 +178,14 @@ public final class Capture implements Closeable {
         return ready;
     }
 
-    private Seen seen(Tap tap, Packet packet) {
-        String device = Optional.ofNullable(tap.devices().get(packet.link()))
-                .map(Link::name)
-                .orElse("device " + packet.link().value());
-        return new Seen(packet, tap.owner().orElse(node) + " " + device, description(tap, device));
+    private Seen seen(NamespaceTap tap, Packet packet) {
+        String device = tap.deviceOf(packet).orElse("device " + packet.link().value());
+        return tap.socket() == taps.get(0).socket()
+                ? new Seen(packet, node + " " + device, description(tap, device))
+                : new Seen(packet, pod.name() + " " + device, "in the pod");
     }
 
-    private String description(Tap tap, String device) {
-        if (tap.owner().isPresent()) {
-            return "in the pod";
-        }
+    private String description(NamespaceTap tap, String device) {
         if (pod.pod().filter(end -> end.port().equals(device)).isPresent()) {
             return "host end of the pod's veth pair, on the bridge";
         }
@@ -249,6 +213,6 @@ public final class Capture implements Closeable {
 
     @Override
     public void close() {
-        taps.forEach(tap -> tap.tap().close());
+        taps.forEach(tap -> tap.socket().close());
     }
 }

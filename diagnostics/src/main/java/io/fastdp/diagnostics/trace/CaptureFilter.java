@@ -3,9 +3,8 @@ package io.fastdp.diagnostics.trace;
 import static io.fastdp.diagnostics.trace.SocketFilterBuilder.and;
 import static io.fastdp.diagnostics.trace.SocketFilterBuilder.is;
 
-import io.fastdp.diagnostics.trace.SocketFilterBuilder.IpHeader;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.SocketFilter;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
@@ -33,21 +32,22 @@ record CaptureFilter(List<InetAddress> own, Optional<InetAddress> other, int pro
      *
      * @param underlay the headers of packets between nodes; the kernel limits the size of a filter
      */
-    SocketFilter program(Collection<IpHeader> underlay) {
+    SocketFilter program(Collection<IpVersion> underlay) {
         SocketFilterBuilder program = new SocketFilterBuilder();
         for (InetAddress address : own) {
-            IpHeader header = IpHeader.of(address instanceof Inet6Address);
+            IpVersion version = IpVersion.of(address);
             for (int ip : SocketFilterBuilder.innerOffsets(underlay)) {
-                resolution(program, ip, header, address);
+                resolution(program, ip, version, address);
                 // Routers and firewalls send ICMP errors about the pod's packets.
                 program.any(and(
-                        is(ip + header.destination(), address),
-                        SocketFilterBuilder.octet(ip + header.protocol(), header.icmp())));
+                        is(ip + version.destinationOffset(), address),
+                        SocketFilterBuilder.octet(ip + version.protocolOffset(), version.icmp())));
                 for (boolean sends : new boolean[] {true, false}) {
                     List<SocketFilterBuilder.Condition> ends =
-                            is(ip + (sends ? header.source() : header.destination()), address);
-                    other.ifPresent(end -> ends.addAll(is(ip + (sends ? header.destination() : header.source()), end)));
-                    connections(program, ip, header, ends);
+                            is(ip + (sends ? version.sourceOffset() : version.destinationOffset()), address);
+                    other.ifPresent(end ->
+                            ends.addAll(is(ip + (sends ? version.destinationOffset() : version.sourceOffset()), end)));
+                    connections(program, ip, version, ends);
                 }
             }
         }
@@ -55,11 +55,11 @@ record CaptureFilter(List<InetAddress> own, Optional<InetAddress> other, int pro
     }
 
     /** Adds the conditions for ARP or neighbour discovery of the address. */
-    private static void resolution(SocketFilterBuilder program, int ip, IpHeader header, InetAddress address) {
-        if (header.equals(IpHeader.IPV6)) {
+    private static void resolution(SocketFilterBuilder program, int ip, IpVersion version, InetAddress address) {
+        if (version.equals(IpVersion.IPV6)) {
             program.any(and(
-                    is(ip + header.length() + NEIGHBOUR, address),
-                    SocketFilterBuilder.octet(ip + header.protocol(), header.icmp())));
+                    is(ip + version.headerLength() + NEIGHBOUR, address),
+                    SocketFilterBuilder.octet(ip + version.protocolOffset(), version.icmp())));
             return;
         }
         for (int field : new int[] {ARP_SENDER, ARP_TARGET}) {
@@ -68,15 +68,15 @@ record CaptureFilter(List<InetAddress> own, Optional<InetAddress> other, int pro
     }
 
     private void connections(
-            SocketFilterBuilder program, int ip, IpHeader header, List<SocketFilterBuilder.Condition> ends) {
+            SocketFilterBuilder program, int ip, IpVersion version, List<SocketFilterBuilder.Condition> ends) {
         if (protocol != 0) {
-            ends.add(SocketFilterBuilder.octet(ip + header.protocol(), protocol));
+            ends.add(SocketFilterBuilder.octet(ip + version.protocolOffset(), protocol));
         }
         if (port == 0) {
             program.any(ends);
             return;
         }
-        for (int field : new int[] {header.length(), header.length() + Short.BYTES}) {
+        for (int field : new int[] {version.headerLength(), version.headerLength() + Short.BYTES}) {
             program.any(and(ends, SocketFilterBuilder.half(ip + field, port)));
         }
     }

@@ -8,6 +8,7 @@ import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.trace.Capture.Limits;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,6 +32,7 @@ public final class CaptureRpcHandler implements RpcHandler<CaptureRpcHandler.Req
     private static final int SNAP = 160;
     private static final int MAX_MILLIS = 40_000;
 
+    private final NetlinkKernel kernel;
     private final HostResourceNames parts;
     private final String program;
     private final ContainerRuntime docker;
@@ -41,7 +43,8 @@ public final class CaptureRpcHandler implements RpcHandler<CaptureRpcHandler.Req
      * @param program the application name to write into the file
      * @param docker gives containers their names
      */
-    public CaptureRpcHandler(HostResourceNames parts, String program, ContainerRuntime docker) {
+    public CaptureRpcHandler(NetlinkKernel kernel, HostResourceNames parts, String program, ContainerRuntime docker) {
+        this.kernel = kernel;
         this.docker = docker;
         this.parts = parts;
         this.program = program;
@@ -83,6 +86,7 @@ public final class CaptureRpcHandler implements RpcHandler<CaptureRpcHandler.Req
         Limits limits = new Limits(Duration.ofMillis(request.milliseconds()), request.packets(), MAX_BYTES);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Capture capture = Capture.open(
+                kernel,
                 Tracer.Agent.NONE,
                 ContainerDirectory.local(docker),
                 parts,

@@ -8,12 +8,13 @@ import io.fastdp.diagnostics.trace.DirectRoute.Leg;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
 import io.fastdp.direct.kernel.DirectRoutingSets;
 import io.fastdp.direct.kernel.PacketMarks;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -47,8 +48,7 @@ final class DirectRouteReader {
         if (context.target().pod().isPresent() || bridge.isEmpty()) {
             return DirectRoute.OFF;
         }
-        Optional<DirectRoutingSets> sets =
-                DirectRoutingSets.read(context.question().isIpv6());
+        Optional<DirectRoutingSets> sets = DirectRoutingSets.read(host.kernel(), IpVersion.of(target));
         if (report.isEmpty() && sets.filter(DirectRoutingSets::isLeased).isEmpty()) {
             return DirectRoute.OFF;
         }
@@ -115,21 +115,15 @@ final class DirectRouteReader {
         return report.unavailable()
                 .or(() -> context.agent()
                         .owner()
-                        .flatMap(owner ->
-                                report.path(owner.name(), context.question().isIpv6()))
+                        .flatMap(owner -> report.path(owner.name(), target instanceof Inet6Address))
                         .flatMap(DirectRoutingReport.Path::reason))
                 .map(TunnelReasonText::of);
     }
 
     private int defaultTtl(ContainerDevice pod) throws IOException {
         String setting =
-                context.question().isIpv6() ? "ipv6/conf/" + pod.device() + "/hop_limit" : "ipv4/ip_default_ttl";
-        try (NetworkNamespace namespace = NetworkNamespace.ofPath(pod.namespace())) {
-            return namespace
-                    .call(() -> Sysctl.read(setting))
-                    .map(Ints::tryParse)
-                    .orElse(DirectRoute.DEFAULT_TTL);
-        }
+                target instanceof Inet6Address ? "ipv6/conf/" + pod.device() + "/hop_limit" : "ipv4/ip_default_ttl";
+        return pod.call(() -> Sysctl.read(setting)).map(Ints::tryParse).orElse(DirectRoute.DEFAULT_TTL);
     }
 
     /** Returns how the destination's node routes the packet, which arrives on a device from a MAC address. */
@@ -151,8 +145,7 @@ final class DirectRouteReader {
         if (link.isEmpty() || bridge.isEmpty()) {
             return Optional.empty();
         }
-        Optional<DirectRoutingSets> sets =
-                DirectRoutingSets.read(context.question().isIpv6());
+        Optional<DirectRoutingSets> sets = DirectRoutingSets.read(host.kernel(), IpVersion.of(target));
         Link uplink = link.get();
         boolean accepted = sets.filter(it -> it.accepts(uplink.index(), sender)).isPresent();
         int mark = accepted ? PacketMarks.RECEIVED : 0;

@@ -9,6 +9,7 @@ import io.fastdp.diagnostics.packetpath.HostRoutes;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
 import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.MatchingFlow;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
@@ -30,16 +31,15 @@ import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportNumber;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads the host's devices, routes, neighbours and datapath flows for {@code fastdp trace}. It changes nothing.
@@ -50,19 +50,19 @@ final class HostReader implements Closeable {
     private static final int USABLE = 0xde;
 
     private static final Path FILES = Path.of("/");
-    private static final int IPV4 = 0x0800;
-    private static final int IPV6 = 0x86dd;
 
+    private final NetlinkKernel kernel;
     private final RouteNetlink route;
     private final HostResourceNames parts;
 
-    private HostReader(RouteNetlink route, HostResourceNames parts) {
-        this.route = route;
+    HostReader(NetlinkKernel kernel, HostResourceNames parts) throws IOException {
+        this.kernel = kernel;
+        this.route = RouteNetlink.open(kernel);
         this.parts = parts;
     }
 
-    static HostReader open(HostResourceNames parts) throws IOException {
-        return new HostReader(RouteNetlink.open(NetlinkKernel.host()), parts);
+    NetlinkKernel kernel() {
+        return kernel;
     }
 
     List<ContainerDevice> pods() throws IOException {
@@ -70,18 +70,14 @@ final class HostReader implements Closeable {
     }
 
     Set<InetAddress> addresses() throws IOException {
-        Set<InetAddress> own = new HashSet<>();
-        for (Link link : route.links().list()) {
-            route.addresses()
-                    .of(link.index())
-                    .forEach(each -> own.add(each.prefix().address()));
-        }
-        return own;
+        return route.addresses().list().stream()
+                .map(each -> each.prefix().address())
+                .collect(Collectors.toSet());
     }
 
     /** Returns this host's next hop to a destination. */
     Optional<Hop> hop(InetAddress destination) throws IOException {
-        return hop(route, destination);
+        return hop(RouteQuestion.to(destination));
     }
 
     /** Returns this host's next hop for a packet. */
@@ -108,10 +104,6 @@ final class HostReader implements Closeable {
         }
     }
 
-    private static Optional<Hop> hop(RouteNetlink from, InetAddress destination) throws IOException {
-        return hop(from, destination, from.routes().ask(RouteQuestion.to(destination)));
-    }
-
     private static Optional<Hop> hop(RouteNetlink from, InetAddress destination, RouteAnswer answer)
             throws IOException {
         Optional<Link> link =
@@ -134,7 +126,7 @@ final class HostReader implements Closeable {
      */
     Host host(String name, Optional<ContainerDevice> source, Optional<InetAddress> from, InetAddress target)
             throws IOException {
-        boolean isIpv6 = target instanceof Inet6Address;
+        IpVersion version = IpVersion.of(target);
         List<Link> links = route.links().list();
         Optional<Link> bridge = route.links().get(parts.bridge());
         Map<MacAddress, String> ports = new HashMap<>();
@@ -175,8 +167,8 @@ final class HostReader implements Closeable {
                 hop,
                 routes.refusal(there),
                 from.isPresent() ? replyFault(routes, bridge, there, from.get(), answer.link()) : Optional.empty(),
-                isSet(isIpv6 ? "bridge/bridge-nf-call-ip6tables" : "bridge/bridge-nf-call-iptables"),
-                hasDatapath && mac.isPresent() ? flow(source, mac.get(), isIpv6 ? IPV6 : IPV4) : Optional.empty(),
+                isSet(version.bridgeNetfilterSysctl()),
+                hasDatapath && mac.isPresent() ? flow(source, mac.get(), version.etherType()) : Optional.empty(),
                 hasDatapath);
     }
 
@@ -223,7 +215,7 @@ final class HostReader implements Closeable {
 
     /** Returns the packet counter of each datapath flow, keyed by the flow's id. */
     Map<String, Long> flowPackets() throws IOException {
-        try (OdpClient odp = OdpClient.open(NetlinkKernel.host())) {
+        try (OdpClient odp = OdpClient.open(kernel)) {
             Map<String, Long> packets = new HashMap<>();
             Optional<Datapath> datapath = odp.datapaths().get(parts.datapath());
             if (datapath.isPresent()) {
@@ -254,7 +246,7 @@ final class HostReader implements Closeable {
 
     /** Finds the flow that matches a frame from the bridge to a MAC address. */
     private Optional<MatchingFlow> flow(Optional<ContainerDevice> source, MacAddress to, int type) throws IOException {
-        try (OdpClient odp = OdpClient.open(NetlinkKernel.host())) {
+        try (OdpClient odp = OdpClient.open(kernel)) {
             Optional<Datapath> datapath = odp.datapaths().get(parts.datapath());
             if (datapath.isEmpty()) {
                 return Optional.empty();

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.trace;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +22,13 @@ public record LocalSource(String name, List<ContainerDevice> interfaces, String 
      * @throws CannotTraceException if it is unknown or ambiguous, or not on this node
      */
     public static LocalSource resolve(
-            String text, Tracer.Agent agent, ContainerDirectory directory, HostResourceNames defaults)
+            NetlinkKernel kernel,
+            String text,
+            Tracer.Agent agent,
+            ContainerDirectory directory,
+            HostResourceNames defaults)
             throws IOException {
-        try (TraceContextReader reader = new TraceContextReader(agent, directory, defaults)) {
+        try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
             EndpointResolver.Endpoint source = reader.source(text, "");
             List<ContainerDevice> interfaces = new ArrayList<>();
             source.pod().ifPresent(pod -> {

@@ -10,7 +10,6 @@ import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.netlink.nft.TableName;
-import java.io.Closeable;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -27,7 +26,7 @@ import java.util.Set;
  * jumps to the chain of a random endpoint, which applies destination NAT. Another map lists the services without
  * endpoints.
  */
-final class NftServices implements Closeable {
+final class NftServices {
     /** The name to display. */
     static final String NAME = "nftables";
 
@@ -43,14 +42,11 @@ final class NftServices implements Closeable {
         this.table = table;
     }
 
-    /**
-     * Returns the backends of a service in the calling thread's network namespace, or empty if there is no such
-     * service.
-     */
-    static Optional<List<InetSocketAddress>> backends(TracedConnection question) {
-        TableName table = new TableName(question.isIpv6() ? NftFamily.IP6 : NftFamily.IP, TABLE);
-        try (NftServices services = new NftServices(NftNetlink.open(NetlinkKernel.host()), table)) {
-            return services.of(question);
+    /** Returns the backends of a service, or empty if there is no such service. */
+    static Optional<List<InetSocketAddress>> backends(NetlinkKernel kernel, TracedConnection question) {
+        TableName table = new TableName(NftFamily.of(question.version()), TABLE);
+        try (NftNetlink nft = NftNetlink.open(kernel)) {
+            return new NftServices(nft, table).of(question);
         } catch (NetlinkException e) {
             return Optional.empty(); // this kernel has no nftables, or no such table
         }
@@ -101,10 +97,5 @@ final class NftServices implements Closeable {
                 follow(each, rules, followed, backends);
             }
         }
-    }
-
-    @Override
-    public void close() {
-        nft.close();
     }
 }

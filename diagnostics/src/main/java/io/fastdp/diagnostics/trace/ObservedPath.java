@@ -5,7 +5,7 @@ import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Found;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,7 +53,8 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
      *
      * @param isOver whether the request to the other node has completed
      */
-    static ObservedPath send(TraceContext context, ProbePacket probe, Duration timeout, BooleanSupplier isOver)
+    static ObservedPath send(
+            NetlinkKernel kernel, TraceContext context, ProbePacket probe, Duration timeout, BooleanSupplier isOver)
             throws IOException {
         Optional<InetAddress> encryptedPeer = context.agent()
                 .connection()
@@ -61,7 +62,7 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .map(TraceContext.PathToPeer::address);
         ProbeMatcher matcher =
                 new ProbeMatcher(probe, encryptedPeer, context.traffic().meshPort());
-        try (ProbeCapture watch = new ProbeCapture(matcher)) {
+        try (ProbeCapture watch = new ProbeCapture(kernel, matcher)) {
             watch.open(Site.NODE, Optional.empty());
             Optional<ContainerDevice> source = context.source().pod();
             if (source.isPresent()) {
@@ -180,13 +181,10 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 probe.send();
                 return Optional.empty();
             }
-            try (NetworkNamespace namespace =
-                    NetworkNamespace.ofPath(source.get().namespace())) {
-                return namespace.call(() -> {
-                    probe.sendBound(ttl);
-                    return Optional.empty();
-                });
-            }
+            return source.get().call(() -> {
+                probe.sendBound(ttl);
+                return Optional.empty();
+            });
         } catch (NetlinkException e) {
             return Optional.of(e.errno().toString());
         }

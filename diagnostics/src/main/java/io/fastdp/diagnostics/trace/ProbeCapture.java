@@ -6,21 +6,15 @@ import io.fastdp.diagnostics.trace.ObservedPath.Observation;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Found;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.PacketTap;
-import io.fastdp.netlink.route.Link;
-import io.fastdp.netlink.route.LinkIndex;
-import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -35,12 +29,15 @@ final class ProbeCapture implements Closeable {
     private static final int BUFFER = 1 << 18;
     private static final int STEP_MILLIS = 20;
 
+    private final NetlinkKernel kernel;
     private final ProbeMatcher matcher;
-    private final List<PacketTap> taps = new ArrayList<>();
-    private final List<Site> sites = new ArrayList<>();
-    private final List<Map<LinkIndex, String>> names = new ArrayList<>();
+    private final List<SiteTap> taps = new ArrayList<>();
 
-    ProbeCapture(ProbeMatcher matcher) {
+    /** A site has several taps if the destination is a service with several local pods. */
+    private record SiteTap(Site site, NamespaceTap tap) {}
+
+    ProbeCapture(NetlinkKernel kernel, ProbeMatcher matcher) {
+        this.kernel = kernel;
         this.matcher = matcher;
     }
 
@@ -50,43 +47,23 @@ final class ProbeCapture implements Closeable {
      * @param pod the pod whose namespace it is; empty for this host
      */
     void open(Site site, Optional<ContainerDevice> pod) throws IOException {
-        if (pod.isEmpty()) {
-            open(site);
-            return;
-        }
-        try (NetworkNamespace namespace = NetworkNamespace.ofPath(pod.get().namespace())) {
-            namespace.call(() -> {
-                open(site);
-                return site;
-            });
-        }
-    }
-
-    private void open(Site site) throws IOException {
-        Map<LinkIndex, String> devices = new HashMap<>();
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
-            for (Link link : route.links().list()) {
-                devices.put(link.index(), link.name());
-            }
-        }
-        taps.add(PacketTap.open(matcher.filter(), SNAP, BUFFER));
-        sites.add(site);
-        names.add(devices);
+        taps.add(new SiteTap(site, NamespaceTap.open(kernel, pod, matcher.filter(), SNAP, BUFFER)));
     }
 
     /** Adds the packets that are already buffered and those that arrive from now on, in time order. */
     void add(List<Observation> seen, Duration timeout, Predicate<List<Observation>> isOver) throws IOException {
         long start = System.nanoTime();
-        try (PacketPoll poll = PacketPoll.open(taps.toArray(PacketTap[]::new))) {
+        try (PacketPoll poll =
+                PacketPoll.open(taps.stream().map(each -> each.tap().socket()).toArray(PacketTap[]::new))) {
             do {
                 poll.await(STEP_MILLIS);
-                for (int i = 0; i < taps.size(); i++) {
-                    for (PacketTap.Packet packet : taps.get(i).receive()) {
+                for (SiteTap each : taps) {
+                    for (PacketTap.Packet packet : each.tap().socket().receive()) {
                         Optional<Found> found = matcher.find(packet.octets());
                         if (found.isPresent()) {
-                            String device = names.get(i).getOrDefault(packet.link(), "");
+                            String device = each.tap().deviceOf(packet).orElse("");
                             seen.add(new Observation(
-                                    new CapturePoint(sites.get(i), device, packet.outgoing()),
+                                    new CapturePoint(each.site(), device, packet.outgoing()),
                                     found.get(),
                                     packet.time()));
                         }
@@ -116,6 +93,6 @@ final class ProbeCapture implements Closeable {
 
     @Override
     public void close() {
-        taps.forEach(PacketTap::close);
+        taps.forEach(each -> each.tap().socket().close());
     }
 }

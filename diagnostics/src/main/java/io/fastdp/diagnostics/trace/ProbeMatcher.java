@@ -1,11 +1,10 @@
 package io.fastdp.diagnostics.trace;
 
 import com.google.common.primitives.Ints;
-import io.fastdp.diagnostics.trace.SocketFilterBuilder.IpHeader;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.packet.SocketFilter;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -61,20 +60,21 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
     SocketFilter filter() {
         SocketFilterBuilder program = new SocketFilterBuilder();
         peer.ifPresent(address -> {
-            IpHeader outer = IpHeader.of(address instanceof Inet6Address);
-            for (int field : new int[] {outer.source(), outer.destination()}) {
+            IpVersion outer = IpVersion.of(address);
+            for (int field : new int[] {outer.sourceOffset(), outer.destinationOffset()}) {
                 List<SocketFilterBuilder.Condition> ofPeer = SocketFilterBuilder.is(field, address);
-                program.any(SocketFilterBuilder.and(ofPeer, SocketFilterBuilder.octet(outer.protocol(), ESP)));
+                program.any(SocketFilterBuilder.and(ofPeer, SocketFilterBuilder.octet(outer.protocolOffset(), ESP)));
                 program.any(SocketFilterBuilder.and(
                         ofPeer,
-                        SocketFilterBuilder.octet(outer.protocol(), ProbePacket.UDP),
-                        SocketFilterBuilder.half(outer.length() + (field == outer.source() ? 2 : 0), sleevePort)));
+                        SocketFilterBuilder.octet(outer.protocolOffset(), ProbePacket.UDP),
+                        SocketFilterBuilder.half(
+                                outer.headerLength() + (field == outer.sourceOffset() ? 2 : 0), sleevePort)));
             }
         });
-        for (int ip : SocketFilterBuilder.innerOffsets(List.of(IpHeader.IPV4, IpHeader.IPV6))) {
+        for (int ip : SocketFilterBuilder.innerOffsets(List.of(IpVersion.IPV4, IpVersion.IPV6))) {
             int body = ip + probe.header();
             program.any(
-                    SocketFilterBuilder.octet(ip + IpHeader.of(probe.isIpv6()).protocol(), ProbePacket.UDP),
+                    SocketFilterBuilder.octet(ip + IpVersion.of(probe.isIpv6()).protocolOffset(), ProbePacket.UDP),
                     SocketFilterBuilder.half(body + 2, probe.sourcePort()));
             program.any(SocketFilterBuilder.word(body + 4, probe.mark()));
             program.any(SocketFilterBuilder.word(body + 8, probe.mark()));
@@ -104,11 +104,11 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
 
     private Optional<Found> packet(byte[] octets, int ip) {
         boolean isIpv6 = (octets[ip] & 0xf0) == 0x60;
-        IpHeader header = IpHeader.of(isIpv6);
-        int body = ip + (isIpv6 ? header.length() : (octets[ip] & 0xf) * Integer.BYTES);
-        InetAddress sender = address(octets, ip + header.source(), isIpv6);
-        InetAddress receiver = address(octets, ip + header.destination(), isIpv6);
-        int protocol = octets[ip + header.protocol()];
+        IpVersion version = IpVersion.of(isIpv6);
+        int body = ip + (isIpv6 ? version.headerLength() : (octets[ip] & 0xf) * Integer.BYTES);
+        InetAddress sender = address(octets, ip + version.sourceOffset(), isIpv6);
+        InetAddress receiver = address(octets, ip + version.destinationOffset(), isIpv6);
+        int protocol = octets[ip + version.protocolOffset()];
         Optional<Kind> kind = switch (protocol) {
             case ProbePacket.TCP -> tcp(octets, body);
             case ProbePacket.UDP -> udp(octets, body);

@@ -4,6 +4,7 @@ import io.fastdp.diagnostics.packetpath.IptablesEvaluator;
 import io.fastdp.diagnostics.packetpath.IptablesEvaluator.Result;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
 import io.fastdp.diagnostics.packetpath.Verdict;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,11 +30,15 @@ record ServiceBackends(String mechanism, List<Result> rules, List<InetSocketAddr
      * @param own the addresses of this host
      */
     static Optional<ServiceBackends> find(
-            TracedConnection question, IptablesEvaluator rules, String bridge, Set<InetAddress> own)
+            NetlinkKernel kernel,
+            TracedConnection question,
+            IptablesEvaluator rules,
+            String bridge,
+            Set<InetAddress> own)
             throws IOException {
         Optional<ServiceBackends> mapped = IpvsServices.backends(question)
                 .map(backends -> new ServiceBackends(IpvsServices.NAME, List.of(), backends))
-                .or(() -> NftServices.backends(question)
+                .or(() -> NftServices.backends(kernel, question)
                         .map(backends -> new ServiceBackends(NftServices.NAME, List.of(), backends)));
         if (mapped.isPresent()) {
             return mapped;

@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
 import com.google.common.primitives.Ints;
-import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.SocketFilter;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -26,31 +26,15 @@ final class SocketFilterBuilder {
      * Returns the possible offsets from the outer to the inner IP header: without encapsulation, in VXLAN and in
      * sleeve.
      *
-     * @param outer the IP headers that the underlay uses
+     * @param outer the IP versions that the underlay uses
      */
-    static List<Integer> innerOffsets(Collection<IpHeader> outer) {
+    static List<Integer> innerOffsets(Collection<IpVersion> outer) {
         return Stream.concat(
                         Stream.of(0),
                         outer.stream()
-                                .flatMap(header -> Stream.of(VXLAN_HEADER, SLEEVE_HEADER)
-                                        .map(overlay -> header.length() + DATAGRAM_HEADER + overlay + ETHERNET)))
+                                .flatMap(version -> Stream.of(VXLAN_HEADER, SLEEVE_HEADER)
+                                        .map(overlay -> version.headerLength() + DATAGRAM_HEADER + overlay + ETHERNET)))
                 .toList();
-    }
-
-    /**
-     * The layout of an IP header: the offsets of its fields, and its length.
-     *
-     * @param protocol the offset of the protocol field
-     * @param length the header's length without options
-     * @param icmp the protocol number of ICMP in this IP family
-     */
-    record IpHeader(int source, int destination, int protocol, int length, int icmp) {
-        static final IpHeader IPV4 = new IpHeader(12, 16, 9, ProbePacket.IP_HEADER, ProbePacket.ICMP);
-        static final IpHeader IPV6 = new IpHeader(8, 24, 6, ProbePacket.IPV6_HEADER, ProbePacket.ICMPV6);
-
-        static IpHeader of(boolean isIpv6) {
-            return isIpv6 ? IPV6 : IPV4;
-        }
     }
 
     private final List<List<Condition>> groups = new ArrayList<>();

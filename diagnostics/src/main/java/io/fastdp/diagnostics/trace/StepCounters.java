@@ -1,23 +1,17 @@
 package io.fastdp.diagnostics.trace;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.summingLong;
-
-import com.google.common.primitives.Longs;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
+import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.xfrm.InstalledAssociation;
 import io.fastdp.netlink.xfrm.XfrmNetlink;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,15 +32,6 @@ record StepCounters(
         Map<Site, ContainerDevice> pods,
         FirewallSimulator rules,
         NodeTrafficBlockFinder traffic) {
-    private static final Path DEVICES = Path.of("/proc/thread-self/net/dev");
-    /**
-     * The columns of received packets and drops, after the device name. Those for sent packets come eight columns
-     * later.
-     */
-    private static final int PACKETS = 1;
-
-    private static final int DROPS = 3;
-    private static final int SENT = 8;
 
     /**
      * Identifies a kernel counter.
@@ -153,15 +138,9 @@ record StepCounters(
             Optional<Long> policyDrops)
             throws IOException {
         Map<Counter, Long> values = new HashMap<>();
-        devices(here, values);
+        devices(here, DeviceCounters.read(), values);
         for (Map.Entry<Site, ContainerDevice> pod : pods.entrySet()) {
-            try (NetworkNamespace namespace =
-                    NetworkNamespace.ofPath(pod.getValue().namespace())) {
-                namespace.call(() -> {
-                    devices(pod.getKey(), values);
-                    return values;
-                });
-            }
+            devices(pod.getKey(), pod.getValue().call(DeviceCounters::read), values);
         }
         host.flowPackets().forEach((identity, packets) -> {
             values.put(Counter.flow(identity, false), packets);
@@ -169,44 +148,29 @@ record StepCounters(
         });
         IpvsServices.packets().ifPresent(packets -> values.put(Counter.IPVS, packets));
         policyDrops.ifPresent(packets -> values.put(Counter.POLICIES, packets));
-        ipsec().forEach((name, packets) -> values.put(new Counter(Counter.Kind.IPSEC, name, false), packets));
+        values.putAll(ipsec(host.kernel()));
         return new StepCounters(Map.copyOf(values), Map.copyOf(pods), rules, traffic);
     }
 
-    private static void devices(Site site, Map<Counter, Long> into) throws IOException {
-        for (String line : Files.readAllLines(DEVICES)) {
-            int colon = line.indexOf(':');
-            String[] numbers = line.substring(colon + 1).strip().split("\\s+", -1);
-            if (colon > 0 && numbers.length > SENT + DROPS) {
-                String name = line.substring(0, colon).strip();
-                for (boolean outgoing : new boolean[] {false, true}) {
-                    Counter passed = Counter.of(new CapturePoint(site, name, outgoing));
-                    int first = outgoing ? SENT : 0;
-                    into.put(passed, number(numbers[first + PACKETS]));
-                    into.put(passed.ofDrops(), number(numbers[first + DROPS]));
-                }
+    private static void devices(Site site, List<DeviceCounters> devices, Map<Counter, Long> into) {
+        for (DeviceCounters device : devices) {
+            for (boolean outgoing : new boolean[] {false, true}) {
+                Counter passed = Counter.of(new CapturePoint(site, device.name(), outgoing));
+                DeviceCounters.Direction counted = outgoing ? device.sent() : device.received();
+                into.put(passed, counted.packets());
+                into.put(passed.ofDrops(), counted.drops());
             }
         }
     }
 
-    private static long number(String text) {
-        Long number = Longs.tryParse(text);
-        return number == null ? 0 : number;
-    }
-
-    /** Returns the IPsec packet counts of both directions together, keyed by the other host's address. */
-    private static Map<String, Long> ipsec() {
-        try (XfrmNetlink xfrm = XfrmNetlink.open(NetlinkKernel.host())) {
-            List<InstalledAssociation> all = xfrm.allAssociations();
-            Map<String, Long> packets = new HashMap<>(all.stream()
-                    .collect(groupingBy(
-                            each -> each.association().receiver().getHostAddress(),
-                            summingLong(InstalledAssociation::packets))));
-            all.stream()
-                    .collect(groupingBy(
-                            each -> each.association().sender().getHostAddress(),
-                            summingLong(InstalledAssociation::packets)))
-                    .forEach((host, received) -> packets.merge(host, received, Long::sum));
+    /** Returns the IPsec packet counts of both directions together, for each host. */
+    private static Map<Counter, Long> ipsec(NetlinkKernel kernel) {
+        try (XfrmNetlink xfrm = XfrmNetlink.open(kernel)) {
+            Map<Counter, Long> packets = new HashMap<>();
+            for (InstalledAssociation each : xfrm.allAssociations()) {
+                packets.merge(Counter.ipsec(each.association().receiver()), each.packets(), Long::sum);
+                packets.merge(Counter.ipsec(each.association().sender()), each.packets(), Long::sum);
+            }
             return packets;
         } catch (NetlinkException e) {
             return Map.of(); // this kernel has no IPsec

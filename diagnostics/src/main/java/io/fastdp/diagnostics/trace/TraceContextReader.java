@@ -11,7 +11,9 @@ import io.fastdp.diagnostics.trace.EndpointResolver.Endpoint;
 import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,10 +35,11 @@ final class TraceContextReader implements Closeable {
 
     private final EndpointResolver ends;
 
-    TraceContextReader(Tracer.Agent agent, ContainerDirectory directory, HostResourceNames defaults)
+    TraceContextReader(
+            NetlinkKernel kernel, Tracer.Agent agent, ContainerDirectory directory, HostResourceNames defaults)
             throws IOException {
         this.agent = new AgentQueries(agent);
-        this.host = HostReader.open(this.agent.parts(defaults));
+        this.host = new HostReader(kernel, this.agent.parts(defaults));
         this.pods = host.pods();
         this.own = host.addresses();
         this.ends = new EndpointResolver(directory, pods, own, this.agent.ipv6Range());
@@ -91,7 +94,7 @@ final class TraceContextReader implements Closeable {
         return agent.meshPort();
     }
 
-    Set<SocketFilterBuilder.IpHeader> underlay() {
+    Set<IpVersion> underlay() {
         return agent.underlay();
     }
 
@@ -103,7 +106,7 @@ final class TraceContextReader implements Closeable {
     TraceContext read(
             TracedConnection question, Endpoint source, Endpoint destination, Optional<InetSocketAddress> chosen)
             throws IOException {
-        FirewallSimulator rules = FirewallSimulator.readWithServices(question.isIpv6());
+        FirewallSimulator rules = FirewallSimulator.readWithServices(host.kernel(), question.version());
         Target target = target(question, source, destination, rules, chosen);
         InetAddress address = target.address().getAddress();
         Host seen = host.host(agent.nodeName(), source.pod(), Optional.of(question.source()), address);
@@ -123,7 +126,7 @@ final class TraceContextReader implements Closeable {
                 pods,
                 seen,
                 rules,
-                NodeTrafficBlockFinder.of(rules, question.isIpv6(), agentView.peer(), agent.meshPort()),
+                NodeTrafficBlockFinder.of(rules, agentView.peer(), agent.meshPort()),
                 agentView,
                 agent.policies(question, source.pod().isPresent(), target),
                 DirectRoute.OFF);
@@ -150,16 +153,16 @@ final class TraceContextReader implements Closeable {
         Map<Site, ContainerDevice> sites = new EnumMap<>(Site.class);
         context.source().pod().ifPresent(pod -> sites.put(Site.SOURCE, pod));
         context.target().pod().ifPresent(pod -> sites.put(Site.DESTINATION, pod));
-        boolean ipv6 = context.question().isIpv6();
-        FirewallSimulator rules = again ? FirewallSimulator.readWithServices(ipv6) : context.rules();
+        FirewallSimulator rules = again
+                ? FirewallSimulator.readWithServices(
+                        host.kernel(), context.question().version())
+                : context.rules();
         return StepCounters.read(
                 host,
                 Site.NODE,
                 sites,
                 rules,
-                again
-                        ? NodeTrafficBlockFinder.of(rules, ipv6, context.agent().peer(), agent.meshPort())
-                        : context.traffic(),
+                again ? NodeTrafficBlockFinder.of(rules, context.agent().peer(), agent.meshPort()) : context.traffic(),
                 agent.policyDrops());
     }
 
@@ -173,7 +176,8 @@ final class TraceContextReader implements Closeable {
         InetSocketAddress requested = new InetSocketAddress(question.destination(), question.port());
         boolean mayBeService = destination.pod().isEmpty() && question.protocol() != ProbePacket.ICMP;
         Optional<ServiceBackends> service = mayBeService
-                ? ServiceBackends.find(question, rules.iptables(), source.pod().isPresent() ? host.bridge() : "", own)
+                ? ServiceBackends.find(
+                        host.kernel(), question, rules.iptables(), source.pod().isPresent() ? host.bridge() : "", own)
                 : Optional.empty();
         List<InetSocketAddress> backends =
                 service.map(ServiceBackends::backends).orElse(List.of());

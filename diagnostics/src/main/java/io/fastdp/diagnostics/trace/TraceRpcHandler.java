@@ -19,7 +19,9 @@ import io.fastdp.diagnostics.trace.TraceContext.Policies;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,6 +43,7 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
 
     private static final int MAX_MILLIS = 3000;
 
+    private final NetlinkKernel kernel;
     private final HostResourceNames parts;
     private final int meshPort;
     private final ContainerRuntime docker;
@@ -56,11 +59,13 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
      * @param agent the status pages of this node's agent
      */
     public TraceRpcHandler(
+            NetlinkKernel kernel,
             HostResourceNames parts,
             int meshPort,
             ContainerRuntime docker,
             Supplier<Optional<Long>> policyDrops,
             ReportReader.Pages agent) {
+        this.kernel = kernel;
         this.agent = agent;
         this.policyDrops = policyDrops;
         this.docker = docker;
@@ -81,8 +86,8 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
         ProbeMatcher matcher =
                 new ProbeMatcher(probe, previous.encrypted() ? Optional.of(underlay) : Optional.empty(), meshPort);
         // Start capturing first, since the probe may arrive while the rest is read.
-        try (HostReader host = HostReader.open(parts);
-                ProbeCapture watch = new ProbeCapture(matcher)) {
+        try (HostReader host = new HostReader(kernel, parts);
+                ProbeCapture watch = new ProbeCapture(kernel, matcher)) {
             watch.open(Site.PEER, Optional.empty());
             List<ContainerDevice> pods = host.pods();
             Optional<ContainerDevice> pod = pods.stream()
@@ -95,7 +100,7 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
                     ? HostReader.hop(pod.get(), Optional.of(probe.destination()), probe.source())
                     : Optional.empty();
             Optional<String> blocked = request.blocked().filter(text -> !text.isEmpty());
-            FirewallSimulator rules = FirewallSimulator.read(probe.isIpv6());
+            FirewallSimulator rules = FirewallSimulator.read(kernel, IpVersion.of(probe.destination()));
             Optional<Hop> uplink = host.hop(underlay);
             TraceContext context = withDirectRoute(
                     host,
@@ -116,7 +121,7 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
                             pods,
                             host.host("", Optional.empty(), Optional.empty(), probe.destination()),
                             rules,
-                            NodeTrafficBlockFinder.of(rules, probe.isIpv6(), Optional.of(underlay), meshPort),
+                            NodeTrafficBlockFinder.of(rules, Optional.of(underlay), meshPort),
                             new Agent(
                                     Optional.empty(), Optional.empty(), Optional.of(path(previous, uplink)), List.of()),
                             new Policies(blocked.isPresent(), blocked, Optional.empty(), ""),
@@ -129,16 +134,16 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
             throws IOException {
         PredictedPath predicted = PredictedPath.ofArrival(context);
         Optional<ContainerDevice> pod = context.target().pod();
-        boolean ipv6 = context.question().isIpv6();
         StepCounters before = counters(host, pod, context.rules(), context.traffic());
         ObservedPath observed = watch.arrival(timeout);
         boolean again = predicted.isCountedByRules();
-        FirewallSimulator now = again ? FirewallSimulator.read(ipv6) : context.rules();
+        FirewallSimulator now =
+                again ? FirewallSimulator.read(kernel, context.question().version()) : context.rules();
         StepCounters after = counters(
                 host,
                 pod,
                 now,
-                again ? NodeTrafficBlockFinder.of(now, ipv6, context.agent().peer(), meshPort) : context.traffic());
+                again ? NodeTrafficBlockFinder.of(now, context.agent().peer(), meshPort) : context.traffic());
         return TraceResponse.of(context, predicted, observed, new StepCounters.Span(before, after));
     }
 

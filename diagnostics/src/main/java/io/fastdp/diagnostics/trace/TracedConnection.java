@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.ProbePacket;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 
 /**
@@ -22,8 +22,8 @@ public record TracedConnection(InetAddress source, InetAddress destination, int 
         return protocol == ProbePacket.ICMP ? "icmp" : other + (protocol == ProbePacket.TCP ? "/tcp" : "/udp");
     }
 
-    boolean isIpv6() {
-        return destination instanceof Inet6Address;
+    IpVersion version() {
+        return IpVersion.of(destination);
     }
 
     /** Returns whether every reachable destination replies. An application need not reply to UDP. */

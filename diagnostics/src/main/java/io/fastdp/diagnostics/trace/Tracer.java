@@ -10,6 +10,7 @@ import io.fastdp.diagnostics.trace.StepCounters.Span;
 import io.fastdp.diagnostics.trace.TraceContext.Owner;
 import io.fastdp.diagnostics.trace.TraceContext.PathToPeer;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -43,6 +44,7 @@ public final class Tracer {
     private static final CompletableFuture<Optional<RemoteTrace>> NO_REMOTE =
             CompletableFuture.completedFuture(Optional.empty());
 
+    private final NetlinkKernel kernel;
     private final Agent agent;
     private final ContainerDirectory directory;
     private final HostResourceNames defaults;
@@ -54,7 +56,13 @@ public final class Tracer {
      * @param defaults the default device names, unless the agent reports others
      * @param random generates the probe's mark and source port
      */
-    public Tracer(Agent agent, ContainerDirectory directory, HostResourceNames defaults, RandomGenerator random) {
+    public Tracer(
+            NetlinkKernel kernel,
+            Agent agent,
+            ContainerDirectory directory,
+            HostResourceNames defaults,
+            RandomGenerator random) {
+        this.kernel = kernel;
         this.directory = directory;
         this.agent = agent;
         this.defaults = defaults;
@@ -110,7 +118,7 @@ public final class Tracer {
 
     private Trace trace(String source, String destination, int protocol, int port, int repeats) throws IOException {
         Stopwatch reading = Stopwatch.createStarted();
-        try (TraceContextReader reader = new TraceContextReader(agent, directory, defaults)) {
+        try (TraceContextReader reader = new TraceContextReader(kernel, agent, directory, defaults)) {
             Endpoint from = reader.source(source, destination);
             Endpoint to = reader.ends().destination(destination, from);
             reader.requireOurNetwork(from, to);
@@ -122,7 +130,7 @@ public final class Tracer {
             Duration timeout = PredictedPath.of(context).arrives() == Verdict.STOPS ? SHORT_TIMEOUT : TIMEOUT;
             Duration readTime = REMOTE_READ_TIME.plus(reading.elapsed());
             Attempt first = context.isForServiceOnDirectPath()
-                    ? new Attempt(ObservedPath.send(context, probe, SHORT_TIMEOUT, () -> true), NO_REMOTE)
+                    ? new Attempt(ObservedPath.send(kernel, context, probe, SHORT_TIMEOUT, () -> true), NO_REMOTE)
                     : send(context, probe, timeout, readTime);
             Optional<InetSocketAddress> chosen = first.observed()
                     .translated(question)
@@ -184,7 +192,7 @@ public final class Tracer {
             throws IOException {
         CompletableFuture<Optional<RemoteTrace>> remote =
                 CompletableFuture.supplyAsync(() -> requestRemoteTrace(context, probe, timeout, readTime));
-        return new Attempt(ObservedPath.send(context, probe, timeout, remote::isDone), remote);
+        return new Attempt(ObservedPath.send(kernel, context, probe, timeout, remote::isDone), remote);
     }
 
     /**

@@ -3,6 +3,8 @@ package io.fastdp.diagnostics.verify;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.direct.kernel.DirectRoutingSets;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -18,7 +20,7 @@ import java.util.Optional;
  *
  * @param agent the status pages of this node's agent
  */
-record DirectTargets(ReportReader.Pages agent) {
+record DirectTargets(NetlinkKernel kernel, ReportReader.Pages agent) {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -55,7 +57,7 @@ record DirectTargets(ReportReader.Pages agent) {
         boolean ipv6 = source instanceof Inet6Address;
         Optional<DirectRoutingReport> report = report();
         Optional<DirectRoutingSets> sets =
-                DirectRoutingSets.read(ipv6).filter(it -> it.isLeased() && it.isSender(source));
+                DirectRoutingSets.read(kernel, IpVersion.of(source)).filter(it -> it.isLeased() && it.isSender(source));
         List<String> routed = new ArrayList<>();
         List<String> pending = new ArrayList<>();
         for (int i = 0; i < targets.size(); i++) {

@@ -68,9 +68,9 @@ final class MulticastEndpoint implements Closeable {
      *
      * @param view returns what this node's agent currently knows about the group
      */
-    static MulticastEndpoint open(GroupProbe probe, Supplier<GroupView> view) throws IOException {
+    static MulticastEndpoint open(NetlinkKernel kernel, GroupProbe probe, Supplier<GroupView> view) throws IOException {
         LinkIndex link;
-        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+        try (RouteNetlink route = RouteNetlink.open(kernel)) {
             link = route.links()
                     .get(InterfaceRequest.DEFAULT_INTERFACE)
                     .orElseThrow(() -> new IOException("the interface of the test endpoint has disappeared"))

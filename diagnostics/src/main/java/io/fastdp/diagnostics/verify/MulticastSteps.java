@@ -82,8 +82,8 @@ final class MulticastSteps implements Closeable {
         MulticastEndpoint endpoint = current;
         if (endpoint == null || !endpoint.group().equals(group)) {
             closeEndpoint();
-            endpoint =
-                    namespace.call(() -> MulticastEndpoint.open(new GroupProbe(group, run), () -> views.apply(group)));
+            endpoint = namespace.call(() ->
+                    MulticastEndpoint.open(namespace.kernel(), new GroupProbe(group, run), () -> views.apply(group)));
             current = endpoint;
         }
         return endpoint;

@@ -44,6 +44,7 @@ public final class VerifyRpcHandler implements Closeable {
     /** The agent's multicast settings are the same for every group. */
     private static final InetAddress ALL_HOSTS = InetAddresses.forString("224.0.0.1");
 
+    private final NetlinkKernel kernel;
     private final AttachmentService network;
     private final Supplier<List<ExternalTarget>> externalTargets;
     private final Predicate<PeerName> isInMesh;
@@ -89,15 +90,17 @@ public final class VerifyRpcHandler implements Closeable {
      * @param groups returns what the agent knows about a multicast group
      */
     public VerifyRpcHandler(
+            NetlinkKernel kernel,
             AttachmentService network,
             Supplier<List<ExternalTarget>> externalTargets,
             Predicate<PeerName> isInMesh,
             ReportReader.Pages agent,
             PeerName self,
             Function<InetAddress, GroupView> groups) {
+        this.kernel = kernel;
         this.self = self;
         this.groups = groups;
-        this.direct = new DirectTargets(agent);
+        this.direct = new DirectTargets(kernel, agent);
         this.network = network;
         this.externalTargets = externalTargets;
         this.isInMesh = isInMesh;
@@ -155,7 +158,7 @@ public final class VerifyRpcHandler implements Closeable {
                 current.endpoint.ipv6Address().map(InetAddresses::toAddrString).orElse(""),
                 current.endpoint.gateway().isPresent(),
                 direct.isOn(),
-                NodeRole.hasSecondary(NetlinkKernel.host()),
+                NodeRole.hasSecondary(kernel),
                 Optional.of(new VerifyRpc.Multicast(settings.isAllowed(), settings.isSnooping())));
     }
 

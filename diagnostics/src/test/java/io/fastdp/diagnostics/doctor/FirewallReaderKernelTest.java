@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.doctor.NodeReadings.Filter;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ class FirewallReaderKernelTest {
         KernelAccess.requireRoot();
         HostResourceNames parts = new HostResourceNames("weave", "datapath", folder + "/weave");
         try (NetworkNamespace own = NetworkNamespace.create()) {
-            Filter filter = own.call(() -> FirewallReader.read(parts, 6783, List.of(), false, Path.of("/")));
+            Filter filter = own.call(
+                    () -> FirewallReader.read(NetlinkKernel.host(), parts, 6783, List.of(), false, Path.of("/")));
 
             assertThat(filter.rules()).isPresent();
             assertThat(filter.cuts()).isEmpty();

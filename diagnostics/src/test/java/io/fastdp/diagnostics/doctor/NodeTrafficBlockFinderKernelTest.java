@@ -9,8 +9,11 @@ import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.testing.FakeRouteKernel;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +38,7 @@ class NodeTrafficBlockFinderKernelTest {
                 Result ended = found.run(rules, arguments);
                 assertThat(ended.errors()).doesNotContain("syntax error");
                 Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.errorMessage());
-                return new NodeTrafficBlockFinder(FirewallSimulator.read(false), 6783)
+                return new NodeTrafficBlockFinder(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4), 6783)
                         .blocks(PATH).stream()
                                 .map(rule -> rule.protocol() + " " + rule.port() + (rule.incoming() ? " in " : " out ")
                                         + rule.place())
@@ -106,7 +109,8 @@ class NodeTrafficBlockFinderKernelTest {
 
     @Test
     void outgoingPacketsGoToThePortThatWasDialled() {
-        NodeTrafficBlockFinder traffic = new NodeTrafficBlockFinder(FirewallSimulator.of("""
+        NodeTrafficBlockFinder traffic =
+                new NodeTrafficBlockFinder(FirewallSimulator.of(new FakeRouteKernel(), """
             *filter
             :INPUT ACCEPT [0:0]
             :OUTPUT ACCEPT [0:0]

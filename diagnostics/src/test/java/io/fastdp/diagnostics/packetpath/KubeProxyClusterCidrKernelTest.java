@@ -3,7 +3,9 @@ package io.fastdp.diagnostics.packetpath;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.process.HostProgram;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import java.io.IOException;
 import java.util.Optional;
@@ -67,7 +69,9 @@ class KubeProxyClusterCidrKernelTest {
                 assertThat(ended.errors()).doesNotContain("syntax error", "Bad argument");
                 Assumptions.assumeTrue(
                         ended.status() == 0, "needs a kernel for " + program + ": " + ended.errorMessage());
-                return FirewallSimulator.read(ipv6).clusterCidr(ipv6).map(Object::toString);
+                return FirewallSimulator.read(NetlinkKernel.host(), IpVersion.of(ipv6))
+                        .clusterCidr()
+                        .map(Object::toString);
             });
         }
     }

@@ -7,7 +7,9 @@ import io.fastdp.base.process.HostProgram;
 import io.fastdp.base.process.HostProgram.Result;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
@@ -46,7 +48,9 @@ class PacketFilterKernelTest {
                         : found.get().run(rules, "--noflush");
                 assertThat(ended.errors()).doesNotContain("syntax error");
                 Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.errorMessage());
-                return FirewallSimulator.read(false).traversal().refusal(hook, packet);
+                return FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4)
+                        .traversal()
+                        .refusal(hook, packet);
             });
         }
     }
@@ -145,9 +149,13 @@ class PacketFilterKernelTest {
                 Result ended = tc.get().run("", drop.split(" ", -1));
                 Assumptions.assumeTrue(
                         ended.status() == 0, "needs a kernel with actions of tc: " + ended.errorMessage());
-                assertThat(FirewallSimulator.read(false).traversal().refusal(Hook.INGRESS, PACKET))
+                assertThat(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4)
+                                .traversal()
+                                .refusal(Hook.INGRESS, PACKET))
                         .isEmpty();
-                return FirewallSimulator.read(false).traversal().refusal(Hook.EGRESS, PACKET);
+                return FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4)
+                        .traversal()
+                        .refusal(Hook.EGRESS, PACKET);
             });
 
             assertThat(text(refusal)).isEqualTo("may drop: tc, 'tc filter show dev lo egress': u32 drop");

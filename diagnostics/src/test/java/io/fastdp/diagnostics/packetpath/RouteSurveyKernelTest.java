@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -61,7 +63,7 @@ class RouteSurveyKernelTest {
                                 "weave",
                                 false,
                                 List.of(PEER),
-                                Optional.of(FirewallSimulator.read(false)),
+                                Optional.of(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4)),
                                 Path.of("/"))
                         .stream()
                         .map(RouteSurveyKernelTest::text)

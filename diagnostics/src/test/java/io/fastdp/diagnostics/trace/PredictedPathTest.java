@@ -23,6 +23,7 @@ import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkDetails;
 import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.testing.FakeRouteKernel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -124,8 +125,8 @@ class PredictedPathTest {
                         true,
                         flow,
                         hasDatapath),
-                FirewallSimulator.of(rules),
-                new NodeTrafficBlockFinder(FirewallSimulator.of(""), 6783),
+                FirewallSimulator.of(new FakeRouteKernel(), rules),
+                new NodeTrafficBlockFinder(FirewallSimulator.of(new FakeRouteKernel(), ""), 6783),
                 new Agent(
                         Optional.empty(),
                         Optional.of(new Owner("00:00:00:00:00:02", "node02")),

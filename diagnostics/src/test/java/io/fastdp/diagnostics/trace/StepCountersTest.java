@@ -10,6 +10,7 @@ import io.fastdp.diagnostics.trace.StepCounters.Count;
 import io.fastdp.diagnostics.trace.StepCounters.Counter;
 import io.fastdp.diagnostics.trace.StepCounters.Span;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.testing.FakeRouteKernel;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -26,8 +27,10 @@ class StepCountersTest {
         return new StepCounters(
                 Map.of(Counter.of(PORT), passed, DROPS, dropped),
                 Map.of(),
-                FirewallSimulator.of("*filter\n:FORWARD ACCEPT [0:0]\n[" + refused + ":0] " + RULE + "\nCOMMIT\n"),
-                new NodeTrafficBlockFinder(FirewallSimulator.of(""), 6783));
+                FirewallSimulator.of(
+                        new FakeRouteKernel(),
+                        "*filter\n:FORWARD ACCEPT [0:0]\n[" + refused + ":0] " + RULE + "\nCOMMIT\n"),
+                new NodeTrafficBlockFinder(FirewallSimulator.of(new FakeRouteKernel(), ""), 6783));
     }
 
     @Test
@@ -72,8 +75,8 @@ class StepCountersTest {
         return new StepCounters(
                 Map.of(Counter.of(end), packets),
                 Map.of(end.site(), pod),
-                FirewallSimulator.of(""),
-                new NodeTrafficBlockFinder(FirewallSimulator.of(""), 6783));
+                FirewallSimulator.of(new FakeRouteKernel(), ""),
+                new NodeTrafficBlockFinder(FirewallSimulator.of(new FakeRouteKernel(), ""), 6783));
     }
 
     @Test

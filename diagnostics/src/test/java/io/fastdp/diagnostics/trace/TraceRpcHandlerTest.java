@@ -7,6 +7,7 @@ import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.NetlinkKernel;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class TraceRpcHandlerTest {
     private final TraceRpcHandler witness = new TraceRpcHandler(
+            NetlinkKernel.host(),
             new HostResourceNames("weave", "datapath", "/weave"),
             6783,
             ContainerRuntime.NONE,

@@ -3,6 +3,7 @@ package io.fastdp.direct.kernel;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -59,12 +60,12 @@ final class BridgeTable {
 
     /** The bridge ports and addresses of local containers. */
     static NftSet senders(IpVersion version) {
-        return NftSet.of("senders" + version.suffix(), FieldType.INTERFACE_INDEX, version.address());
+        return NftSet.of("senders" + version.number(), FieldType.INTERFACE_INDEX, FieldType.address(version));
     }
 
     /** The map from the MAC and IP addresses of containers on direct paths to the counters of those paths. */
     static NftSet receivers(IpVersion version) {
-        return NftSet.of("receivers" + version.suffix(), FieldType.MAC_ADDRESS, version.address());
+        return NftSet.of("receivers" + version.number(), FieldType.MAC_ADDRESS, FieldType.address(version));
     }
 
     static TableContent layout(NodeSettings node) {
@@ -75,7 +76,7 @@ final class BridgeTable {
         }
         List<NftRule> prerouting = new ArrayList<>();
         for (NodeSettings.Network network : node.networks()) {
-            String chain = "divert" + network.version().suffix();
+            String chain = "divert" + network.version().number();
             prerouting.add(fromContainer(network.version()).goTo(chain));
             table.chain(NftChain.of(chain), divert(node, network));
         }
@@ -98,14 +99,14 @@ final class BridgeTable {
     }
 
     private static NftRule.Builder fromContainer(IpVersion version) {
-        NftRule.Builder rule = NftRule.builder().equal(OUTER_TYPE, version.etherType(), true);
-        if (version == IpVersion.V4) {
+        NftRule.Builder rule = NftRule.builder().equal(OUTER_TYPE, FieldValue.be16(version.etherType()), true);
+        if (version == IpVersion.IPV4) {
             rule.equal(VERSION_AND_LENGTH, IPV4_WITHOUT_OPTIONS, true);
         } else {
             rule.equal(NEXT_HEADER, IPV6_FRAGMENT, false);
         }
-        return rule.between(version.ttl(), MIN_TTL, MAX_TTL, true)
-                .in(senders(version).name(), true, PacketField.INCOMING_INDEX, version.source())
+        return rule.between(PacketField.network(version.ttlOffset(), 1), MIN_TTL, MAX_TTL, true)
+                .in(senders(version).name(), true, PacketField.INCOMING_INDEX, PacketField.source(version))
                 .in(LEASE.name(), true, PacketField.ETHER_TYPE);
     }
 
@@ -113,8 +114,8 @@ final class BridgeTable {
         IpVersion version = network.version();
         NftRule toReceiver = NftRule.builder()
                 // The nft program needs this comparison to print the address by name.
-                .equal(PacketField.ETHER_TYPE, version.etherType(), true)
-                .countIn(receivers(version).name(), DESTINATION_MAC, version.destination())
+                .equal(PacketField.ETHER_TYPE, FieldValue.be16(version.etherType()), true)
+                .countIn(receivers(version).name(), DESTINATION_MAC, PacketField.destination(version))
                 .toHost(node.bridgeMac())
                 .markBits(PacketMarks.MASK, PacketMarks.SEND)
                 .accept();

@@ -1,6 +1,7 @@
 package io.fastdp.direct.kernel;
 
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -37,11 +38,10 @@ public final class DirectRoutingSets {
     }
 
     /** Reads the sets. Returns empty if the kernel has no tables of direct routing for this IP version. */
-    public static Optional<DirectRoutingSets> read(boolean ipv6) throws NetlinkException {
-        IpVersion version = IpVersion.of(ipv6);
-        TableName host = AgentTable.DIRECT.in(version.family());
+    public static Optional<DirectRoutingSets> read(NetlinkKernel kernel, IpVersion version) throws NetlinkException {
+        TableName host = AgentTable.DIRECT.in(NftFamily.of(version));
         Map<String, Set<FieldValue>> sets = new HashMap<>();
-        try (NftNetlink nft = NftNetlink.open(NetlinkKernel.host())) {
+        try (NftNetlink nft = NftNetlink.open(kernel)) {
             for (TableName table : new TableName[] {host, AgentTable.DIRECT.in(NftFamily.BRIDGE)}) {
                 for (NftSet set : nft.sets(table)) {
                     sets.put(
@@ -73,7 +73,7 @@ public final class DirectRoutingSets {
 
     /** Whether the agent's probes have lately renewed the permission to send directly. */
     public boolean isLeased() {
-        return keys(BridgeTable.LEASE).contains(version.etherType());
+        return keys(BridgeTable.LEASE).contains(FieldValue.be16(version.etherType()));
     }
 
     /** Whether a local container may send directly from this address. */

@@ -9,6 +9,7 @@ import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.FieldValue;
@@ -72,7 +73,8 @@ final class DirectTables {
                 Stream.of(IpVersion.values()).map(BridgeTable::receivers));
         for (NodeSettings.Network network : node.networks()) {
             IpVersion version = network.version();
-            tables.install(version.family(), HostTable.layout(node, network), Stream.of(HostTable.receivers(version)));
+            tables.install(
+                    NftFamily.of(version), HostTable.layout(node, network), Stream.of(HostTable.receivers(version)));
         }
         return tables;
     }
@@ -95,8 +97,7 @@ final class DirectTables {
             Maps.filterKeys(elements, id -> id.family() == table.family())
                     .forEach((id, keys) -> content.fill(id.set(), SetContent.of(keys, key -> key)));
             counters.forEach((name, path) -> {
-                if (table.family() == NftFamily.BRIDGE
-                        || table.family() == IpVersion.of(path.ipv6()).family()) {
+                if (table.family() == NftFamily.BRIDGE || table.family() == NftFamily.of(IpVersion.of(path.ipv6()))) {
                     content.counter(name);
                 }
             });
@@ -145,7 +146,7 @@ final class DirectTables {
                     .filter(each -> IpVersion.of(each.probeAddress()) == version)
                     .toList();
             elements.put(
-                    new SetId(version.family(), HostTable.PEERS),
+                    new SetId(NftFamily.of(version), HostTable.PEERS),
                     all.stream()
                             .map(each -> key(each.segment().link(), each.mac()))
                             .collect(Collectors.toSet()));
@@ -157,7 +158,7 @@ final class DirectTables {
     /** Adds interfaces on which only agreed peers may send from container addresses. Those of earlier agents stay. */
     void addLinks(Set<Segment> segments) throws NetlinkException {
         for (IpVersion version : versions) {
-            SetId links = new SetId(version.family(), HostTable.LINKS);
+            SetId links = new SetId(NftFamily.of(version), HostTable.LINKS);
             Set<FieldValue> wanted = new HashSet<>(read(nft, links.family(), links.set()));
             wanted.addAll(elements.getOrDefault(links, Set.of()));
             segments.forEach(each -> wanted.add(key(each.link(), each.mac())));
@@ -167,7 +168,7 @@ final class DirectTables {
     }
 
     private static String counter(PathId path) {
-        return "to" + IpVersion.of(path.ipv6()).suffix() + "-"
+        return "to" + IpVersion.of(path.ipv6()).number() + "-"
                 + path.peer().toString().replace(":", "");
     }
 
@@ -194,7 +195,7 @@ final class DirectTables {
                 }
             }
             keys.put(new SetId(NftFamily.BRIDGE, BridgeTable.receivers(version)), frames);
-            keys.put(new SetId(version.family(), HostTable.receivers(version)), packets);
+            keys.put(new SetId(NftFamily.of(version), HostTable.receivers(version)), packets);
         }
         nft.commit(keys.entrySet().stream()
                 .map(each -> change(each.getKey(), each.getValue(), add))
@@ -278,8 +279,10 @@ final class DirectTables {
     static void stopSending(NftNetlink nft) throws NetlinkException {
         try {
             nft.commit(List.of(
-                    BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.V4).name()),
-                    BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.V6).name())));
+                    BridgeTable.TABLE.flushSet(
+                            BridgeTable.senders(IpVersion.IPV4).name()),
+                    BridgeTable.TABLE.flushSet(
+                            BridgeTable.senders(IpVersion.IPV6).name())));
         } catch (NetlinkException e) {
             if (!NftErrors.isAbsent(e)) {
                 throw e;

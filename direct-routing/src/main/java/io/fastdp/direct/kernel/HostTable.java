@@ -2,6 +2,7 @@ package io.fastdp.direct.kernel;
 
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -65,7 +66,7 @@ final class HostTable {
 
     /** The map from the addresses of containers on direct paths to the counters of those paths. */
     static NftSet receivers(IpVersion version) {
-        return NftSet.of("receivers", version.address());
+        return NftSet.of("receivers", FieldType.address(version));
     }
 
     static TableContent layout(NodeSettings node, NodeSettings.Network network) {
@@ -89,7 +90,10 @@ final class HostTable {
         NftChain underlay = NftChain.of("from-underlay");
         List<NftRule> inbound = new ArrayList<>(List.of(
                 NftRule.builder()
-                        .equal(network.version().destination(), FieldValue.address(network.probeAddress()), true)
+                        .equal(
+                                PacketField.destination(network.version()),
+                                FieldValue.address(network.probeAddress()),
+                                true)
                         .goTo(probes.name()),
                 fromBridge(node, false)
                         .source(network.range(), true)
@@ -148,13 +152,13 @@ final class HostTable {
                                         FieldValue.u32(CONFIRMED | SNAT | DNAT),
                                         FieldValue.u32(CONFIRMED | DNAT))
                                 .equal(PacketField.CONNECTION_DIRECTION, FieldValue.u8(0), true)
-                                .countIn(receivers(version).name(), version.destination())
+                                .countIn(receivers(version).name(), PacketField.destination(version))
                                 .markBits(PacketMarks.MASK, PacketMarks.SEND)
                                 .accept()));
         // Other programs masquerade what leaves through the uplink, which the tunnel's inner packets never do.
         table.natChain(
                 NftChain.at(NftHook.POSTROUTING, BEFORE_SOURCE_NAT, false, "keep-source"),
-                List.of(marked(PacketMarks.SEND).keepSource(version == IpVersion.V6)));
+                List.of(marked(PacketMarks.SEND).keepSource(version == IpVersion.IPV6)));
     }
 
     private static NftRule.Builder fromBridge(NodeSettings node, boolean is) {

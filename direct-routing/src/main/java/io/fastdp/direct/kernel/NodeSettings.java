@@ -1,5 +1,6 @@
 package io.fastdp.direct.kernel;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.IpPrefix;
@@ -26,7 +27,7 @@ record NodeSettings(
      */
     record Network(IpPrefix range, InetAddress probeAddress, boolean tracked) {
         static Network read(IpPrefix range, InetAddress probeAddress) throws IOException {
-            String setting = range.isIpv6() ? "bridge/bridge-nf-call-ip6tables" : "bridge/bridge-nf-call-iptables";
+            String setting = IpVersion.of(range.address()).bridgeNetfilterSysctl();
             return new Network(range, probeAddress, Sysctl.read(setting).equals(Optional.of("1")));
         }
 

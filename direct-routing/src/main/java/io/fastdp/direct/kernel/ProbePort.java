@@ -6,9 +6,11 @@ import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.UndoLog;
 import io.fastdp.controller.device.VethPair;
 import io.fastdp.direct.path.Probe;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.packet.FrameBatch;
 import io.fastdp.netlink.packet.FrameQueue;
 import io.fastdp.netlink.packet.FrameSocket;
@@ -101,7 +103,7 @@ public final class ProbePort implements Closeable {
         ByteBuffer out = frame.bytes().duplicate().clear();
         bridge.writeTo(out);
         MAC.writeTo(out);
-        out.put(IpVersion.of(ipv6).etherType().octets()).put(packet);
+        out.put(FieldValue.be16(IpVersion.of(ipv6).etherType()).octets()).put(packet);
         queue.add(frame, 0, out.position());
         socket.send(queue);
     }

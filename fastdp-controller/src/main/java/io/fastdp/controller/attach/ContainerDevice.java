@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /**
@@ -79,6 +80,13 @@ public record ContainerDevice(
             }
         }
         return found;
+    }
+
+    /** Runs work in the container's network namespace, as {@link NetworkNamespace#call} does. */
+    public <T> T call(Callable<T> work) throws IOException {
+        try (NetworkNamespace opened = NetworkNamespace.ofPath(namespace)) {
+            return opened.call(work);
+        }
     }
 
     private static List<ContainerDevice> inside(Path namespace, List<Link> ports) throws IOException {

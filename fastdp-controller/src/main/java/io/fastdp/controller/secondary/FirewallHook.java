@@ -1,8 +1,7 @@
 package io.fastdp.controller.secondary;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.Sysctl;
-import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.PacketField;
@@ -11,26 +10,23 @@ import java.util.Locale;
 
 /** A netfilter hook at which the host's firewall sees bridged packets of one IP version. */
 public enum FirewallHook {
-    PREROUTING4(NftHook.PREROUTING, NftFamily.IP),
-    PREROUTING6(NftHook.PREROUTING, NftFamily.IP6),
-    FORWARD4(NftHook.FORWARD, NftFamily.IP),
-    FORWARD6(NftHook.FORWARD, NftFamily.IP6);
-
-    private static final int NFPROTO_IPV4 = 2;
-    private static final int NFPROTO_IPV6 = 10;
+    PREROUTING4(NftHook.PREROUTING, IpVersion.IPV4),
+    PREROUTING6(NftHook.PREROUTING, IpVersion.IPV6),
+    FORWARD4(NftHook.FORWARD, IpVersion.IPV4),
+    FORWARD6(NftHook.FORWARD, IpVersion.IPV6);
 
     private final NftHook hook;
-    private final NftFamily family;
+    private final IpVersion version;
 
-    FirewallHook(NftHook hook, NftFamily family) {
+    FirewallHook(NftHook hook, IpVersion version) {
         this.hook = hook;
-        this.family = family;
+        this.version = version;
     }
 
     /** Whether bridged packets pass this hook now; true if that cannot be read. */
     public boolean seesBridgedPackets() {
         try {
-            return Sysctl.read("bridge/bridge-nf-call-" + (family == NftFamily.IP6 ? "ip6tables" : "iptables"))
+            return Sysctl.read(version.bridgeNetfilterSysctl())
                     .filter(value -> !value.equals("0"))
                     .isPresent();
         } catch (IOException e) {
@@ -59,16 +55,13 @@ public enum FirewallHook {
     private NftRule count(String bridge, String counter) {
         return NftRule.builder()
                 .incoming(bridge, true)
-                .equal(
-                        PacketField.IP_VERSION,
-                        FieldValue.u8(family == NftFamily.IP6 ? NFPROTO_IPV6 : NFPROTO_IPV4),
-                        true)
+                .equal(PacketField.IP_VERSION, PacketField.valueOf(version), true)
                 .count(counter)
                 .goOn();
     }
 
     String describeDrops() {
-        return "the host's firewall drops " + (family == NftFamily.IP6 ? "IPv6" : "IPv4")
+        return "the host's firewall drops IPv" + version.number()
                 + " packets between containers of the secondary network in "
                 + (hook == NftHook.FORWARD
                         ? "a forward chain"

@@ -2,10 +2,11 @@ package io.fastdp.firewall.iptables;
 
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.base.process.HostProgram.Result;
-import io.fastdp.firewall.backend.IpFamily;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -67,7 +68,7 @@ public interface Iptables {
     }
 
     /** Returns the host's iptables of this flavour, or empty if its programs or the kernel's support are missing. */
-    static Optional<Iptables> open(Flavour flavour, IpFamily family, NetlinkKernel kernel) throws IOException {
+    static Optional<Iptables> open(Flavour flavour, IpVersion family, NetlinkKernel kernel) throws IOException {
         Optional<Iptables> programs = find(flavour, family);
         if (flavour == Flavour.LEGACY || programs.isEmpty()) {
             return programs;
@@ -79,13 +80,13 @@ public interface Iptables {
 
     /** Finds the host's IPv4 programs of this flavour. */
     static Optional<Iptables> find(Flavour flavour) throws IOException {
-        return find(flavour, IpFamily.IPV4);
+        return find(flavour, IpVersion.IPV4);
     }
 
     /** Finds the host's programs of this flavour and IP family. */
-    static Optional<Iptables> find(Flavour flavour, IpFamily family) throws IOException {
-        String name = family.withProgramName("iptables");
-        Optional<Iptables> named = pair(family.withProgramName(flavour.text()), flavour, family);
+    static Optional<Iptables> find(Flavour flavour, IpVersion family) throws IOException {
+        String name = Iptables.withProgramName(family, "iptables");
+        Optional<Iptables> named = pair(Iptables.withProgramName(family, flavour.text()), flavour, family);
         if (named.isPresent()) {
             return named;
         }
@@ -95,7 +96,18 @@ public interface Iptables {
         return fits ? pair(name, flavour, family) : Optional.empty();
     }
 
-    private static Optional<Iptables> pair(String prefix, Flavour flavour, IpFamily family) {
+    /** Replaces "iptables" in a text with the name of the program for an IP version. */
+    static String withProgramName(IpVersion family, String text) {
+        return family == IpVersion.IPV4 ? text : text.replace("iptables", "ip6tables");
+    }
+
+    /** Lists the legacy tables in use in the calling thread's network namespace. */
+    static List<String> legacyTablesInUse(IpVersion family) throws IOException {
+        Path list = Path.of("/proc/thread-self/net", family == IpVersion.IPV4 ? "ip_tables_names" : "ip6_tables_names");
+        return Files.exists(list) ? Files.readAllLines(list) : List.of();
+    }
+
+    private static Optional<Iptables> pair(String prefix, Flavour flavour, IpVersion family) {
         Optional<HostProgram> save = HostProgram.find(prefix + "-save");
         Optional<HostProgram> restore = HostProgram.find(prefix + "-restore");
         return save.isPresent() && restore.isPresent()
@@ -104,7 +116,7 @@ public interface Iptables {
     }
 
     /** Runs the host's programs. */
-    record Programs(Flavour flavour, IpFamily family, HostProgram saver, HostProgram restorer) implements Iptables {
+    record Programs(Flavour flavour, IpVersion family, HostProgram saver, HostProgram restorer) implements Iptables {
         /** The exit status {@code RESOURCE_PROBLEM}: waiting for the lock timed out. */
         private static final int LOCKED = 4;
 
@@ -123,8 +135,7 @@ public interface Iptables {
             if (flavour == Flavour.NFT) {
                 return Iptables.super.read();
             }
-            List<String> inUse =
-                    Files.exists(family.tablesInUse()) ? Files.readAllLines(family.tablesInUse()) : List.of();
+            List<String> inUse = legacyTablesInUse(family);
             if (inUse.isEmpty()) {
                 return IptablesTables.parse("");
             }

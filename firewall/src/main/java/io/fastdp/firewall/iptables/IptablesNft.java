@@ -1,13 +1,14 @@
 package io.fastdp.firewall.iptables;
 
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.iptables.IptablesPlan.Removal;
 import io.fastdp.firewall.iptables.IptablesTables.Chain;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftErrors;
+import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.TableChanges;
@@ -32,7 +33,7 @@ import java.util.OptionalInt;
  *
  * @param programs the programs of iptables-nft
  */
-record IptablesNft(Iptables programs, IpFamily family, NetlinkKernel kernel) implements Iptables {
+record IptablesNft(Iptables programs, IpVersion family, NetlinkKernel kernel) implements Iptables {
     /** The maximum number of deletions in one transaction, which must fit the socket's buffer. */
     private static final int MAX_BATCH = 1000;
 
@@ -92,7 +93,7 @@ record IptablesNft(Iptables programs, IpFamily family, NetlinkKernel kernel) imp
             // Duplicates of a rule, of which there may be 100,000, share one list of arguments.
             Map<List<String>, List<String>> known = new HashMap<>();
             for (String name : BASE_CHAINS.keySet()) {
-                Map<String, Chain> chains = read(nft, new TableName(family.nft(), name), known);
+                Map<String, Chain> chains = read(nft, new TableName(NftFamily.of(family), name), known);
                 if (!chains.isEmpty()) {
                     tables.put(name, chains);
                 }
@@ -149,7 +150,7 @@ record IptablesNft(Iptables programs, IpFamily family, NetlinkKernel kernel) imp
     }
 
     private NftChange change(Removal removal) {
-        TableChanges table = new TableChanges(new TableName(family.nft(), removal.table()));
+        TableChanges table = new TableChanges(new TableName(NftFamily.of(family), removal.table()));
         return switch (removal.scope()) {
             case RULE -> table.deleteRule(removal.chain(), removal.handle());
             case RULES -> table.flushChain(removal.chain());
@@ -164,14 +165,14 @@ record IptablesNft(Iptables programs, IpFamily family, NetlinkKernel kernel) imp
     private void checkBaseChains() throws IOException {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
             for (Map.Entry<String, Map<String, NftChain.Base>> table : BASE_CHAINS.entrySet()) {
-                for (NftChain chain : nft.chains(new TableName(family.nft(), table.getKey()))) {
+                for (NftChain chain : nft.chains(new TableName(NftFamily.of(family), table.getKey()))) {
                     Optional<NftChain.Base> wanted =
                             Optional.ofNullable(table.getValue().get(chain.name()));
                     if (wanted.isPresent()
                             && !chain.base()
                                     .filter(base -> isSame(base, wanted.get()))
                                     .isPresent()) {
-                        String name = family.nft() + " " + table.getKey() + " " + chain.name();
+                        String name = NftFamily.of(family) + " " + table.getKey() + " " + chain.name();
                         throw new IOException(
                                 "chain " + name + " does not have the hook and priority that iptables expects, so"
                                         + " iptables cannot add rules to it: nft rename chain " + name + " "

@@ -3,9 +3,9 @@ package io.fastdp.firewall.iptables;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.InetAddressText;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MalformedMessageException;
 import io.fastdp.netlink.nft.NftExpression;
 import io.fastdp.netlink.nft.NftRule;
@@ -75,8 +75,8 @@ final class IptablesNftDecoder {
     }
 
     /** Returns the arguments of a rule, without the chain name. */
-    static List<String> words(NftRule rule, IpFamily family) {
-        IptablesNftDecoder text = new IptablesNftDecoder(family == IpFamily.IPV4 ? IPV4 : IPV6);
+    static List<String> words(NftRule rule, IpVersion family) {
+        IptablesNftDecoder text = new IptablesNftDecoder(family == IpVersion.IPV4 ? IPV4 : IPV6);
         for (NftExpression each : rule.expressions()) {
             try {
                 text.expression(each);

@@ -1,12 +1,10 @@
 package io.fastdp.firewall.iptables;
 
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftExpression;
 import io.fastdp.netlink.nft.NftRule;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,20 +50,17 @@ public final class IptablesSnapshot {
     }
 
     /** Runs {@code iptables-legacy-save} or its IPv6 variant. Returns empty if the host does not use these tables. */
-    public static Optional<IptablesSnapshot> readLegacy(boolean ipv6) throws IOException {
-        Path inUse = IpFamily.of(ipv6).tablesInUse();
-        return !Files.exists(inUse) || Files.readString(inUse).isBlank()
-                ? Optional.empty()
-                : read(Flavour.LEGACY, ipv6);
+    public static Optional<IptablesSnapshot> readLegacy(IpVersion version) throws IOException {
+        return Iptables.legacyTablesInUse(version).isEmpty() ? Optional.empty() : read(Flavour.LEGACY, version);
     }
 
     /** Runs {@code iptables-nft-save} or its IPv6 variant. Returns empty if the host does not have it. */
-    public static Optional<IptablesSnapshot> readNft(boolean ipv6) throws IOException {
-        return read(Flavour.NFT, ipv6);
+    public static Optional<IptablesSnapshot> readNft(IpVersion version) throws IOException {
+        return read(Flavour.NFT, version);
     }
 
-    private static Optional<IptablesSnapshot> read(Flavour flavour, boolean ipv6) throws IOException {
-        Optional<Iptables> programs = Iptables.find(flavour, IpFamily.of(ipv6));
+    private static Optional<IptablesSnapshot> read(Flavour flavour, IpVersion version) throws IOException {
+        Optional<Iptables> programs = Iptables.find(flavour, version);
         try {
             return programs.isPresent() ? Optional.of(parse(programs.get().saveWithCounters())) : Optional.empty();
         } catch (IOException e) {
@@ -74,8 +69,8 @@ public final class IptablesSnapshot {
     }
 
     /** Decodes an xtables {@code match} expression, as iptables-nft stores it in the kernel, into arguments. */
-    public static List<String> decode(NftExpression match, boolean ipv6) {
-        return IptablesNftDecoder.words(new NftRule(List.of(match), ""), IpFamily.of(ipv6));
+    public static List<String> decode(NftExpression match, IpVersion version) {
+        return IptablesNftDecoder.words(new NftRule(List.of(match), ""), version);
     }
 
     /** Formats a rule as {@code iptables -S} prints it. */

@@ -1,12 +1,13 @@
 package io.fastdp.firewall.nftables;
 
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
@@ -28,9 +29,9 @@ public final class NftablesBackend implements RuleBackend {
      *
      * @param nft owned by the back end
      */
-    public NftablesBackend(NftNetlink nft, IpFamily family) {
-        this.name = AgentTable.HOST_RULES.in(family.nft());
-        this.table = new ManagedTable(nft, AgentTable.HOST_RULES, family.nft());
+    public NftablesBackend(NftNetlink nft, IpVersion family) {
+        this.name = AgentTable.HOST_RULES.in(NftFamily.of(family));
+        this.table = new ManagedTable(nft, AgentTable.HOST_RULES, NftFamily.of(family));
         this.nft = nft;
     }
 

@@ -2,9 +2,10 @@ package io.fastdp.firewall.nftables;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.fastdp.firewall.backend.IpFamily;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
@@ -28,13 +29,13 @@ public final class ThirdPartyTables {
      * Returns the family and name of each table that drops forwarded packets by default and has no rule for the bridge.
      * Examples are firewalld's table until the bridge is in a zone, and those of a router's {@code nftables.conf}.
      */
-    public static List<String> droppingTables(NftNetlink nft, IpFamily family, String bridge) throws NetlinkException {
+    public static List<String> droppingTables(NftNetlink nft, IpVersion family, String bridge) throws NetlinkException {
         List<String> names = new ArrayList<>();
         for (Map.Entry<TableName, List<NftChain>> each : nft.chains().entrySet()) {
             TableName table = each.getKey();
             List<NftChain> entered = each.getValue().stream()
-                    .filter(chain -> chain.forwards(family.nft(), table)
-                            && !(table + " " + chain.name()).equals(family.nft() + IPTABLES))
+                    .filter(chain -> chain.forwards(NftFamily.of(family), table)
+                            && !(table + " " + chain.name()).equals(NftFamily.of(family) + IPTABLES))
                     .toList();
             if (!entered.isEmpty() && !table.name().equals(NftablesEncoder.TABLE.name())) {
                 Map<String, List<NftRule>> rules = nft.rules(table);

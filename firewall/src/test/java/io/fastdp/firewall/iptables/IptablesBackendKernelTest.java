@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.firewall.SampleRules;
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend.Outcome;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
@@ -38,7 +38,7 @@ class IptablesBackendKernelTest {
 
     private static void inside(Flavour flavour, Work work) throws IOException {
         KernelAccess.requireRoot();
-        Optional<Iptables> tables = Iptables.open(flavour, IpFamily.IPV4, NetlinkKernel.host());
+        Optional<Iptables> tables = Iptables.open(flavour, IpVersion.IPV4, NetlinkKernel.host());
         Optional<IpSet> set = IpSet.find();
         Assumptions.assumeTrue(tables.isPresent() && set.isPresent(), "needs " + flavour.text() + " and ipset");
         try (NetworkNamespace own = NetworkNamespace.create()) {
@@ -219,7 +219,7 @@ class IptablesBackendKernelTest {
         inside(Flavour.LEGACY, (tables, set) -> {
             backend(tables, set).converge(SampleRules.plain());
             Iptables half = new Iptables.Programs(
-                    Flavour.LEGACY, IpFamily.IPV4, new HostProgram(saver), new HostProgram(saver));
+                    Flavour.LEGACY, IpVersion.IPV4, new HostProgram(saver), new HostProgram(saver));
 
             assertThatThrownBy(half::read).hasMessageContaining("printed only part of table");
         });

@@ -2,7 +2,7 @@ package io.fastdp.firewall.iptables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.firewall.backend.IpFamily;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.NftExpression;
 import io.fastdp.netlink.nft.NftRule;
 import java.io.IOException;
@@ -54,7 +54,7 @@ class IptablesNftDecoderTest {
         recorded(version).forEach((line, rule) -> {
             List<String> printed = IptablesSyntax.split(line.replace(" --reject-with icmp-port-unreachable", ""));
 
-            assertThat(IptablesSyntax.canonical(IptablesNftDecoder.words(rule, IpFamily.IPV4)))
+            assertThat(IptablesSyntax.canonical(IptablesNftDecoder.words(rule, IpVersion.IPV4)))
                     .as(line)
                     .isEqualTo(IptablesSyntax.canonical(printed.subList(2, printed.size())));
         });
@@ -77,7 +77,7 @@ class IptablesNftDecoderTest {
                         new NftExpression(each.name(), ByteBuffer.wrap(octets, 0, random.nextInt(octets.length + 1))));
             }
 
-            assertThat(IptablesNftDecoder.words(new NftRule(damaged, ""), IpFamily.IPV4))
+            assertThat(IptablesNftDecoder.words(new NftRule(damaged, ""), IpVersion.IPV4))
                     .isNotNull();
         }
     }

@@ -9,9 +9,9 @@ import io.fastdp.firewall.NoMasqLocalRanges;
 import io.fastdp.firewall.RuleOptions;
 import io.fastdp.firewall.SampleRules;
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.firewall.backend.IpFamily;
 import io.fastdp.firewall.backend.RuleBackend.Outcome;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -54,7 +54,7 @@ class NftablesBackendKernelTest {
         KernelAccess.requireRoot();
         try (NetworkNamespace own = NetworkNamespace.create();
                 NftNetlink nft = NftNetlink.open(own.kernel());
-                NftablesBackend backend = new NftablesBackend(nft, IpFamily.IPV4)) {
+                NftablesBackend backend = new NftablesBackend(nft, IpVersion.IPV4)) {
             try {
                 nft.commit(new TableChanges(new TableName(NftFamily.IP, "probe")).emptyTable());
                 nft.delete("probe");
@@ -122,7 +122,7 @@ class NftablesBackendKernelTest {
         inside((backend, kernel) -> {
             backend.converge(wanted());
             try (NftNetlink other = NftNetlink.open(kernel);
-                    NftablesBackend next = new NftablesBackend(NftNetlink.open(kernel), IpFamily.IPV4)) {
+                    NftablesBackend next = new NftablesBackend(NftNetlink.open(kernel), IpVersion.IPV4)) {
                 other.commit(List.of(new TableChanges(NftablesEncoder.TABLE).addCounter("witness")));
                 List<Cidr> split =
                         List.of(Cidr.parse("10.32.0.0/14"), Cidr.parse("10.38.0.0/15"), Cidr.parse("10.40.0.7/32"));

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.base.process.HostProgram.Result;
-import io.fastdp.firewall.backend.IpFamily;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftNetlink;
@@ -56,7 +56,7 @@ class ThirdPartyTablesKernelTest {
             assertThat(ended.errors()).doesNotContain("syntax error");
             Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.errorMessage());
 
-            assertThat(ThirdPartyTables.droppingTables(nft, IpFamily.IPV4, "weave"))
+            assertThat(ThirdPartyTables.droppingTables(nft, IpVersion.IPV4, "weave"))
                     .isEqualTo(refuses ? List.of(table.strip()) : List.of());
         }
     }

@@ -1,5 +1,6 @@
 package io.fastdp.netlink.nft;
 
+import io.fastdp.netlink.IpVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -62,5 +63,9 @@ public enum FieldType {
             }
         }
         return OTHER;
+    }
+
+    public static FieldType address(IpVersion version) {
+        return version == IpVersion.IPV4 ? IPV4_ADDRESS : IPV6_ADDRESS;
     }
 }

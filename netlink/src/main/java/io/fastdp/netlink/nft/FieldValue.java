@@ -2,6 +2,7 @@ package io.fastdp.netlink.nft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -152,5 +153,10 @@ public final class FieldValue implements Comparable<FieldValue> {
     @Override
     public String toString() {
         return HexFormat.of().formatHex(octets);
+    }
+
+    /** The version of a value that is an IP address. */
+    public IpVersion ipVersion() {
+        return IpVersion.of(length() != IpVersion.IPV4.addressLength());
     }
 }

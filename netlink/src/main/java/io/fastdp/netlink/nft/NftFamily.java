@@ -1,5 +1,6 @@
 package io.fastdp.netlink.nft;
 
+import io.fastdp.netlink.IpVersion;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -24,6 +25,11 @@ public enum NftFamily {
 
     NftFamily(int number) {
         this.number = number;
+    }
+
+    /** The family that handles only this IP version. */
+    public static NftFamily of(IpVersion version) {
+        return version == IpVersion.IPV4 ? IP : IP6;
     }
 
     int number() {

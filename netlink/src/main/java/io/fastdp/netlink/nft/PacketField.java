@@ -1,5 +1,6 @@
 package io.fastdp.netlink.nft;
 
+import io.fastdp.netlink.IpVersion;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -106,6 +107,19 @@ public final class PacketField {
 
     private static PacketField addressType(int ofWhich) {
         return new PacketField(4, register -> NftExpression.addressType(ofWhich, register));
+    }
+
+    /** The value of {@link #IP_VERSION}. */
+    public static FieldValue valueOf(IpVersion version) {
+        return version == IpVersion.IPV4 ? IPV4 : IPV6;
+    }
+
+    public static PacketField source(IpVersion version) {
+        return network(version.sourceOffset(), version.addressLength());
+    }
+
+    public static PacketField destination(IpVersion version) {
+        return network(version.destinationOffset(), version.addressLength());
     }
 
     /** Octets from the Ethernet header on. */

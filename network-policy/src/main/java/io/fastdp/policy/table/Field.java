@@ -1,5 +1,6 @@
 package io.fastdp.policy.table;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.PacketField;
@@ -53,6 +54,22 @@ public enum Field {
     Field(FieldType type, PacketField field) {
         this.type = type;
         this.field = field;
+    }
+
+    public static Field source(IpVersion version) {
+        return version == IpVersion.IPV4 ? IPV4_SOURCE : IPV6_SOURCE;
+    }
+
+    public static Field destination(IpVersion version) {
+        return version == IpVersion.IPV4 ? IPV4_DESTINATION : IPV6_DESTINATION;
+    }
+
+    public static Field destinationFirstOctet(IpVersion version) {
+        return version == IpVersion.IPV4 ? IPV4_DESTINATION_BEGIN : IPV6_DESTINATION_BEGIN;
+    }
+
+    public static Field service(IpVersion version) {
+        return version == IpVersion.IPV4 ? IPV4_SERVICE : IPV6_SERVICE;
     }
 
     /** The field that has this field's value in a reply packet: source and destination are swapped. */

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.fastdp.netlink.NetlinkKernel;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -97,6 +98,17 @@ class ArchitectureTest {
                 .dependOnClassesThat(resideInAPackage("io.fastdp.mesh..")
                         .and(not(resideInAPackage("io.fastdp.mesh.peer..")))
                         .and(not(resideInAPackage("io.fastdp.mesh.wire.."))))
+                .check(PROGRAM);
+    }
+
+    /** The caller passes the kernel in, so that a test can pass a fake. */
+    @Test
+    void diagnosticsNeverChoosesTheKernel() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.fastdp.diagnostics..")
+                .should()
+                .callMethod(NetlinkKernel.class, "host")
                 .check(PROGRAM);
     }
 

@@ -21,6 +21,7 @@ import io.fastdp.diagnostics.trace.Capture.Limits;
 import io.fastdp.diagnostics.trace.Capture.Summary;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.netlink.IoReason;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Inet6Address;
@@ -85,6 +86,7 @@ public final class CaptureCommand {
         }
         HostResourceNames defaults = HostOptions.parse(options);
         try (Capture capture = Capture.open(
+                NetlinkKernel.host(),
                 new TraceAgentClient(agent),
                 names.ofNetwork(),
                 defaults,

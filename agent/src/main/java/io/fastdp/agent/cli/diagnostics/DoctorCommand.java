@@ -38,6 +38,7 @@ import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
 import io.fastdp.kubernetes.api.PodNetworkStatus;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -182,8 +183,9 @@ public final class DoctorCommand {
         boolean inconclusive = node.isPresent();
         boolean hasAgent = true;
         if (node.isEmpty()) {
-            NodeReadings result =
-                    new Doctor(new AgentApi(client, address), hostEnvironment(options), true).read(progress());
+            NodeReadings result = new Doctor(
+                            NetlinkKernel.host(), new AgentApi(client, address), hostEnvironment(options), true)
+                    .read(progress());
             Doctor.evaluate(result).forEach(findings::add);
             unseen.addAll(result.unseen());
             if (!result.openAddresses().isEmpty()) {

@@ -16,6 +16,7 @@ import io.fastdp.diagnostics.trace.LocalSource;
 import io.fastdp.diagnostics.trace.Trace;
 import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +65,8 @@ public final class TraceCommand {
             if (group.isPresent()) {
                 return traceGroup(ends.names().get(0), group.get(), ends.port(), defaults, options.has("--json"));
             }
-            Tracer tracer = new Tracer(new TraceAgentClient(agent), names.ofNetwork(), defaults, new SecureRandom());
+            Tracer tracer = new Tracer(
+                    NetlinkKernel.host(), new TraceAgentClient(agent), names.ofNetwork(), defaults, new SecureRandom());
             Trace trace = tracer.trace(
                     ends.names().get(0),
                     ends.names().get(1),
@@ -87,7 +89,10 @@ public final class TraceCommand {
             throws IOException {
         TraceAgentClient client = new TraceAgentClient(agent);
         GroupTrace trace = new GroupTracer(client, new SecureRandom())
-                .trace(LocalSource.resolve(source, client, names.ofNetwork(), defaults), group, port);
+                .trace(
+                        LocalSource.resolve(NetlinkKernel.host(), source, client, names.ofNetwork(), defaults),
+                        group,
+                        port);
         GroupTraceFormatter page = new GroupTraceFormatter(trace);
         console.out().print(json ? page.json() + "\n" : page.text());
         return switch (trace.outcome()) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.fastdp.base.process.ChildProcess;
 import io.fastdp.diagnostics.doctor.OpenMesh;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ record InstallHost(Path root, boolean live, Programs programs, Addresses address
                 root.orElse(Path.of("/")),
                 root.isEmpty(),
                 InstallHost::runFromPath,
-                root.isEmpty() ? OpenMesh::hostAddresses : List::of);
+                root.isEmpty() ? () -> OpenMesh.hostAddresses(NetlinkKernel.host()) : List::of);
     }
 
     /** Searches the PATH, so that the program is the one that the script runs. */

@@ -8,6 +8,7 @@ import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.trace.Trace;
 import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
@@ -139,6 +140,7 @@ class TraceIT {
                 }
             };
             Tracer tracer = new Tracer(
+                    NetlinkKernel.host(),
                     agent,
                     ContainerDirectory.local(ContainerRuntime.NONE),
                     new HostResourceNames("weave", "datapath", ""),

@@ -1,0 +1,39 @@
+package io.fastdp.diagnostics.host;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A network device's line in {@code /proc/net/dev}. Immutable.
+ *
+ * @param multicast the number of multicast packets received
+ */
+public record DeviceCounters(String name, Direction received, Direction sent, long multicast) {
+    /** Each direction has eight columns, which begin with bytes, packets, errors and drops. */
+    private static final int COLUMNS = 8;
+
+    /** The counters of one direction. */
+    public record Direction(long bytes, long packets, long drops) {}
+
+    /** Reads the devices of the calling thread's network namespace. */
+    public static List<DeviceCounters> read() throws IOException {
+        return Files.readAllLines(Path.of("/proc/thread-self/net/dev")).stream()
+                .filter(line -> line.contains(":"))
+                .map(DeviceCounters::parse)
+                .toList();
+    }
+
+    static DeviceCounters parse(String line) {
+        String[] words = line.strip().split("[:\\s]+", -1);
+        long[] numbers =
+                Stream.of(words).skip(1).mapToLong(Long::parseUnsignedLong).toArray();
+        return new DeviceCounters(words[0], direction(numbers, 0), direction(numbers, COLUMNS), numbers[COLUMNS - 1]);
+    }
+
+    private static Direction direction(long[] numbers, int first) {
+        return new Direction(numbers[first], numbers[first + 1], numbers[first + 3]);
+    }
+}
