@@ -1,20 +1,23 @@
 package io.fastdp.agent;
 
 import io.fastdp.agent.http.HttpApi;
-import io.fastdp.agent.policy.AgentPolicyHost;
+import io.fastdp.agent.policy.PolicyContainers;
+import io.fastdp.agent.policy.PolicyFirewall;
+import io.fastdp.agent.policy.PolicyNetwork;
 import io.fastdp.agent.status.CounterCollector;
 import io.fastdp.agent.status.StatusCollector;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.addressing.AllocatorWatchdog;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.AttachmentService;
-import io.fastdp.controller.attach.HairpinBroadcastFilter;
+import io.fastdp.controller.bridge.AddressMoveDetector;
 import io.fastdp.controller.bridge.DeviceReconciler;
 import io.fastdp.controller.bridge.UnderlayWatch;
 import io.fastdp.controller.config.LaunchConfig;
@@ -22,12 +25,12 @@ import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DataPath;
-import io.fastdp.controller.datapath.DataPathContext;
-import io.fastdp.controller.device.BridgeException;
+import io.fastdp.controller.datapath.SleeveOpener;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.AgentEvent;
+import io.fastdp.controller.forwarding.DatapathPorts;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.KeyLimits;
 import io.fastdp.controller.gateway.HostGateway;
@@ -38,11 +41,10 @@ import io.fastdp.controller.loop.AgentLoop;
 import io.fastdp.controller.loop.EffectRunner;
 import io.fastdp.controller.loop.EndpointMoveCounter;
 import io.fastdp.controller.loop.EventQueue;
-import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.LocalEndpointWatch;
+import io.fastdp.controller.neighbour.NeighbourRelay;
 import io.fastdp.controller.neighbour.PeerPorts;
-import io.fastdp.controller.neighbour.ProbeReplyFilter;
 import io.fastdp.controller.overlay.MeshConfigFactory;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.secondary.HostIsolation;
@@ -55,7 +57,6 @@ import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.journal.AllocationStore;
-import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshConfig;
@@ -66,10 +67,10 @@ import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.peer.ShortId;
-import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.policy.enforcement.PolicyHost;
 import io.fastdp.sleeve.forwarder.SleeveConnections;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
@@ -79,12 +80,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +102,7 @@ final class AgentAssembly {
     private final Closer parts;
     private final Consumer<AgentLifecycle.Outcome> onEnd;
     private final NetlinkKernel kernel;
+    private final HttpApi api;
     private final IpsecSetup encryption;
     private final MulticastAssembly multicast;
     private final PeerName self;
@@ -112,7 +112,6 @@ final class AgentAssembly {
     private final EndpointMoveCounter moves = new EndpointMoveCounter();
     private final ProgrammerCounters kernelCounters = new ProgrammerCounters();
     private final OpenProblems problems = new OpenProblems();
-    private final AtomicReference<@Nullable IpamIntegration> addressing = new AtomicReference<>();
     /** Write lock: changing all containers. Read lock: changing one. */
     private final ReadWriteLock containers = new ReentrantReadWriteLock();
 
@@ -120,10 +119,26 @@ final class AgentAssembly {
     private final AlignedClock clock = AlignedClock.start();
     private Optional<HostIsolation> isolation = Optional.empty();
     private GuardAssembly guard = GuardAssembly.NONE;
+    private Optional<HostRulesReconciler> firewall = Optional.empty();
+    /** The mesh's thread reads this too. */
+    private volatile Optional<IpamIntegration> addresses = Optional.empty();
 
-    AgentAssembly(LaunchConfig config, NetlinkKernel kernel, Closer parts, Consumer<AgentLifecycle.Outcome> onEnd) {
+    /** What {@link AgentStartup} connects to the agent's interfaces. The firewall is empty if its rules are off. */
+    record Started(
+            AgentFacade.Backend backend,
+            Optional<HostRulesReconciler> firewall,
+            ServiceRangeReconciler services,
+            PolicyHost policyHost) {}
+
+    AgentAssembly(
+            LaunchConfig config,
+            NetlinkKernel kernel,
+            HttpApi api,
+            Closer parts,
+            Consumer<AgentLifecycle.Outcome> onEnd) {
         this.config = config;
         this.kernel = kernel;
+        this.api = api;
         this.encryption = new IpsecSetup(kernel, config.mesh());
         this.multicast = new MulticastAssembly(config.datapath(), kernel);
         this.parts = parts;
@@ -131,7 +146,7 @@ final class AgentAssembly {
         this.self = PeerName.parse(config.identity().name().orElseThrow());
     }
 
-    RunningAgent assemble(HttpApi api) throws IOException, BridgeException {
+    Started assemble() throws IOException {
         DeviceSetupContext node = DeviceSetupContext.open(config, self, kernel, parts, containers.writeLock(), clock);
         BridgePlan plan = node.plan();
         boolean fresh = node.selector().detect(plan.bridge(), plan.datapath()) == BridgeType.NONE;
@@ -148,7 +163,7 @@ final class AgentAssembly {
                             ? "Communication between peers via untrusted networks is encrypted."
                             : "Communication between peers is unencrypted.");
             LOG.info("Our name is {}({})", self, config.identity().nickName());
-            return assemble(node, bridge, fresh ? openStore() : store, api);
+            return assemble(node, bridge, fresh ? openStore() : store);
         } catch (IOException | RuntimeException e) {
             if (fresh) {
                 parts.close();
@@ -178,17 +193,26 @@ final class AgentAssembly {
         }
     }
 
-    private RunningAgent assemble(
-            DeviceSetupContext node, BridgeState bridge, Optional<AllocationStore> store, HttpApi api)
+    private Started assemble(DeviceSetupContext node, BridgeState bridge, Optional<AllocationStore> store)
             throws IOException {
         StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + "state.json"));
-        DataPath dataPath = node.selector().open(bridge, context(node));
+        DataPath dataPath = node.selector()
+                .open(
+                        bridge,
+                        node.route(),
+                        config.mesh(),
+                        encryption.cleartextSenders(),
+                        queue,
+                        kernelCounters,
+                        problems,
+                        parts);
         guard = GuardAssembly.open(config, self, kernel, bridge, problems, parts);
         Attacher attacher = attacher(dataPath, node.route());
-        AdoptedState adopted =
-                AdoptedState.read(self, file, store, dataPath, encryption.read(parts, dataPath.ports()), attacher);
-        ForwardingState initial = adopted.forwarding(self, dataPath.ports(), config.mesh(), random);
-        Optional<SleeveForwarder> sleeve = dataPath.openSleeve();
+        DatapathPorts vports = dataPath.ports(config.mesh().vxlanPort());
+        AdoptedState adopted = AdoptedState.read(self, file, store, dataPath, encryption.read(parts, vports), attacher);
+        ForwardingState initial = adopted.forwarding(self, vports, config.mesh(), random);
+        Optional<SleeveForwarder> sleeve =
+                dataPath.openSleeve(new SleeveOpener(self, config.mesh(), queue, clock, parts));
         PeerPorts ports = new PeerPorts(bridge.routerPort());
         KernelProgrammer programmer = parts.add(new KernelProgrammer(
                 kernel,
@@ -210,8 +234,7 @@ final class AgentAssembly {
         EffectRunner effects = new EffectRunner(
                 dataPath,
                 programmer,
-                new EffectRunner.Mtus(
-                        node.paths(), config.datapath().mtu(), node.mtu().least()),
+                node.heartbeatMtus(),
                 overlay,
                 sleeve,
                 ours -> gossip.announce(channel, ours),
@@ -220,70 +243,77 @@ final class AgentAssembly {
                         .andThen(state -> multicast.onRoutesChanged()),
                 queue);
         AgentLoop loop = parts.add(new AgentLoop(initial, queue, effects, clock));
-        Optional<IpamIntegration> addresses = store.map(journal -> addressing(journal, mesh));
+        addresses = store.map(journal -> addressing(journal, mesh));
         ForwardingComponents forwarder =
                 new ForwardingComponents(mesh, gossip, overlay, loop, programmer, dataPath, sleeve);
-        HostComponents host = host(node, forwarder, attacher, addresses, adopted, api);
-        RunningAgent running = running(forwarder, host, api, () -> {
+        return startHost(node, forwarder, attacher, adopted, ports, () -> {
             LOG.info("Leaving the network");
             gossip.leave(channel);
             guard.leave();
             writer.delete();
             programmer.later(LEAVE_DELAY, "leaving the network", () -> onEnd.accept(AgentLifecycle.Outcome.REQUESTED));
         });
-        GatewayReservationReleaser.install(running.rpc(), running.attachments());
-        start(forwarder, host, adopted);
-        new MaintenanceTasks(config, kernel, parts, queue, services, clock, isolation)
-                .start(forwarder, host, ports, restart(mesh));
-        return running;
     }
 
-    private RunningAgent running(
-            ForwardingComponents forwarder, HostComponents host, HttpApi api, Runnable announceLeave) {
+    /** Adds the components that serve this host, and starts everything. */
+    private Started startHost(
+            DeviceSetupContext node,
+            ForwardingComponents forwarder,
+            Attacher attacher,
+            AdoptedState adopted,
+            PeerPorts ports,
+            Runnable announceLeave)
+            throws IOException {
+        HostBridge host = host(node, forwarder, attacher, adopted);
+        DirectRoutingAssembly direct = directRouting(forwarder, host.attached());
+        firewall = FirewallAssembly.start(config, self, kernel, host.gateway(), allocator(), services, direct, api)
+                .map(parts::add);
+        AgentFacade.Backend backend = backend(forwarder, host, status(node, forwarder, host, direct), announceLeave);
+        start(node, forwarder, host, direct, adopted);
+        startMaintenance(node, forwarder, host, ports);
+        return new Started(backend, firewall, services, policyHost(node, forwarder, host, direct));
+    }
+
+    private AgentFacade.Backend backend(
+            ForwardingComponents forwarder, HostBridge host, StatusCollector status, Runnable announceLeave) {
         Mesh mesh = forwarder.mesh();
-        KernelProgrammer programmer = forwarder.programmer();
-        Supplier<ForwardingState> state = forwarder.loop()::state;
-        Optional<AllocatorService> allocator = host.addresses().map(IpamIntegration::host);
-        AttachExecutor attachExecutor = parts.add(new AttachExecutor(
+        AttachExecutor executor = parts.add(new AttachExecutor(
                 kernel,
                 route -> attacher(forwarder.dataPath(), route),
                 new AttachExecutor.Host(host.attached(), host.gateway()),
                 containers,
                 AttachExecutor.afterTimeout()));
-        return new RunningAgent(
-                mesh,
-                parts.add(PeerRpc.on(mesh, config.mesh(), forwarder.gossip())),
-                new AttachmentService(config, attachExecutor, allocator.map(AddressControl.class::cast)),
-                attachExecutor,
-                host.firewall(),
-                status(forwarder, host),
-                counters(forwarder),
-                names(mesh, state),
-                new AgentPolicyHost(
-                        kernel,
-                        host.bridge().type(),
-                        host.attached(),
-                        work -> programmer.run("attached interfaces", () -> {
-                            host.search();
-                            work.run();
-                        }),
-                        host.firewall(),
-                        () -> host.node().selector().restartIfWeaveNpcChanged(restart(mesh)),
-                        allocator,
-                        config.ipam().ipv6(),
-                        host.directRouting()::probeAddress,
-                        mesh,
-                        state,
-                        api),
-                services,
-                forwarder.loop()::hang,
-                () -> {
-                    host.devices().stop();
-                    host.addresses().ifPresentOrElse(it -> it.handOver(announceLeave), announceLeave);
-                });
+        PeerRpc rpc = parts.add(PeerRpc.on(mesh, config.mesh(), forwarder.gossip()));
+        var attachments = new AttachmentService(config, executor, addresses.map(IpamIntegration::host));
+        CounterCollector counters = forwarder.counters(kernelCounters, queue, moves);
+        var forRuntimes = new ContainerServices(attachments, executor, names(mesh, forwarder.loop()::state));
+        GatewayReservationReleaser.install(rpc, attachments);
+        return new AgentFacade.Backend(mesh, rpc, forRuntimes, status, counters, forwarder.loop()::hang, () -> {
+            host.devices().stop();
+            addresses.ifPresentOrElse(it -> it.handOver(announceLeave), announceLeave);
+        });
     }
 
-    private StatusCollector status(ForwardingComponents forwarder, HostComponents host) {
+    private PolicyHost policyHost(
+            DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host, DirectRoutingAssembly direct) {
+        Mesh mesh = forwarder.mesh();
+        BridgeType type = forwarder.dataPath().devices().type();
+        return new PolicyHost(
+                kernel,
+                new PolicyContainers(
+                        host.attached(),
+                        then -> forwarder.programmer().run("attached interfaces", () -> {
+                            host.search();
+                            then.run();
+                        })),
+                new PolicyNetwork(
+                        type, allocator(), config.ipam().ipv6(), direct::probeAddress, mesh, forwarder.loop()::state),
+                new PolicyFirewall(firewall, () -> node.selector().restartIfWeaveNpcChanged(restart(mesh))),
+                api::serveMetrics);
+    }
+
+    private StatusCollector status(
+            DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host, DirectRoutingAssembly direct) {
         return new StatusCollector(
                 forwarder.mesh(),
                 forwarder.loop()::state,
@@ -291,50 +321,15 @@ final class AgentAssembly {
                 forwarder.dataPath(),
                 host.devices(),
                 forwarder.sleeve().isPresent(),
-                host.node().mtu()::current,
+                node.mtu()::current,
                 host.gateway(),
-                host.firewall(),
-                host.addresses().map(IpamIntegration::host),
+                firewall,
+                allocator(),
                 config.ipam().ipv6(),
                 problems,
-                host.directRouting()::status,
+                direct::status,
                 multicast::status,
                 guard::status);
-    }
-
-    private CounterCollector counters(ForwardingComponents forwarder) {
-        return new CounterCollector(
-                forwarder.loop()::state,
-                kernelCounters,
-                forwarder.dataPath(),
-                forwarder.sleeve(),
-                queue,
-                moves,
-                forwarder.overlay()::renewals);
-    }
-
-    private AttachedContainers attached(DataPath dataPath) {
-        AttachedContainers attached = new AttachedContainers(queue, guard.ownership());
-        attached.follow(parts.add(HairpinBroadcastFilter.open(kernel)));
-        if (dataPath.devices().routerPort().isPresent()) {
-            attached.follow(parts.add(ProbeReplyFilter.open(kernel, MacAddress.of(self.value()))));
-        }
-        dataPath.follow(attached);
-        return attached;
-    }
-
-    private DataPathContext context(DeviceSetupContext node) {
-        return new DataPathContext(
-                kernel,
-                node.route(),
-                self,
-                config.mesh(),
-                encryption.cleartextSenders(),
-                queue,
-                kernelCounters,
-                problems,
-                clock,
-                parts);
     }
 
     private Attacher attacher(DataPath dataPath, RouteNetlink route) {
@@ -342,23 +337,23 @@ final class AgentAssembly {
                 route, config.datapath().bridge(), dataPath.portAttacher(route), services::ranges, guard.ownership());
     }
 
-    private HostComponents host(
-            DeviceSetupContext node,
-            ForwardingComponents forwarder,
-            Attacher attacher,
-            Optional<IpamIntegration> addresses,
-            AdoptedState adopted,
-            HttpApi api)
+    private HostBridge host(
+            DeviceSetupContext node, ForwardingComponents forwarder, Attacher attacher, AdoptedState adopted)
             throws NetlinkException {
         BridgeState bridge = forwarder.dataPath().devices();
         DeviceReconciler devices = new DeviceReconciler(
                 node.selector(), node.route(), node::plan, bridge, new RepairBackoff(clock), restart(forwarder.mesh()));
-        AttachedContainers attached = attached(forwarder.dataPath());
+        AttachedContainers attached = new AttachedContainers(queue, guard.ownership());
+        HostBridge.followContainers(attached, forwarder.dataPath(), kernel, self, parts);
         HostGateway gateway = HostGateway.open(config, attacher);
         guard.start(forwarder, attached, gateway, adopted.attached());
+        return new HostBridge(devices, attacher, attached, gateway);
+    }
+
+    private DirectRoutingAssembly directRouting(ForwardingComponents forwarder, AttachedContainers attached) {
         DirectRoutingAssembly direct = new DirectRoutingAssembly(
                 config,
-                bridge.type(),
+                forwarder.dataPath().devices().type(),
                 forwarder.loop()::state,
                 addresses.map(IpamIntegration::host),
                 services::ranges,
@@ -367,10 +362,7 @@ final class AgentAssembly {
         direct.onContainers(attached.lastPublished());
         attached.follow(direct::onContainers);
         direct.start(kernel, forwarder.mesh(), parts);
-        Optional<HostRulesReconciler> firewall = FirewallAssembly.start(
-                        config, self, kernel, gateway, addresses.map(IpamIntegration::host), services, direct, api)
-                .map(parts::add);
-        return new HostComponents(bridge, devices, node, attacher, attached, gateway, firewall, addresses, direct);
+        return direct;
     }
 
     private OverlaySwitch overlay(DataPath dataPath, Optional<SleeveForwarder> sleeve) {
@@ -397,28 +389,37 @@ final class AgentAssembly {
                 : Optional.empty();
     }
 
+    private Optional<AllocatorService> allocator() {
+        return addresses.map(IpamIntegration::host);
+    }
+
     private IpamIntegration addressing(AllocationStore store, Mesh mesh) {
         IpamIntegration created =
                 IpamIntegration.of(config, new PeerId(self, config.identity().nickName()), uid, store, mesh, random);
-        addressing.set(created);
         parts.add(created.host());
         return created;
     }
 
-    private void start(ForwardingComponents forwarder, HostComponents host, AdoptedState adopted) throws IOException {
+    private void start(
+            DeviceSetupContext node,
+            ForwardingComponents forwarder,
+            HostBridge host,
+            DirectRoutingAssembly direct,
+            AdoptedState adopted)
+            throws IOException {
         List<String> targets = adopted.targets(config.mesh());
         adopted.kernel().takeover().run();
         forwarder.programmer().start(adopted.ipsec());
-        if (host.addresses().isPresent()) {
-            host.addresses()
+        if (addresses.isPresent()) {
+            addresses
                     .get()
                     .begin(
                             targets.size(),
                             host.attacher().bridgeAddresses(),
                             host.attached().lastPublished());
         }
-        host.directRouting().allowAllocation();
-        BridgeState bridge = host.bridge();
+        direct.allowAllocation();
+        BridgeState bridge = forwarder.dataPath().devices();
         parts.add(LocalEndpointWatch.start(
                 kernel,
                 bridge.bridge(),
@@ -426,18 +427,10 @@ final class AgentAssembly {
                 queue,
                 host.devices()::alarm,
                 forwarder.programmer().notifications()));
-        forwarder.loop().start();
-        forwarder.dataPath().start();
-        forwarder.sleeve().ifPresent(SleeveForwarder::start);
-        EndpointGossip gossip = forwarder.gossip();
-        PodMtuReconciler mtu = host.node().mtu();
-        forwarder.programmer().every(PodMtuReconciler.INTERVAL, "MTU of containers", () -> {
-            mtu.check(forwarder.loop().state(), gossip.claims());
-            mtu.own().ifPresent(gossip::announceMtu);
-        });
+        forwarder.start(node.mtu());
         LOG.info("Sniffing traffic on {}", bridge.sniffing());
         parts.add(UnderlayWatch.start(
-                kernel, host.node().plan(), change -> forwarder.mesh().networkChanged()));
+                kernel, node.plan(), change -> forwarder.mesh().networkChanged()));
         multicast.start(forwarder, uid, parts);
         forwarder.mesh().start();
         forwarder
@@ -447,6 +440,27 @@ final class AgentAssembly {
                     LOG.warn("{}", line);
                     problems.report(line, ProblemCode.INVALID_TARGET, line);
                 }));
+    }
+
+    private void startMaintenance(
+            DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host, PeerPorts ports)
+            throws NetlinkException {
+        KernelProgrammer programmer = forwarder.programmer();
+        BridgeState bridge = forwarder.dataPath().devices();
+        Runnable restart = restart(forwarder.mesh());
+        host.startMaintenance(programmer, node, isolation, forwarder.loop()::state, clock);
+        forwarder.startMaintenance(queue, clock);
+        node.selector().restartWhenModuleAppears(bridge, programmer, restart);
+        addresses.ifPresent(it -> {
+            forwarder.reportWeavePeers(it, clock);
+            new AllocatorWatchdog(it.host()::isBroken, restart).watch(programmer);
+            it.watchBridge(programmer, host.gateway(), host.attacher(), host.attached(), services);
+        });
+        if (bridge.routerPort().isPresent()) {
+            var detector = new AddressMoveDetector(forwarder.loop()::state, programmer, host::search);
+            parts.add(NeighbourRelay.start(
+                    kernel, bridge.bridge(), config.datapath().bridge(), ports, detector));
+        }
     }
 
     private Optional<DnsService> names(Mesh mesh, Supplier<ForwardingState> state) {
@@ -465,7 +479,6 @@ final class AgentAssembly {
     }
 
     private void onMesh(MeshEvent event) {
-        Optional<IpamIntegration> addresses = Optional.ofNullable(addressing.get());
         if (event instanceof MeshEvent.ViewChanged changed) {
             queue.post(new AgentEvent.MeshChanged(changed.view()));
             multicast.onRoutesChanged();

@@ -4,6 +4,8 @@ import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.CounterCollector;
+import io.fastdp.agent.status.StatusCollector;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.attach.Attachment;
@@ -13,7 +15,7 @@ import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
-import io.fastdp.ipam.service.AddressControl;
+import io.fastdp.mesh.Mesh;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.time.Duration;
@@ -30,19 +32,34 @@ import java.util.stream.Stream;
 /**
  * Implements {@link AgentControl}, the interface through which the HTTP API and the extensions query and control the
  * agent. It exists before the agent has started, and reports the status "starting" until then. Afterwards it delegates
- * to the {@link RunningAgent}. Thread-safe.
+ * to the {@link Backend}. Thread-safe.
  */
 final class AgentFacade implements AgentControl {
     private final String version = ProgramVersion.text();
     private final HostResourceNames parts;
     private final AgentExtension extension;
     private final Supplier<CompletionStage<String>> handBack;
-    private final AtomicReference<Optional<RunningAgent>> agent = new AtomicReference<>(Optional.empty());
     private final AtomicReference<Durations> cniAdds = new AtomicReference<>(Durations.NONE);
 
-    private final AtomicReference<Optional<PolicyControl>> policies = new AtomicReference<>(Optional.empty());
-
+    private volatile Optional<Backend> agent = Optional.empty();
+    private volatile Optional<PolicyControl> policies = Optional.empty();
     private volatile Supplier<List<String>> docker = List::of;
+
+    /**
+     * The parts of a started agent that serve the calls.
+     *
+     * @param hang tells why the agent's main loop is stuck; empty while it is not
+     * @param leave transfers this node's address ranges to a peer, announces that the node leaves for good, and stops
+     *     the agent
+     */
+    record Backend(
+            Mesh mesh,
+            PeerRpc rpc,
+            ContainerServices containers,
+            StatusCollector status,
+            CounterCollector counters,
+            Supplier<Optional<String>> hang,
+            Runnable leave) {}
 
     /**
      * Creates the interface for an agent that has not started yet.
@@ -58,13 +75,13 @@ final class AgentFacade implements AgentControl {
     }
 
     /** Publishes the started agent, which serves all further calls. */
-    void setRunning(RunningAgent running) {
-        agent.set(Optional.of(running));
+    void setRunning(Backend running) {
+        agent = Optional.of(running);
     }
 
     /** Publishes the network policy enforcement. */
     void setPolicies(PolicyControl enforced) {
-        policies.set(Optional.of(enforced));
+        policies = Optional.of(enforced);
     }
 
     /** Adds the Docker integration's problems to the status. */
@@ -72,23 +89,18 @@ final class AgentFacade implements AgentControl {
         docker = problems;
     }
 
-    private Optional<RunningAgent> agent() {
-        Optional<RunningAgent> current = agent.get();
-        return current == null ? Optional.empty() : current;
-    }
-
     @Override
     public AgentStatus status() {
-        return agent().map(this::status)
+        return agent.map(this::status)
                 .orElseGet(() -> AgentStatus.starting(version))
                 .with(parts)
                 .withHang(hang());
     }
 
-    private AgentStatus status(RunningAgent running) {
+    private AgentStatus status(Backend running) {
         Optional<PolicyStatus> enforced = policies().map(PolicyControl::status);
         AgentStatus own = running.status().status(version);
-        Optional<DnsStatus> names = running.names().map(DnsService::status);
+        Optional<DnsStatus> names = running.containers().names().map(DnsService::status);
         AgentStatus plain = names.map(own::with).orElse(own);
         AgentStatus status = enforced.map(plain::with)
                 .orElse(plain)
@@ -112,33 +124,28 @@ final class AgentFacade implements AgentControl {
 
     @Override
     public Optional<AttachmentService> attachments() {
-        return agent().map(RunningAgent::attachments);
+        return agent.map(running -> running.containers().attachments());
     }
 
     @Override
     public List<Attachment> containers() {
-        return agent().map(running -> running.attachExecutor().attached().lastPublished())
+        return agent.map(running -> running.containers().executor().attached().lastPublished())
                 .orElse(List.of());
     }
 
     @Override
-    public Optional<AddressControl> addresses() {
-        return agent().flatMap(running -> running.attachments().addresses());
-    }
-
-    @Override
     public Optional<PeerRpc> peerRpc() {
-        return agent().map(RunningAgent::rpc);
+        return agent.map(Backend::rpc);
     }
 
     @Override
     public Optional<PolicyControl> policies() {
-        return Objects.requireNonNull(policies.get());
+        return policies;
     }
 
     @Override
     public Optional<DnsService> names() {
-        return agent().flatMap(RunningAgent::names);
+        return agent.flatMap(running -> running.containers().names());
     }
 
     @Override
@@ -149,7 +156,7 @@ final class AgentFacade implements AgentControl {
     @Override
     public AgentCounters counters() {
         Durations adds = Objects.requireNonNull(cniAdds.get());
-        return agent().map(running -> running.counters().counters(adds)).orElse(AgentCounters.ZERO);
+        return agent.map(running -> running.counters().counters(adds)).orElse(AgentCounters.ZERO);
     }
 
     @Override
@@ -159,17 +166,17 @@ final class AgentFacade implements AgentControl {
 
     @Override
     public void forget(List<String> peers) {
-        agent().ifPresent(running -> running.mesh().forget(peers));
+        agent.ifPresent(running -> running.mesh().forget(peers));
     }
 
     @Override
     public Optional<String> hang() {
-        return agent().flatMap(running -> running.hang().get());
+        return agent.flatMap(running -> running.hang().get());
     }
 
     @Override
     public void leave() {
-        agent().ifPresent(running -> running.leave().run());
+        agent.ifPresent(running -> running.leave().run());
     }
 
     @Override
@@ -179,12 +186,12 @@ final class AgentFacade implements AgentControl {
 
     @Override
     public CompletionStage<Boolean> attachBridge(String otherBridge) {
-        return ask(running -> running.attachExecutor().join(otherBridge));
+        return ask(running -> running.containers().executor().join(otherBridge));
     }
 
     @Override
     public CompletionStage<Boolean> detachBridge(String otherBridge) {
-        return ask(running -> running.attachExecutor().part(otherBridge));
+        return ask(running -> running.containers().executor().part(otherBridge));
     }
 
     /** Records the time that a container runtime waited for an interface. */
@@ -192,8 +199,8 @@ final class AgentFacade implements AgentControl {
         cniAdds.updateAndGet(adds -> adds.with(took));
     }
 
-    private <T> CompletionStage<T> ask(Function<RunningAgent, CompletionStage<T>> what) {
-        return agent().map(what).orElseGet(AgentFacade::starting);
+    private <T> CompletionStage<T> ask(Function<Backend, CompletionStage<T>> what) {
+        return agent.map(what).orElseGet(AgentFacade::starting);
     }
 
     private static <T> CompletionStage<T> starting() {

@@ -1,6 +1,10 @@
 package io.fastdp.agent;
 
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
@@ -11,7 +15,7 @@ import java.util.function.LongSupplier;
  * <p>A full collection pauses all threads, so there is none while the heap is small or keeps its size.
  */
 final class HeapTrimmer {
-    static final Duration INTERVAL = Duration.ofSeconds(30);
+    private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     /** A heap of this size is not worth a collection. */
     static final long SMALL_HEAP_BYTES = 32 << 20;
@@ -34,6 +38,17 @@ final class HeapTrimmer {
 
     static HeapTrimmer ofProcess() {
         return new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
+    }
+
+    /** Trims the heap on the calling thread until the future completes, and returns its value. */
+    <T> T trimUntil(Future<T> end) throws ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return end.get(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                check();
+            }
+        }
     }
 
     /** Collects if the heap has grown, and once more at the next call, because the burst may not have ended yet. */

@@ -4,7 +4,7 @@ import io.fastdp.agent.AgentLifecycle;
 import io.fastdp.agent.cli.Main;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.base.log.LogOutput;
-import io.fastdp.controller.datapath.sleeve.SleeveEventAdapter;
+import io.fastdp.controller.datapath.SleeveEventAdapter;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
 import io.fastdp.mesh.peer.PeerName;

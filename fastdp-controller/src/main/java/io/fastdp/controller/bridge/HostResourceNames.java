@@ -1,5 +1,9 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.LaunchConfig;
+import java.nio.file.Path;
+
 /**
  * The configured names of an agent's resources on its host: bridge, datapath and state files. Immutable.
  *
@@ -7,4 +11,13 @@ package io.fastdp.controller.bridge;
  * @param datapath the name of the Open vSwitch datapath, even if the node has none
  * @param dbPrefix the absolute path prefix of the agent's state files
  */
-public record HostResourceNames(String bridge, String datapath, String dbPrefix) {}
+public record HostResourceNames(String bridge, String datapath, String dbPrefix) {
+    /** The names that an agent with this configuration uses. */
+    public static HostResourceNames of(LaunchConfig config) {
+        DatapathOptions names = config.datapath();
+        String prefix = config.identity().dbPrefix();
+        // Not as a path, which would lose the slash at the end of a prefix that is a folder.
+        String absolute = Path.of(prefix).isAbsolute() ? prefix : Path.of("").toAbsolutePath() + "/" + prefix;
+        return new HostResourceNames(names.bridge(), names.datapathName(), absolute);
+    }
+}

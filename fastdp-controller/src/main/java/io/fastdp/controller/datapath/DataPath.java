@@ -28,16 +28,15 @@ import java.util.Optional;
  * those objects and checks them periodically.
  *
  * <p>A starting agent calls {@link #readInherited}, {@link #openSleeve}, {@link #openTables} and {@link #start} once
- * each, in this order. The resources that they open are registered in {@link DataPathContext#parts} and closed with the
- * agent. The kernel objects outlive the agent.
+ * each, in this order. The resources that they open are closed with the agent. The kernel objects outlive the agent.
  */
 public interface DataPath {
 
     /** The devices as they were when the agent started. */
     BridgeState devices();
 
-    /** The ports with which the forwarding state starts. */
-    DatapathPorts ports();
+    /** The ports with which the forwarding state starts, given this node's UDP port for VXLAN. */
+    DatapathPorts ports(int vxlanPort);
 
     /** Why this node cannot offer the {@code fastdp} overlay (VXLAN) to its peers; empty if it can. */
     default Optional<String> whyNoVxlan() {
@@ -73,7 +72,7 @@ public interface DataPath {
     Inherited readInherited(boolean hasIpsec) throws NetlinkException;
 
     /** Opens the sleeve forwarder without starting it. Returns empty if that fails and the kernel can forward without it. */
-    Optional<SleeveForwarder> openSleeve() throws IOException;
+    Optional<SleeveForwarder> openSleeve(SleeveOpener opener) throws IOException;
 
     /**
      * Opens the tables that the {@link KernelProgrammer} maintains.

@@ -6,6 +6,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.selection.DataPathSelector;
+import io.fastdp.controller.loop.EffectRunner;
 import io.fastdp.controller.mtu.DeviceMtuSetter;
 import io.fastdp.controller.mtu.InitialMtu;
 import io.fastdp.controller.mtu.PathMtuLookup;
@@ -63,6 +64,11 @@ public record DeviceSetupContext(
                         links::setMtu, self, first, options.mtu().isPresent(), clock)
                 .atLeast(config.ipam().ipv6().isPresent() ? Ipv6Range.MIN_MTU : 0);
         return new DeviceSetupContext(config, self, selector, route, paths, links, existing, mtu);
+    }
+
+    /** What decides the size of heartbeats. */
+    public EffectRunner.Mtus heartbeatMtus() {
+        return new EffectRunner.Mtus(paths, config.datapath().mtu(), mtu.least());
     }
 
     /** The currently desired devices. */

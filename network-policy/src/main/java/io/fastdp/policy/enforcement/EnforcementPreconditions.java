@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class EnforcementPreconditions {
     private static final Logger LOG = LoggerFactory.getLogger(EnforcementPreconditions.class);
 
-    private final PolicyHost host;
+    private final PolicyHost.Network host;
     private final PolicyTables tables;
     private final PolicyErrorReporter errors;
     private final BridgeNetfilterSysctls bridged = new BridgeNetfilterSysctls();
@@ -25,7 +25,7 @@ final class EnforcementPreconditions {
 
     private Optional<String> reported = Optional.empty();
 
-    EnforcementPreconditions(PolicyHost host, PolicyTables tables, PolicyErrorReporter errors) {
+    EnforcementPreconditions(PolicyHost.Network host, PolicyTables tables, PolicyErrorReporter errors) {
         this.host = host;
         this.tables = tables;
         this.errors = errors;

@@ -15,14 +15,14 @@ import java.util.Map;
  * passes the pairs to the policy compiler. Confined to one thread.
  */
 final class NodeSourceTracker {
-    private final PolicyHost host;
+    private final PolicyHost.Network host;
     private final PolicyState state;
     /** By the names of nodes. */
     private final Map<String, List<InetAddress>> listed = new HashMap<>();
 
     private List<NodeSourceAddress> reported = List.of();
 
-    NodeSourceTracker(PolicyHost host, PolicyState state) {
+    NodeSourceTracker(PolicyHost.Network host, PolicyState state) {
         this.host = host;
         this.state = state;
     }

@@ -30,7 +30,7 @@ final class NpcHandover {
         NPC_REMOVED
     }
 
-    private final PolicyHost host;
+    private final PolicyHost.Firewall host;
     private final Executor thread;
     private final SortedSet<NamespacedName> pods = new TreeSet<>();
     private HookState hooks = HookState.UNKNOWN;
@@ -38,7 +38,7 @@ final class NpcHandover {
     private String lastError = "";
 
     /** @param thread runs the callbacks of the host's asynchronous operations */
-    NpcHandover(PolicyHost host, Executor thread) {
+    NpcHandover(PolicyHost.Firewall host, Executor thread) {
         this.host = host;
         this.thread = thread;
     }

@@ -27,7 +27,7 @@ final class NpcMetricsPort implements Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(NpcMetricsPort.class);
 
-    private final PolicyHost host;
+    private final PolicyHost.Metrics host;
     private final LongSupplier nanoClock;
     private final long startTime;
     private Optional<Closeable> served = Optional.empty();
@@ -35,7 +35,7 @@ final class NpcMetricsPort implements Closeable {
     private String lastError = "";
     private boolean wasTaken;
 
-    NpcMetricsPort(PolicyHost host, LongSupplier nanoClock) {
+    NpcMetricsPort(PolicyHost.Metrics host, LongSupplier nanoClock) {
         this.host = host;
         this.nanoClock = nanoClock;
         this.startTime = nanoClock.getAsLong();

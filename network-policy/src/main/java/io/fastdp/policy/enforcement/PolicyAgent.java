@@ -9,7 +9,6 @@ import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyEvaluator;
-import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.blocked.BlockedPacketReader;
 import io.fastdp.policy.conntrack.ConntrackCleaner;
 import io.fastdp.policy.conntrack.ConntrackReader;
@@ -70,20 +69,19 @@ public final class PolicyAgent implements PolicyControl {
         NetlinkKernel kernel = host.kernel();
         TaskQueue inbox = TaskQueue.open(kernel);
         PolicyTables tables = new RetryingPolicyTables(kernel, System::nanoTime);
-        PolicyEnforcer enforcer = new PolicyEnforcer(new PolicyEnforcer.Dependencies(
-                node,
-                host,
-                new PolicyState(settings(node, options, kernel)),
+        PolicyEnforcer enforcer = new PolicyEnforcer(
+                settings(node, options, kernel),
+                host.network(),
                 tables,
                 ConntrackCleaner.of(kernel),
-                new NpcHandover(host, inbox::put),
+                new NpcHandover(host.firewall(), inbox::put),
                 new PolicyErrorReporter(
                         node,
                         warning -> api.warn(warning, Instant.now()),
                         task -> Threads.start("fastdp-event", task),
                         System::nanoTime),
                 options,
-                System::nanoTime));
+                System::nanoTime);
         PolicyAgent agent = new PolicyAgent(inbox, enforcer, new ConntrackReader(kernel));
         agent.begin(host, new PolicyWatches(watch, inbox, enforcer), tables);
         return agent;
@@ -105,9 +103,11 @@ public final class PolicyAgent implements PolicyControl {
 
     private void begin(PolicyHost host, PolicyWatches watches, PolicyTables tables) {
         watches.watchPolicies();
-        var listed = host.subscribe(all -> inbox.put(() -> enforcer.containersChanged(all)))
+        var listed = host.containers()
+                .subscribe(all -> inbox.put(() -> enforcer.containersChanged(all)))
                 .thenRun(() -> inbox.put(enforcer::containersListed));
-        var known = host.knowsController()
+        var known = host.firewall()
+                .knowsController()
                 .exceptionally(failure -> true) // unknown, so pods must be watched to find it
                 .thenAccept(is -> inbox.put(() -> enforcer.knowsController(is)));
         LOG.debug("Starting network policy enforcement: {}, {}", listed, known);
@@ -119,7 +119,7 @@ public final class PolicyAgent implements PolicyControl {
                         admissions,
                         new DropCounters(tables),
                         new BlockedPacketReader(host.kernel()),
-                        new NpcMetricsPort(host, System::nanoTime),
+                        new NpcMetricsPort(host.metrics(), System::nanoTime),
                         watches,
                         status));
     }

@@ -5,6 +5,7 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.AttemptedConnection;
+import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Reason;
 import io.fastdp.policy.PolicyEvaluator;
@@ -74,7 +75,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     }
 
     private final String node;
-    private final PolicyHost host;
+    private final PolicyHost.Network host;
     private final PolicyState state;
     private final PolicyTables tables;
     private final TableWriter writer;
@@ -108,33 +109,27 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     private long repairs;
 
-    /** The enforcer's dependencies. */
-    record Dependencies(
-            String node,
-            PolicyHost host,
-            PolicyState state,
+    PolicyEnforcer(
+            CompilerSettings settings,
+            PolicyHost.Network host,
             PolicyTables tables,
             ConntrackCleaner connections,
             NpcHandover handover,
             PolicyErrorReporter errors,
             PolicyOptions options,
-            LongSupplier nanoClock) {}
-
-    PolicyEnforcer(Dependencies dependencies) {
-        this.node = dependencies.node();
-        this.host = dependencies.host();
-        this.state = dependencies.state();
-        this.tables = dependencies.tables();
-        this.forbidden = new ForbiddenConnectionTerminator(
-                dependencies.connections(), dependencies.options().strict(), dependencies.nanoClock());
-        this.writer = new TableWriter(state, tables, dependencies.connections(), dependencies.nanoClock());
+            LongSupplier nanoClock) {
+        this.node = settings.node();
+        this.host = host;
+        this.state = new PolicyState(settings);
+        this.tables = tables;
+        this.forbidden = new ForbiddenConnectionTerminator(connections, options.strict(), nanoClock);
+        this.writer = new TableWriter(state, tables, connections, nanoClock);
         this.containers = new PodPortMapper(state);
         this.others = new NodeSourceTracker(host, state);
-        this.handover = dependencies.handover();
-        this.errors = dependencies.errors();
+        this.handover = handover;
+        this.errors = errors;
         this.preconditions = new EnforcementPreconditions(host, tables, errors);
-        this.needsPods =
-                !dependencies.options().allowMulticast(); // multicast must be blocked even if there are no policies
+        this.needsPods = !options.allowMulticast(); // multicast must be blocked even if there are no policies
     }
 
     /** Adds or updates an object. */

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A fake {@link PolicyHost} that records requests and completes them at once. Thread-safe. */
-final class FakeHost implements PolicyHost {
+final class FakeHost implements PolicyHost.Containers, PolicyHost.Network, PolicyHost.Firewall, PolicyHost.Metrics {
     /** Recorded calls in order, including those to the tables of policies. */
     final List<String> events = new ArrayList<>();
 
@@ -67,9 +67,8 @@ final class FakeHost implements PolicyHost {
         listener.accept(List.copyOf(plugged));
     }
 
-    @Override
-    public NetlinkKernel kernel() {
-        return kernel;
+    PolicyHost asPolicyHost() {
+        return new PolicyHost(kernel, this, this, this, this);
     }
 
     @Override

@@ -85,7 +85,7 @@ class PolicyAgentKernelTest {
         ApiServerClient api =
                 new ApiServerClient(new ApiServerConfig(server.uri(), Path.of("/nonexistent")), Duration.ofSeconds(10));
         watch = new ClusterWatch(api);
-        PolicyAgent started = PolicyAgent.start(NODE, PolicyOptions.DEFAULTS, host, watch, api);
+        PolicyAgent started = PolicyAgent.start(NODE, PolicyOptions.DEFAULTS, host.asPolicyHost(), watch, api);
         agent = Optional.of(started);
         return started;
     }

@@ -125,11 +125,9 @@ class PolicyEnforcerTest {
     }
 
     private PolicyEnforcer enforcer() {
-        return new PolicyEnforcer(new PolicyEnforcer.Dependencies(
-                NODE,
+        return new PolicyEnforcer(
+                new CompilerSettings(NODE, CompilerSettings.LOG_GROUP, options.allowMulticast(), false, true),
                 host,
-                new PolicyState(
-                        new CompilerSettings(NODE, CompilerSettings.LOG_GROUP, options.allowMulticast(), false, true)),
                 tables,
                 new Connections(),
                 new NpcHandover(host, Runnable::run),
@@ -139,7 +137,7 @@ class PolicyEnforcerTest {
                         Runnable::run,
                         () -> now),
                 options,
-                () -> now));
+                () -> now);
     }
 
     private void listed(Kind... kinds) throws IOException {

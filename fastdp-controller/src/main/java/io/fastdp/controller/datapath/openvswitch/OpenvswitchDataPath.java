@@ -4,31 +4,35 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import io.fastdp.base.concurrent.Closer;
+import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PortAttacher;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DataPath;
-import io.fastdp.controller.datapath.DataPathContext;
 import io.fastdp.controller.datapath.DatapathState;
-import io.fastdp.controller.datapath.sleeve.SleeveDataPath;
+import io.fastdp.controller.datapath.SleeveOpener;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.ContainerPorts;
 import io.fastdp.controller.forwarding.DatapathPorts;
+import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.path.CleartextAllowlist;
 import io.fastdp.controller.forwarding.plan.IncrementalFlowPlanner;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.Flow;
@@ -52,7 +56,10 @@ import org.slf4j.LoggerFactory;
 public final class OpenvswitchDataPath implements DataPath {
     private static final Logger LOG = LoggerFactory.getLogger(OpenvswitchDataPath.class);
 
-    private final DataPathContext context;
+    private final NetlinkKernel kernel;
+    private final CleartextAllowlist cleartext;
+    private final EventSink events;
+    private final OpenProblems problems;
     private final BridgeState devices;
     private final DatapathState datapath;
     private final UpcallRegistration claim;
@@ -68,21 +75,30 @@ public final class OpenvswitchDataPath implements DataPath {
      *
      * @param claim has claimed the datapath's upcalls while the devices were set up
      */
-    public OpenvswitchDataPath(DataPathContext context, BridgeState devices, UpcallRegistration claim)
+    public OpenvswitchDataPath(
+            BridgeState devices,
+            UpcallRegistration claim,
+            NetlinkKernel kernel,
+            CleartextAllowlist cleartext,
+            EventSink events,
+            OpenProblems problems,
+            ProgrammerCounters counters,
+            Closer parts)
             throws NetlinkException {
-        this.context = context;
+        this.kernel = kernel;
+        this.cleartext = cleartext;
+        this.events = events;
+        this.problems = problems;
         this.devices = devices;
         this.datapath = devices.openvswitch().orElseThrow();
         this.claim = claim;
-        Closer parts = context.parts();
         DatapathIndex index = datapath.index();
-        this.odp = parts.add(OdpClient.open(context.kernel()));
+        this.odp = parts.add(OdpClient.open(kernel));
         parts.add(new DatapathRelease(odp, index));
-        this.upcalls = parts.add(new UpcallReader(claim.socket(), index, context.events()));
-        this.dispatch =
-                parts.add(new UpcallReconciler(odp, OdpEvents.open(context.kernel()), index, claim, context.events()));
-        this.flows = new FlowReconciler(odp, index, context.counters());
-        this.vports = new VportAdder(context.kernel(), index, claim);
+        this.upcalls = parts.add(new UpcallReader(claim.socket(), index, events));
+        this.dispatch = parts.add(new UpcallReconciler(odp, OdpEvents.open(kernel), index, claim, events));
+        this.flows = new FlowReconciler(odp, index, counters);
+        this.vports = new VportAdder(kernel, index, claim);
     }
 
     @Override
@@ -91,12 +107,12 @@ public final class OpenvswitchDataPath implements DataPath {
     }
 
     @Override
-    public DatapathPorts ports() {
+    public DatapathPorts ports(int vxlanPort) {
         return new DatapathPorts(
                 datapath.access(),
                 datapath.sleeveVport(),
                 ImmutableMap.copyOf(datapath.vxlanVports()),
-                context.mesh().vxlanPort(),
+                vxlanPort,
                 claim.socket().portId());
     }
 
@@ -112,7 +128,7 @@ public final class OpenvswitchDataPath implements DataPath {
     @Override
     public void follow(AttachedContainers attached) {
         if (containersAreVports()) {
-            attached.follow(all -> context.events().post(vportsOf(all)));
+            attached.follow(all -> events.post(vportsOf(all)));
         }
     }
 
@@ -131,7 +147,7 @@ public final class OpenvswitchDataPath implements DataPath {
         Optional<AgentEvent> containers = containersAreVports() ? Optional.of(vportsIn(found)) : Optional.empty();
         return new Inherited(TunnelId.sender(found, datapath.vxlanVports().values()), () -> {
             flows.adopt(found);
-            containers.ifPresent(context.events()::post);
+            containers.ifPresent(events::post);
         });
     }
 
@@ -145,8 +161,8 @@ public final class OpenvswitchDataPath implements DataPath {
     }
 
     @Override
-    public Optional<SleeveForwarder> openSleeve() throws IOException {
-        return SleeveDataPath.openAsFallback(context, devices, datapath.sleeveVport());
+    public Optional<SleeveForwarder> openSleeve(SleeveOpener opener) throws IOException {
+        return opener.openAsFallback(devices, datapath.sleeveVport());
     }
 
     @Override
@@ -163,16 +179,14 @@ public final class OpenvswitchDataPath implements DataPath {
     @Override
     public KernelPlan plan(ForwardingState state) {
         return new KernelPlan(
-                KernelPlan.ipsec(state, context.cleartext()),
-                flows.want(plans.next(state)),
-                ReachableEndpoints.of(state, false));
+                KernelPlan.ipsec(state, cleartext), flows.want(plans.next(state)), ReachableEndpoints.of(state, false));
     }
 
     @Override
     public void openVxlanPort(int udpPort, KernelProgrammer programmer) {
         programmer.run("vxlan vport " + udpPort, () -> {
             try {
-                context.events().post(new AgentEvent.VxlanVportOpened(udpPort, vports.ensureVxlan(udpPort)));
+                events.post(new AgentEvent.VxlanVportOpened(udpPort, vports.ensureVxlan(udpPort)));
             } catch (BridgeException e) {
                 LOG.info("Unable to use fastdp for connections to UDP port {}: {}", udpPort, e.getMessage());
             }
@@ -182,7 +196,7 @@ public final class OpenvswitchDataPath implements DataPath {
     @Override
     public void closeVxlanPort(int udpPort, KernelProgrammer programmer) {
         programmer.run("vxlan vport " + udpPort, () -> {
-            try (RouteNetlink route = RouteNetlink.open(context.kernel())) {
+            try (RouteNetlink route = RouteNetlink.open(kernel)) {
                 new VxlanVports(route, odp, datapath.index(), claim.receivers()).remove(udpPort);
             }
         });
@@ -192,8 +206,8 @@ public final class OpenvswitchDataPath implements DataPath {
     public void restoreBridgePort(KernelProgrammer programmer) {
         programmer.run("vport to the bridge", () -> {
             try {
-                context.events().post(new AgentEvent.BridgeVportOpened(vports.ensureNetdev(DeviceNames.DATAPATH_PORT)));
-                context.problems().resolve("bridge vport");
+                events.post(new AgentEvent.BridgeVportOpened(vports.ensureNetdev(DeviceNames.DATAPATH_PORT)));
+                problems.resolve("bridge vport");
             } catch (BridgeException e) {
                 reportLostVport("bridge vport", "No frame reaches or leaves the containers of this node", e);
             }
@@ -204,8 +218,8 @@ public final class OpenvswitchDataPath implements DataPath {
     public void restoreSleevePort(KernelProgrammer programmer) {
         programmer.run("vport to the sleeve thread", () -> {
             try {
-                context.events().post(new AgentEvent.SleeveVportOpened(vports.ensureNetdev(DeviceNames.SLEEVE_PORT)));
-                context.problems().resolve("sleeve vport");
+                events.post(new AgentEvent.SleeveVportOpened(vports.ensureNetdev(DeviceNames.SLEEVE_PORT)));
+                problems.resolve("sleeve vport");
             } catch (BridgeException e) {
                 reportLostVport("sleeve vport", "No frame can be sent over sleeve", e);
             }
@@ -218,7 +232,7 @@ public final class OpenvswitchDataPath implements DataPath {
         } else {
             String line = what + ": " + failure.getMessage();
             LOG.error("{}", line);
-            context.problems().report(cause, ProblemCode.KERNEL_PROGRAMMING, line);
+            problems.report(cause, ProblemCode.KERNEL_PROGRAMMING, line);
         }
     }
 

@@ -1,13 +1,14 @@
 package io.fastdp.controller.datapath.selection;
 
 import io.fastdp.base.concurrent.Closer;
+import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.ContainerEndConfigurer;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.datapath.BridgeSetupSteps;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DataPath;
-import io.fastdp.controller.datapath.DataPathContext;
 import io.fastdp.controller.datapath.openvswitch.OpenvswitchDataPath;
 import io.fastdp.controller.datapath.openvswitch.OpenvswitchSetup;
 import io.fastdp.controller.datapath.openvswitch.UpcallReceiver;
@@ -24,7 +25,10 @@ import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.controller.device.SkipReason.Code;
 import io.fastdp.controller.device.VethPair;
+import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.controller.forwarding.path.CleartextAllowlist;
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -221,12 +225,30 @@ public final class DataPathSelector {
         LOG.warn("Skipping bridge creation of \"{}\" due to: {}: bridge not supported", type, reason.text());
     }
 
-    /** Opens the implementation for the devices that {@link #select} returned. */
-    public DataPath open(BridgeState devices, DataPathContext context) throws NetlinkException {
+    /**
+     * Opens the implementation for the devices that {@link #select} returned.
+     *
+     * @param route used by the calling thread, and afterwards by the thread that programs the kernel
+     * @param cleartext the senders from which unencrypted VXLAN is accepted
+     * @param parts closes the data path's resources with the agent
+     */
+    public DataPath open(
+            BridgeState devices,
+            RouteNetlink route,
+            MeshOptions mesh,
+            CleartextAllowlist cleartext,
+            EventSink events,
+            ProgrammerCounters counters,
+            OpenProblems problems,
+            Closer parts)
+            throws NetlinkException {
         return switch (devices.type()) {
-            case BRIDGED_FASTDP, FASTDP -> new OpenvswitchDataPath(context, devices, upcalls.orElseThrow());
-            case VXLAN -> new VxlanDataPath(context, devices);
-            case BRIDGE -> new SleeveDataPath(context, devices);
+            case BRIDGED_FASTDP, FASTDP ->
+                new OpenvswitchDataPath(
+                        devices, upcalls.orElseThrow(), kernel, cleartext, events, problems, counters, parts);
+            case VXLAN ->
+                new VxlanDataPath(devices, route, cleartext, mesh.password().isPresent(), events, parts);
+            case BRIDGE -> new SleeveDataPath(devices, cleartext);
             case NONE -> throw new IllegalArgumentException("no data path has been selected");
         };
     }

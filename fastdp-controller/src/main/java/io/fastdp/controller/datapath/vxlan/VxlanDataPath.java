@@ -1,11 +1,12 @@
 package io.fastdp.controller.datapath.vxlan;
 
+import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.datapath.DataPath;
-import io.fastdp.controller.datapath.DataPathContext;
-import io.fastdp.controller.datapath.sleeve.SleeveDataPath;
+import io.fastdp.controller.datapath.SleeveOpener;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.DatapathPorts;
+import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
@@ -16,6 +17,7 @@ import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.VportNumber;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
@@ -28,7 +30,11 @@ import org.jspecify.annotations.Nullable;
  * relay frames between peers. {@link TunnelPlan} derives the devices from the forwarding state.
  */
 public final class VxlanDataPath implements DataPath {
-    private final DataPathContext context;
+    private final RouteNetlink route;
+    private final CleartextAllowlist cleartext;
+    private final boolean hasPassword;
+    private final EventSink events;
+    private final Closer parts;
     private final BridgeState devices;
 
     /** Set by {@link #openTables}, before the agent loop starts. */
@@ -37,8 +43,18 @@ public final class VxlanDataPath implements DataPath {
     /** Set by {@link #readInherited}, before the agent loop starts. */
     private boolean hasIpsec;
 
-    public VxlanDataPath(DataPathContext context, BridgeState devices) {
-        this.context = context;
+    public VxlanDataPath(
+            BridgeState devices,
+            RouteNetlink route,
+            CleartextAllowlist cleartext,
+            boolean hasPassword,
+            EventSink events,
+            Closer parts) {
+        this.route = route;
+        this.cleartext = cleartext;
+        this.hasPassword = hasPassword;
+        this.events = events;
+        this.parts = parts;
         this.devices = devices;
     }
 
@@ -48,8 +64,8 @@ public final class VxlanDataPath implements DataPath {
     }
 
     @Override
-    public DatapathPorts ports() {
-        return DatapathPorts.ofTunnels(context.mesh().vxlanPort());
+    public DatapathPorts ports(int vxlanPort) {
+        return DatapathPorts.ofTunnels(vxlanPort);
     }
 
     @Override
@@ -59,8 +75,8 @@ public final class VxlanDataPath implements DataPath {
     }
 
     @Override
-    public Optional<SleeveForwarder> openSleeve() throws IOException {
-        return SleeveDataPath.openAsFallback(context, devices, VportNumber.LOCAL);
+    public Optional<SleeveForwarder> openSleeve(SleeveOpener opener) throws IOException {
+        return opener.openAsFallback(devices, VportNumber.LOCAL);
     }
 
     @Override
@@ -68,10 +84,8 @@ public final class VxlanDataPath implements DataPath {
             throws NetlinkException {
         TunnelReader.Relay relay =
                 (source, destination, frame) -> sleeve.ifPresent(it -> it.relay(source, destination, frame));
-        TunnelReader reader =
-                context.parts().add(TunnelReader.start(devices.routerPort().orElseThrow(), context.events(), relay));
-        table = new VxlanDeviceReconciler(
-                context.route(), devices, peerPorts, reader, context.parts().add(new TunnelSender()));
+        TunnelReader reader = parts.add(TunnelReader.start(devices.routerPort().orElseThrow(), events, relay));
+        table = new VxlanDeviceReconciler(route, devices, peerPorts, reader, parts.add(new TunnelSender()));
         return table;
     }
 
@@ -83,9 +97,9 @@ public final class VxlanDataPath implements DataPath {
     public KernelPlan plan(ForwardingState state) {
         TunnelPlan tunnels = TunnelPlan.of(state);
         // A VXLAN device accepts frames from any host, so the senders are limited to the current neighbours.
-        CleartextAllowlist senders = context.cleartext().among(state.links());
+        CleartextAllowlist senders = cleartext.among(state.links());
         // With a password the kernel looks up IPsec policies in any case, and only they can tell encrypted packets.
-        Optional<AllowedSenders> filter = hasIpsec && context.mesh().password().isPresent()
+        Optional<AllowedSenders> filter = hasIpsec && hasPassword
                 ? Optional.empty()
                 : Optional.of(senders.hosts(state.ports().vxlan().keySet()));
         return new KernelPlan(
@@ -98,6 +112,6 @@ public final class VxlanDataPath implements DataPath {
     /** Each device has its own UDP port, so nothing needs to be opened. */
     @Override
     public void openVxlanPort(int udpPort, KernelProgrammer programmer) {
-        context.events().post(new AgentEvent.VxlanVportOpened(udpPort, new VportNumber(udpPort)));
+        events.post(new AgentEvent.VxlanVportOpened(udpPort, new VportNumber(udpPort)));
     }
 }

@@ -1,4 +1,4 @@
-package io.fastdp.controller.datapath.sleeve;
+package io.fastdp.controller.datapath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

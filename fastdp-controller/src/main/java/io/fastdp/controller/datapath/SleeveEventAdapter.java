@@ -1,4 +1,4 @@
-package io.fastdp.controller.datapath.sleeve;
+package io.fastdp.controller.datapath;
 
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;

@@ -1,0 +1,87 @@
+package io.fastdp.agent;
+
+import io.fastdp.agent.diagnostics.DockerCheck;
+import io.fastdp.agent.diagnostics.DockerRuntime;
+import io.fastdp.agent.diagnostics.PolicyCounters;
+import io.fastdp.agent.diagnostics.VerifyTargets;
+import io.fastdp.agent.http.InProcessDoctorClient;
+import io.fastdp.agent.status.AgentControl;
+import io.fastdp.base.concurrent.Closer;
+import io.fastdp.controller.bridge.HostResourceNames;
+import io.fastdp.controller.config.DockerOptions;
+import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.diagnostics.bundle.BundleRpcHandler;
+import io.fastdp.diagnostics.doctor.Doctor;
+import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
+import io.fastdp.diagnostics.lookup.ContainerRuntime;
+import io.fastdp.diagnostics.lookup.LookupRpcHandler;
+import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler;
+import io.fastdp.diagnostics.multicast.GroupView;
+import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.diagnostics.trace.CaptureRpcHandler;
+import io.fastdp.diagnostics.trace.NextHopRpcHandler;
+import io.fastdp.diagnostics.trace.TraceRpcHandler;
+import io.fastdp.diagnostics.verify.VerifyRpcHandler;
+import io.fastdp.netlink.NetlinkKernel;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+
+/** Connects the diagnostics to the agent: its doctor, and the handlers that answer other nodes. */
+final class DiagnosticsAssembly {
+    private DiagnosticsAssembly() {}
+
+    /** The doctor does not check the API server, since the agent already reports an unreachable one as a problem. */
+    static Doctor doctor(LaunchConfig config, NetlinkKernel kernel, AgentExtension extension, AgentControl agent) {
+        String root = config.identity().hostRoot();
+        Path host = Path.of(root.isEmpty() ? "/" : root);
+        return new Doctor(
+                kernel,
+                new InProcessDoctorClient(agent),
+                new Doctor.Environment(
+                        HostResourceNames.of(config),
+                        host,
+                        extension.cniDirectories(),
+                        List.of(new DockerCheck(host), extension.runtimeCheck(host))),
+                config.mesh().password().isPresent());
+    }
+
+    /** Registers the handlers for requests from other nodes. The agent must be running. */
+    static void registerRpcHandlers(
+            LaunchConfig config,
+            NetlinkKernel kernel,
+            AgentExtension extension,
+            AgentControl agent,
+            DoctorRpcHandler findings,
+            Closer parts) {
+        PeerRpc rpc = agent.peerRpc().orElseThrow();
+        HostResourceNames names = HostResourceNames.of(config);
+        ReportReader.Pages pages = new InProcessDoctorClient(agent)::get;
+        rpc.register(DoctorRpcHandler.KIND, findings);
+        Function<InetAddress, GroupView> groups = group ->
+                GroupView.of(group, extension.allowsMulticast(), agent.status().multicast());
+        VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
+                kernel,
+                agent.attachments().orElseThrow(),
+                () -> VerifyTargets.of(config, extension.service(), agent.status()),
+                rpc::isReachable,
+                pages,
+                rpc.self(),
+                groups));
+        tests.registerWith(rpc);
+        ContainerRuntime docker = DockerRuntime.at(config.docker().map(DockerOptions::api));
+        rpc.register(LookupRpcHandler.KIND, new LookupRpcHandler(kernel, names.bridge(), docker));
+        rpc.register(NextHopRpcHandler.KIND, new NextHopRpcHandler(pages));
+        rpc.register(
+                TraceRpcHandler.KIND,
+                new TraceRpcHandler(kernel, names, config.mesh().port(), docker, PolicyCounters::drops, pages));
+        new GroupTraceRpcHandler(kernel, names.bridge(), docker, groups).registerWith(rpc);
+        rpc.register(
+                CaptureRpcHandler.KIND,
+                new CaptureRpcHandler(kernel, names, "fastdp " + ProgramVersion.text(), docker));
+        rpc.register(BundleRpcHandler.KIND, new BundleRpcHandler(names.dbPrefix()));
+    }
+}
