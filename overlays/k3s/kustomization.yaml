@@ -1,4 +1,4 @@
-# fastdp on k3s, with the pod range that its kube-proxy expects. See docs/install/requirements.md.
+# fastdp on k3s, with the pod range that its kube-proxy expects. See docs/install/distributions.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../deploy]

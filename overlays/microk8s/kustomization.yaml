@@ -1,4 +1,4 @@
-# fastdp on MicroK8s, with its CNI directories and the pod range that its kube-proxy expects. See docs/install/requirements.md.
+# fastdp on MicroK8s, with its CNI directories and the pod range that its kube-proxy expects. See docs/install/distributions.md.
 # For any other CNI directories, copy this overlay and change the paths in `env` and `volumes`.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,5 +1,5 @@
 # fastdp on Talos, which withholds the capability SYS_MODULE, has no /home, and cannot create it on its read-only root.
-# The pod range is the one that its kube-proxy expects. See docs/install/requirements.md.
+# The pod range is the one that its kube-proxy expects. See docs/install/distributions.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources: [../../deploy]

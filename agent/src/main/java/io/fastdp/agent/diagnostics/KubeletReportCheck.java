@@ -44,7 +44,7 @@ public record KubeletReportCheck(
             Pattern.compile("failed to find plugin \\\\*\"([^\"\\\\]+)\\\\*\" in path \\[([^\\]]*)]");
 
     private static final String REINSTALL =
-            "install fastdp with your distribution's preset (docs/install/requirements.md), or";
+            "install fastdp with your distribution's preset (docs/install/distributions.md), or";
 
     @Override
     public String subject() {

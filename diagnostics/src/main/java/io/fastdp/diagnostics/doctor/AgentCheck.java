@@ -33,7 +33,7 @@ final class AgentCheck implements Check {
 
     private static final Map<ProblemCode, String> WARNING_ADVICE = Map.of(
             ProblemCode.BRIDGED_PACKETS_DROPPED,
-            "unless that is intended, accept the bridge's packets there; see docs/install/ports.md#rules-of-a-secondary-network",
+            "unless that is intended, accept the bridge's packets there; see docs/reference/node.md#rules-of-a-secondary-network",
             ProblemCode.ADDRESS_CLAIM_REFUSED,
             "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard",
             ProblemCode.SOURCE_GUARD_UNAVAILABLE,

@@ -148,7 +148,7 @@ public final class KubeInitCommand {
     /** The pod has no flags for the directories; they are chosen by its mounts. */
     private static String directoryAdvice(String root) throws IOException {
         String advice = "install fastdp with your distribution's preset, or set the chart's values cni.binDir and"
-                + " cni.confDir (docs/install/requirements.md)";
+                + " cni.confDir (docs/install/distributions.md)";
         for (String directory : List.of(CniDirectories.USUAL.plugins(), CniDirectories.USUAL.configuration())) {
             Path mounted = Path.of(root + directory);
             if (Files.isSymbolicLink(mounted) && !Files.exists(mounted)) {

@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the README's commands on a host with a real Docker. Systemd is faked, but the service's flags and capabilities
+ * Runs the manual's commands on a host with a real Docker. Systemd is faked, but the service's flags and capabilities
  * are real.
  */
 @AnyKernel

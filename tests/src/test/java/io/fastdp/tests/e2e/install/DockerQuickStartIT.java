@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the commands of the quick start on Docker hosts, and those of the README's example, on two hosts with a real
- * systemd and Docker. The hosts have the addresses that the pages use.
+ * Runs the commands of the quick start on Docker hosts, on two hosts with a real systemd and Docker. The hosts have the
+ * addresses that the page uses.
  *
  * <p>The lab has no Internet access and no SSH server, so four things differ from a reader's hosts: the package is
  * already built, apt has no sources, the busybox image is already there, and {@code scp} is simulated.
@@ -82,13 +82,6 @@ class DockerQuickStartIT {
             assertThat(host.shell("docker ps -a; docker network ls; ip link; ls /root /etc /opt"))
                     .doesNotContain("fastdp", "weave", IMAGE);
         }
-    }
-
-    @Test
-    void exampleOfTheReadmeLeadsToAnEncryptedPing() throws IOException {
-        Page example = Page.read("README.md").from("An encrypted ping between two hosts");
-
-        assertEncryptedPing(follow(example.replacing(BUILD, "")));
     }
 
     private void assertEncryptedPing(String output) {
