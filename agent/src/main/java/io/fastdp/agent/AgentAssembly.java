@@ -4,7 +4,10 @@ import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.policy.PolicyContainers;
 import io.fastdp.agent.policy.PolicyFirewall;
 import io.fastdp.agent.policy.PolicyNetwork;
+import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.CounterCollector;
+import io.fastdp.agent.status.HostCollector;
+import io.fastdp.agent.status.RouterCollector;
 import io.fastdp.agent.status.StatusCollector;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.concurrent.Closer;
@@ -315,21 +318,17 @@ final class AgentAssembly {
     private StatusCollector status(
             DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host, DirectRoutingAssembly direct) {
         return new StatusCollector(
-                forwarder.mesh(),
-                forwarder.loop()::state,
-                clock,
-                forwarder.dataPath(),
-                host.devices(),
-                forwarder.sleeve().isPresent(),
-                node.mtu()::current,
-                host.gateway(),
-                firewall,
-                allocator(),
-                config.ipam().ipv6(),
+                new RouterCollector(
+                        forwarder.mesh(), forwarder.loop()::state, clock, forwarder.dataPath(), node.mtu()::current),
+                new HostCollector(
+                        host.devices(),
+                        host.gateway(),
+                        firewall,
+                        allocator(),
+                        config.ipam().ipv6()),
+                () -> new AgentStatus.Features(direct.status(), multicast.status(), guard.status()),
                 problems,
-                direct::status,
-                multicast::status,
-                guard::status);
+                forwarder.sleeve().isPresent());
     }
 
     private Attacher attacher(DataPath dataPath, RouteNetlink route) {

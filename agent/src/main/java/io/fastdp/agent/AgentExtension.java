@@ -1,12 +1,13 @@
 package io.fastdp.agent;
 
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
+import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyHost;
 import java.io.Closeable;
@@ -78,12 +79,12 @@ public interface AgentExtension {
     }
 
     /** The extension's current problems. Any thread may call this. */
-    default List<Problem> problems(AgentStatus status) {
+    default List<Problem> problems(RouterReport router) {
         return List.of();
     }
 
     /** Why the running agent is not ready to serve this host yet; empty if it is ready. Any thread may call this. */
-    default Optional<Problem> whyNotReady(AgentStatus status) {
+    default Optional<Problem> whyNotReady(RouterReport router, Optional<AllocatorStatus> ipam) {
         return Optional.empty();
     }
 }

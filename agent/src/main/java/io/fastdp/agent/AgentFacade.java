@@ -12,6 +12,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
@@ -19,6 +20,7 @@ import io.fastdp.mesh.Mesh;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,7 +29,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Implements {@link AgentControl}, the interface through which the HTTP API and the extensions query and control the
@@ -91,35 +92,34 @@ final class AgentFacade implements AgentControl {
 
     @Override
     public AgentStatus status() {
-        return agent.map(this::status)
-                .orElseGet(() -> AgentStatus.starting(version))
-                .with(parts)
-                .withHang(hang());
+        return agent.map(running -> status(running.status())).orElseGet(() -> AgentStatus.starting(version, parts));
     }
 
-    private AgentStatus status(Backend running) {
+    private AgentStatus status(StatusCollector collector) {
+        RouterReport router = collector.router().report();
+        AgentStatus.Host host = collector.host().status();
         Optional<PolicyStatus> enforced = policies().map(PolicyControl::status);
-        AgentStatus own = running.status().status(version);
-        Optional<DnsStatus> names = running.containers().names().map(DnsService::status);
-        AgentStatus plain = names.map(own::with).orElse(own);
-        AgentStatus status = enforced.map(plain::with)
-                .orElse(plain)
-                .withProblems(Stream.of(
-                                plain.problems(),
-                                extension.problems(plain),
-                                Problem.all(
-                                        ProblemCode.DNS,
-                                        names.map(DnsStatus::problems).orElse(List.of())),
-                                Problem.all(ProblemCode.DOCKER, docker.get()))
-                        .flatMap(List::stream)
-                        .toList());
-        return running.status()
+        Optional<DnsStatus> names = names().map(DnsService::status);
+        List<Problem> problems = new ArrayList<>(collector.problems());
+        problems.addAll(extension.problems(router));
+        names.ifPresent(dns -> problems.addAll(Problem.all(ProblemCode.DNS, dns.problems())));
+        problems.addAll(Problem.all(ProblemCode.DOCKER, docker.get()));
+        Optional<Problem> notReady = collector
+                .host()
                 .notReadyReason()
-                .or(() -> extension.whyNotReady(status))
+                .or(() -> extension.whyNotReady(router, host.ipam()))
                 .or(() -> enforced.flatMap(PolicyStatus::obstacle)
-                        .map(text -> new Problem(ProblemCode.POLICIES_NOT_ENFORCED, text)))
-                .map(status::notReady)
-                .orElse(status);
+                        .map(text -> new Problem(ProblemCode.POLICIES_NOT_ENFORCED, text)));
+        return new AgentStatus(
+                version,
+                parts,
+                new AgentStatus.Health(true, notReady, List.copyOf(problems), hang()),
+                router,
+                collector.router().dataPathReport(),
+                host,
+                collector.features().get(),
+                names,
+                enforced);
     }
 
     @Override

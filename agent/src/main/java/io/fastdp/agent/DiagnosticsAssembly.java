@@ -18,7 +18,7 @@ import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LookupRpcHandler;
 import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler;
 import io.fastdp.diagnostics.multicast.GroupView;
-import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.diagnostics.trace.NextHopRpcHandler;
@@ -59,10 +59,10 @@ final class DiagnosticsAssembly {
             Closer parts) {
         PeerRpc rpc = agent.peerRpc().orElseThrow();
         HostResourceNames names = HostResourceNames.of(config);
-        ReportReader.Pages pages = new InProcessDoctorClient(agent)::get;
+        StatusSource pages = new InProcessDoctorClient(agent);
         rpc.register(DoctorRpcHandler.KIND, findings);
-        Function<InetAddress, GroupView> groups = group ->
-                GroupView.of(group, extension.allowsMulticast(), agent.status().multicast());
+        Function<InetAddress, GroupView> groups = group -> GroupView.of(
+                group, extension.allowsMulticast(), agent.status().features().multicast());
         VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
                 kernel,
                 agent.attachments().orElseThrow(),

@@ -9,4 +9,13 @@ import java.util.Optional;
  *
  * @param failure why the last attempt failed; empty for a live connection and during the first attempt
  */
-public record ConnectionDetails(MeshStatus.ConnectionStatus status, Optional<ConnectionFailure> failure) {}
+public record ConnectionDetails(MeshStatus.ConnectionStatus status, Optional<ConnectionFailure> failure) {
+    /** Separates the error from the time of the next attempt in the info text of a failed connection. */
+    static final String RETRY = ", retry: ";
+
+    /** The error of the last attempt, without the time of the next one; blank if there is none. */
+    public String error() {
+        int end = status.info().lastIndexOf(RETRY);
+        return end < 0 ? status.info() : status.info().substring(0, end);
+    }
+}

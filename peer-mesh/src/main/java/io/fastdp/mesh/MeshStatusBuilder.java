@@ -92,7 +92,8 @@ final class MeshStatusBuilder {
         } else if (info.isEmpty()) {
             state = MeshStatus.ConnectionState.CONNECTING;
         } else {
-            info += ", retry: " + target.retryAt().map(this::retryTime).orElse("never");
+            info += ConnectionDetails.RETRY
+                    + target.retryAt().map(this::retryTime).orElse("never");
         }
         return new MeshStatus.ConnectionStatus(
                 Addresses.text(target.address()), true, state, info, Optional.empty(), OptionalLong.empty());

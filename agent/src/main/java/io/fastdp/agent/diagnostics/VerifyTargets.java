@@ -1,9 +1,9 @@
 package io.fastdp.agent.diagnostics;
 
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler.ExternalTarget;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.connection.Addresses;
@@ -26,7 +26,7 @@ public final class VerifyTargets {
         List<ExternalTarget> targets = new ArrayList<>();
         service.ifPresent(address -> targets.add(new ExternalTarget("service " + text(address), address)));
         status.router().connections().stream()
-                .filter(connection -> connection.state() == ConnectionLine.State.ESTABLISHED)
+                .filter(ConnectionReport::isEstablished)
                 .map(connection -> Mesh.hostOf(connection.address()))
                 .map(host -> new InetSocketAddress(host, config.mesh().port()))
                 .findFirst()

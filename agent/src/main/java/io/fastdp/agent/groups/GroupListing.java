@@ -1,8 +1,7 @@
 package io.fastdp.agent.groups;
 
-import com.google.common.collect.Lists;
-import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -18,10 +17,11 @@ import java.util.function.UnaryOperator;
  */
 public record GroupListing(
         Optional<String> group,
-        List<Entry> groups,
+        Optional<String> error,
+        @JsonMember(required = true) List<Entry> groups,
         boolean complete,
-        List<FloodedNode> flooded,
-        Optional<String> error) {
+        @JsonMember("FloodedNodes") List<FloodedNode> flooded)
+        implements Capitalized {
 
     /**
      * One group.
@@ -36,7 +36,8 @@ public record GroupListing(
             int localCount,
             List<Subscriber> local,
             int nodeCount,
-            List<SubscribedNode> nodes) {}
+            List<SubscribedNode> nodes)
+            implements Capitalized {}
 
     /**
      * An interface on this node that has joined a group.
@@ -47,7 +48,13 @@ public record GroupListing(
      * @param port the host end of its veth pair; blank unless it is an attached container
      */
     public record Subscriber(
-            String name, boolean isPod, String mac, List<String> addresses, String identifier, String port) {
+            String name,
+            @JsonMember("Pod") boolean isPod,
+            @JsonMember("MAC") String mac,
+            List<String> addresses,
+            @JsonMember("ID") String identifier,
+            @JsonMember("Interface") String port)
+            implements Capitalized {
         /** Returns a copy with another name. */
         public Subscriber named(String other) {
             return new Subscriber(other, isPod, mac, addresses, identifier, port);
@@ -55,14 +62,18 @@ public record GroupListing(
     }
 
     /** Another node that has subscribers of a group. Its nickname is blank if unknown. */
-    public record SubscribedNode(String name, String nickName, int subscribers) {}
+    public record SubscribedNode(String name, String nickName, int subscribers) implements Capitalized {}
 
     /**
      * A node that is sent all groups.
      *
      * @param reason the code of a {@link io.fastdp.multicast.group.FloodReason}
      */
-    public record FloodedNode(String name, String nickName, boolean isLocal, String reason) {}
+    public record FloodedNode(
+            String name,
+            String nickName,
+            @JsonMember("Local") boolean isLocal,
+            String reason) implements Capitalized {}
 
     /** Returns a copy in which each subscriber on this node is replaced. */
     public GroupListing withSubscribers(UnaryOperator<Subscriber> change) {
@@ -75,90 +86,6 @@ public record GroupListing(
                         entry.nodeCount(),
                         entry.nodes()))
                 .toList();
-        return new GroupListing(group, changed, complete, flooded, error);
-    }
-
-    /** The JSON form. Its entries are built lazily. */
-    public JsonObject json() {
-        JsonObject fields = new JsonObject();
-        group.ifPresent(asked -> fields.with("Group", asked));
-        error.ifPresent(text -> fields.with("Error", text));
-        return fields.with("Groups", Lists.transform(groups, GroupListing::json))
-                .with("Complete", complete)
-                .with(
-                        "FloodedNodes",
-                        Lists.transform(
-                                flooded,
-                                node -> node(node.name(), node.nickName())
-                                        .with("Local", node.isLocal())
-                                        .with("Reason", node.reason())));
-    }
-
-    private static JsonObject json(Entry entry) {
-        return new JsonObject()
-                .with("Group", entry.group())
-                .with("SubscriberCount", entry.subscriberCount())
-                .with("LocalCount", entry.localCount())
-                .with(
-                        "Local",
-                        Lists.transform(
-                                entry.local(),
-                                subscriber -> new JsonObject()
-                                        .with("Name", subscriber.name())
-                                        .with("Pod", subscriber.isPod())
-                                        .with("MAC", subscriber.mac())
-                                        .with("Addresses", subscriber.addresses())
-                                        .with("ID", subscriber.identifier())
-                                        .with("Interface", subscriber.port())))
-                .with("NodeCount", entry.nodeCount())
-                .with(
-                        "Nodes",
-                        Lists.transform(
-                                entry.nodes(),
-                                node -> node(node.name(), node.nickName()).with("Subscribers", node.subscribers())));
-    }
-
-    private static JsonObject node(String name, String nickName) {
-        return new JsonObject().with("Name", name).with("NickName", nickName);
-    }
-
-    /**
-     * Reads what {@link #json} wrote.
-     *
-     * @throws IllegalArgumentException if a field is missing or has the wrong type
-     */
-    public static GroupListing read(JsonField root) {
-        return new GroupListing(
-                root.get("Group").optional(JsonField::string),
-                root.get("Groups").list(GroupListing::entry),
-                root.get("Complete").booleanValue(),
-                root.get("FloodedNodes")
-                        .list(node -> new FloodedNode(
-                                node.get("Name").string(),
-                                node.get("NickName").string(),
-                                node.get("Local").booleanValue(),
-                                node.get("Reason").string())),
-                root.get("Error").optional(JsonField::string));
-    }
-
-    private static Entry entry(JsonField entry) {
-        return new Entry(
-                entry.get("Group").string(),
-                entry.get("SubscriberCount").longValue(),
-                entry.get("LocalCount").intValue(),
-                entry.get("Local")
-                        .list(subscriber -> new Subscriber(
-                                subscriber.get("Name").string(),
-                                subscriber.get("Pod").booleanValue(),
-                                subscriber.get("MAC").string(),
-                                subscriber.get("Addresses").list(JsonField::string),
-                                subscriber.get("ID").string(),
-                                subscriber.get("Interface").string())),
-                entry.get("NodeCount").intValue(),
-                entry.get("Nodes")
-                        .list(node -> new SubscribedNode(
-                                node.get("Name").string(),
-                                node.get("NickName").string(),
-                                node.get("Subscribers").intValue())));
+        return new GroupListing(group, error, changed, complete, flooded);
     }
 }

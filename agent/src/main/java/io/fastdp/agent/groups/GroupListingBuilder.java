@@ -5,11 +5,12 @@ import io.fastdp.agent.groups.GroupListing.Entry;
 import io.fastdp.agent.groups.GroupListing.FloodedNode;
 import io.fastdp.agent.groups.GroupListing.SubscribedNode;
 import io.fastdp.agent.groups.GroupListing.Subscriber;
-import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LocalInterface;
+import io.fastdp.diagnostics.report.MulticastReport.FloodedPeer;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.Subscription;
@@ -38,7 +39,7 @@ public final class GroupListingBuilder {
     private static final String HOST = "the host";
 
     private final MulticastStatus status;
-    private final RouterStatus router;
+    private final RouterReport router;
     private final List<Peer> peers;
 
     /** Another node, with a blank nickname if that is unknown. */
@@ -51,11 +52,11 @@ public final class GroupListingBuilder {
         private long subscribers;
     }
 
-    public GroupListingBuilder(MulticastStatus status, RouterStatus router) {
+    public GroupListingBuilder(MulticastStatus status, RouterReport router) {
         this.status = status;
         this.router = router;
         Map<String, String> nickNames = new HashMap<>();
-        router.held().forEach(peer -> nickNames.put(peer.name(), peer.nickName()));
+        router.heldPeers().forEach(peer -> nickNames.put(peer.name(), peer.nickName()));
         router.peers().forEach(peer -> nickNames.put(peer.name(), peer.nickName()));
         this.peers = status.peers().entrySet().stream()
                 .map(peer -> {
@@ -74,15 +75,20 @@ public final class GroupListingBuilder {
         List<FloodedNode> flooded = new ArrayList<>();
         status.local()
                 .flood()
-                .ifPresent(reason -> flooded.add(new FloodedNode(
-                        router.settings().name(), router.settings().nickName(), true, reason.code())));
-        for (Peer peer : peers) {
-            peer.subscription()
-                    .flood()
-                    .ifPresent(
-                            reason -> flooded.add(new FloodedNode(peer.name(), peer.nickName(), false, reason.code())));
-        }
+                .ifPresent(
+                        reason -> flooded.add(new FloodedNode(router.name(), router.nickName(), true, reason.code())));
+        floodedPeers()
+                .forEach(peer -> flooded.add(new FloodedNode(
+                        peer.name(), peer.nickName(), false, peer.reason().code())));
         return flooded;
+    }
+
+    /** The other nodes that are sent all groups. */
+    public List<FloodedPeer> floodedPeers() {
+        return peers.stream()
+                .flatMap(peer -> peer.subscription().flood().stream()
+                        .map(reason -> new FloodedPeer(peer.name(), peer.nickName(), reason)))
+                .toList();
     }
 
     /** Lists all groups: first those with subscribers on this node, and each kind by address. */
@@ -131,7 +137,7 @@ public final class GroupListingBuilder {
                         .thenComparing(Map.Entry::getKey))
                 .map(each -> entry(each.getKey(), each.getValue(), known, named))
                 .toList();
-        return new GroupListing(asked.map(Group::toString), entries, complete, flooded(), status.kernelError());
+        return new GroupListing(asked.map(Group::toString), status.kernelError(), entries, complete, flooded());
     }
 
     private Entry entry(Group group, Tally tally, Map<MacAddress, Subscriber> known, int named) {
@@ -175,6 +181,6 @@ public final class GroupListingBuilder {
     /** The bridge, whose MAC address is the peer's name, or a machine behind one of its ports. */
     private Subscriber unattached(MacAddress mac) {
         String text = mac.toString();
-        return new Subscriber(text.equals(router.settings().name()) ? HOST : text, false, text, List.of(), "", "");
+        return new Subscriber(text.equals(router.name()) ? HOST : text, false, text, List.of(), "", "");
     }
 }

@@ -9,6 +9,7 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
+import io.fastdp.diagnostics.report.AgentReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,20 +25,18 @@ final class ApiRouter {
     static final String JSON = "application/json";
 
     private final AgentControl agent;
-    private final StatusText pages;
     private final ControlHandler actions;
     private final MetricsHistory history = new MetricsHistory();
     private final WebPage web;
     private final AtomicLong requests = new AtomicLong();
 
-    ApiRouter(AgentControl agent, StatusText pages) {
-        this(agent, pages, NodeCheck.NONE);
+    ApiRouter(AgentControl agent) {
+        this(agent, NodeCheck.NONE);
     }
 
     /** @param nodeCheck runs the doctor's checks for the web page */
-    ApiRouter(AgentControl agent, StatusText pages, NodeCheck nodeCheck) {
+    ApiRouter(AgentControl agent, NodeCheck nodeCheck) {
         this.agent = agent;
-        this.pages = pages;
         this.actions = new ControlHandler(agent);
         long start = System.nanoTime();
         WebPageFindings findings = new WebPageFindings(
@@ -112,13 +111,14 @@ final class ApiRouter {
 
     private CompletionStage<ApiResponse> status(ApiRequest request) {
         return switch (request.path()) {
-            case "/status" -> request.prefersHtml() ? readOnly(request, web::page) : page(request, pages::overview);
+            case "/status" ->
+                request.prefersHtml() ? readOnly(request, web::page) : page(request, StatusText::overview);
             case "/status/page" -> readOnly(request, web::data);
             case "/status/targets" -> page(request, StatusText::targets);
             case "/status/connections" -> page(request, StatusText::connections);
             case "/status/peers" -> readOnly(request, this::peers);
             case "/status/ipam" ->
-                agent.status().ipam().isPresent()
+                agent.status().host().ipam().isPresent()
                         ? page(request, StatusText::ipam)
                         : readOnly(request, ApiRouter::serviceDisabled);
             case "/status/multicast" -> readOnly(request, () -> MulticastHandler.answer(agent, request));
@@ -163,7 +163,7 @@ final class ApiRouter {
         List<String> formats = request.all("format");
         AgentStatus status = agent.status();
         if (request.acceptsJson() || formats.isEmpty()) {
-            JsonObject report = request.all("tables").contains("false")
+            AgentReport report = request.all("tables").contains("false")
                     ? ReportBuilder.withoutTables(status, request.all("mac"))
                     : ReportBuilder.of(status);
             return ApiResponse.inParts(200, JSON, JsonWriter.goIndentedChunks(report));
@@ -173,7 +173,7 @@ final class ApiRouter {
         }
         try {
             Template template = Template.parse(formats.get(0));
-            return ApiResponse.ok(template.print(ReportBuilder.of(status), new ReportTemplateValues()));
+            return ApiResponse.ok(template.print(JsonObject.of(ReportBuilder.of(status)), new ReportTemplateValues()));
         } catch (TemplateException e) {
             return ApiResponse.error(e.isSyntax() ? 400 : 500, String.valueOf(e.getMessage()));
         }

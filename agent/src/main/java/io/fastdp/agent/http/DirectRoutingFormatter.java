@@ -1,15 +1,13 @@
 package io.fastdp.agent.http;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.status.ConnectionLine;
 import io.fastdp.agent.status.ConnectionRouting;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.TunnelReasonText;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.DirectRoutingStatus.Path;
-import io.fastdp.direct.path.TunnelReason;
 import java.util.List;
-import java.util.Locale;
 
 /** Renders the state of direct routing for the status pages and the report. Pure. */
 final class DirectRoutingFormatter {
@@ -34,7 +32,7 @@ final class DirectRoutingFormatter {
     }
 
     /** What {@code fastdp status connections} adds to a connection's line, with a leading space; may be empty. */
-    static String attribute(ConnectionRouting routing, ConnectionLine connection) {
+    static String attribute(ConnectionRouting routing, ConnectionReport connection) {
         return routing.isDirect(connection)
                 ? " direct"
                 : routing.whyTunnelled(connection)
@@ -43,37 +41,30 @@ final class DirectRoutingFormatter {
     }
 
     /** The section {@code DirectRouting} of the report. */
-    static JsonObject report(DirectRoutingStatus status) {
-        JsonObject fields = new JsonObject();
-        status.unavailable().ifPresent(reason -> fields.with("Unavailable", code(reason)));
-        status.error().ifPresent(error -> fields.with("Error", error));
-        status.probeAddress().ifPresent(address -> fields.with("ProbeAddress", InetAddresses.toAddrString(address)));
-        return fields.with("Routes", status.routes())
-                .with("Fallbacks", status.fallbacks())
-                .with("RefusedPackets", status.refusedPackets())
-                .with("SentPackets", status.sent().packets())
-                .with("SentBytes", status.sent().bytes())
-                .with("ReceivedPackets", status.received().packets())
-                .with("ReceivedBytes", status.received().bytes())
-                .with(
-                        "Paths",
-                        status.paths().stream()
-                                .map(DirectRoutingFormatter::path)
-                                .toList());
+    static DirectRoutingReport report(DirectRoutingStatus status) {
+        return new DirectRoutingReport(
+                status.unavailable(),
+                status.error(),
+                status.probeAddress().map(InetAddresses::toAddrString),
+                new DirectRoutingReport.Counts(
+                        status.routes(),
+                        status.fallbacks(),
+                        status.refusedPackets(),
+                        status.sent().packets(),
+                        status.sent().bytes(),
+                        status.received().packets(),
+                        status.received().bytes()),
+                status.paths().stream().map(DirectRoutingFormatter::path).toList());
     }
 
-    private static JsonObject path(Path path) {
-        JsonObject fields = new JsonObject()
-                .with("Name", path.peer().toString())
-                .with("IPVersion", path.ipv6() ? 6 : 4)
-                .with("Direct", path.tunnelled().isEmpty());
-        path.tunnelled().ifPresent(reason -> fields.with("Reason", code(reason)));
-        path.link().ifPresent(link -> fields.with("Interface", link));
-        return fields.with("Packets", path.packets()).with("Bytes", path.bytes());
-    }
-
-    /** The reason's name in the report and in the metrics. */
-    static String code(TunnelReason reason) {
-        return reason.name().toLowerCase(Locale.ROOT);
+    private static DirectRoutingReport.Path path(Path path) {
+        return new DirectRoutingReport.Path(
+                path.peer().toString(),
+                path.ipv6() ? 6 : 4,
+                path.tunnelled().isEmpty(),
+                path.tunnelled(),
+                path.link(),
+                path.packets(),
+                path.bytes());
     }
 }

@@ -1,16 +1,16 @@
 package io.fastdp.agent.http;
 
-import static io.fastdp.agent.http.SingleMetrics.counter;
-import static io.fastdp.agent.http.SingleMetrics.gauge;
+import static io.fastdp.agent.http.Metrics.counter;
+import static io.fastdp.agent.http.Metrics.gauge;
 
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.path.TunnelReason;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** Builds the Prometheus metrics of direct routing. No label names a peer, so their number is fixed. Pure. */
@@ -53,28 +53,22 @@ final class DirectRoutingMetrics {
 
     /** Includes every state, so that a series does not vanish with its last path. */
     private static MetricSnapshot paths(List<DirectRoutingStatus.Path> paths) {
-        List<Optional<TunnelReason>> states = new ArrayList<>(List.of(Optional.empty()));
-        for (TunnelReason reason : TunnelReason.values()) {
-            states.add(Optional.of(reason));
-        }
-        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
-                .name("fastdp_direct_paths")
-                .help("Paths to peers that are direct, or use the tunnel for the reason that the state names.");
+        Map<Labels, Long> series = new HashMap<>();
         for (boolean ipv6 : new boolean[] {false, true}) {
-            for (Optional<TunnelReason> state : states) {
-                gauge.dataPoint(GaugeDataPointSnapshot.builder()
-                        .value((double) paths.stream()
-                                .filter(path ->
-                                        path.ipv6() == ipv6 && path.tunnelled().equals(state))
-                                .count())
-                        .labels(Labels.of(
-                                "ip_version",
-                                ipv6 ? "6" : "4",
-                                "state",
-                                state.map(DirectRoutingFormatter::code).orElse("direct")))
-                        .build());
+            series.put(labels(ipv6, Optional.empty()), 0L);
+            for (TunnelReason reason : TunnelReason.values()) {
+                series.put(labels(ipv6, Optional.of(reason)), 0L);
             }
         }
-        return gauge.build();
+        paths.forEach(path -> series.merge(labels(path.ipv6(), path.tunnelled()), 1L, Long::sum));
+        return gauge(
+                "fastdp_direct_paths",
+                "Paths to peers that are direct, or use the tunnel for the reason that the state names.",
+                series);
+    }
+
+    private static Labels labels(boolean ipv6, Optional<TunnelReason> tunnelled) {
+        String state = tunnelled.map(TunnelReason::name).orElse("direct").toLowerCase(Locale.ROOT);
+        return Labels.of("ip_version", ipv6 ? "6" : "4", "state", state);
     }
 }

@@ -5,6 +5,7 @@ import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.dns.DomainNames;
@@ -158,22 +159,16 @@ final class DnsHandler {
     }
 
     /** @param tables whether the entries are listed */
-    static JsonObject report(DnsStatus status, boolean tables) {
-        return new JsonObject()
-                .with("Domain", status.domain())
-                .withListOrNull("Upstream", status.upstream())
-                .with("Address", status.addressText())
-                .with("TTL", status.ttl())
-                .withListOrNull(
-                        "Entries",
-                        Lists.transform(
-                                tables ? status.entries().get() : List.<NameEntry>of(),
-                                each -> new JsonObject()
-                                        .with("Hostname", each.hostname())
-                                        .with("Origin", each.origin().toString())
-                                        .with("ContainerID", each.container())
-                                        .with("Address", each.address().getHostAddress())
-                                        .with("Version", each.version())
-                                        .with("Tombstone", each.tombstone())));
+    static AgentReport.Dns report(DnsStatus status, boolean tables) {
+        List<AgentReport.DnsEntry> entries = Lists.transform(
+                tables ? status.entries().get() : List.<NameEntry>of(),
+                each -> new AgentReport.DnsEntry(
+                        each.hostname(),
+                        each.origin().toString(),
+                        each.container(),
+                        each.address().getHostAddress(),
+                        each.version(),
+                        each.tombstone()));
+        return new AgentReport.Dns(status.domain(), status.upstream(), status.addressText(), status.ttl(), entries);
     }
 }

@@ -12,7 +12,6 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TimeZone;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +55,7 @@ public final class HttpApi implements AutoCloseable {
     public static HttpApi open(
             LaunchConfig.Listeners options, AgentControl control, WebPageFindings.NodeCheck nodeCheck)
             throws IOException {
-        ApiRouter router = new ApiRouter(control, new StatusText(TimeZone.getDefault()), nodeCheck);
+        ApiRouter router = new ApiRouter(control, nodeCheck);
         HttpApi api = new HttpApi(HttpListeners.start(router), router, control, options.metrics());
         try {
             api.listen(ListenerRole.CONTROL, options.control());

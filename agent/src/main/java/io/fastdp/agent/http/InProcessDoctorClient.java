@@ -1,53 +1,68 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.json.JsonObject;
-import io.fastdp.base.json.JsonWriter;
-import io.fastdp.diagnostics.doctor.Doctor;
-import io.fastdp.diagnostics.report.ReportReader;
-import io.fastdp.ipam.service.AddressControl;
+import io.fastdp.base.log.Problem;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.StatusSource;
+import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
- * Gives the checks of {@code fastdp doctor} access to the agent when they run inside the agent's own process. It
- * returns the same status report, metrics and list of allocated addresses that they otherwise fetch over HTTP.
- * Thread-safe.
+ * Gives the diagnostic tools the agent's status when they run inside the agent's own process. Thread-safe.
  *
  * @param agent the agent, which is queried anew for every request
  */
-public record InProcessDoctorClient(AgentControl agent) implements Doctor.Agent {
+public record InProcessDoctorClient(AgentControl agent) implements StatusSource {
     @Override
     public String address() {
         return "this process";
     }
 
     @Override
-    public String get(String page) throws IOException {
-        AgentStatus status = agent.status();
-        if (page.startsWith(ReportReader.PATH_WITH_MAC)) {
-            return JsonWriter.goCompact(
-                    ReportBuilder.withoutTables(status, List.of(page.substring(ReportReader.PATH_WITH_MAC.length()))));
-        }
-        return switch (page) {
-            case ReportReader.PATH -> JsonWriter.goCompact(ReportBuilder.withoutTables(status, List.of()));
-            case "/metrics" -> MetricsPage.text(status, agent.counters(), ProcessMetrics.now(0));
-
-            case "/ip" ->
-                agent.addresses().isPresent() ? holders(agent.addresses().get()) : "";
-            default -> throw new IOException("no page " + page);
-        };
+    public AgentReport report() {
+        return ReportBuilder.withoutTables(agent.status(), List.of());
     }
 
-    private static String holders(AddressControl addresses) throws IOException {
+    @Override
+    public Optional<RouterReport.MacOwner> ownerOf(MacAddress mac) {
+        return agent.status().router().ownerOf(mac);
+    }
+
+    @Override
+    public List<Problem> problems(AgentReport report) {
+        return report.problems().orElseThrow();
+    }
+
+    @Override
+    public Map<Counter, Long> counters() {
+        AgentCounters counters = agent.counters();
+        Map<String, Long> drops = counters.sleeve().drops();
+        return Map.of(
+                Counter.UPCALLS_LOST, counters.upcalls().lost(),
+                Counter.SLEEVE_QUEUE_FULL, drops.getOrDefault("queue_full", 0L),
+                Counter.SLEEVE_FRAME_OVERRUN, drops.getOrDefault("frame_overrun", 0L),
+                Counter.FOREIGN_FLOWS, counters.flows().foreign(),
+                Counter.DRIFT_REPAIRED, counters.flows().driftRepaired());
+    }
+
+    @Override
+    public Set<String> addressHolders() throws IOException {
+        if (agent.addresses().isEmpty()) {
+            return Set.of();
+        }
         var holders = Futures.await(
-                addresses.allAddresses(),
+                agent.addresses().get().allAddresses(),
                 failure -> failure.reason() == Futures.Reason.INTERRUPTED
                         ? new InterruptedIOException("interrupted while waiting for the allocator")
                         : new IOException(failure.cause()));
-        return JsonWriter.goCompact(new JsonObject().with("owned", IpamHandler.owned(holders)));
+        return holders.keySet();
     }
 }

@@ -1,7 +1,9 @@
 package io.fastdp.agent.http;
 
-import io.fastdp.base.json.JsonObject;
+import com.google.common.collect.Lists;
+import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,77 +117,44 @@ final class IpamFormatter {
     }
 
     /** The {@code IPAM} object of the report. */
-    static JsonObject report(AllocatorStatus status) {
-        JsonObject fields = new JsonObject();
-        status.paxos()
-                .ifPresentOrElse(
-                        paxos -> fields.with(
-                                "Paxos",
-                                new JsonObject()
-                                        .with("Elector", paxos.elector())
-                                        .with("KnownNodes", paxos.knownNodes())
-                                        .with("Quorum", paxos.quorum())),
-                        () -> fields.withNull("Paxos"));
-        fields.with("Range", status.range().toString())
-                .with("RangeNumIPs", status.rangeSize())
-                .with("ActiveIPs", status.active())
-                .with("DefaultSubnet", status.defaultSubnet().toString())
-                .withListOrNull(
-                        "Entries",
-                        status.entries().stream().map(IpamFormatter::entry).toList())
-                .withListOrNull(
-                        "PendingClaims",
-                        status.pendingClaims().stream()
-                                .map(IpamFormatter::claim)
-                                .toList())
-                .withListOrNull(
-                        "PendingAllocates",
-                        status.pendingAllocates().stream().map(Object::toString).toList());
-        return withProblems(fields, status.problems());
+    static IpamReport report(AllocatorStatus status) {
+        AllocatorStatus.Problems troubles = status.problems();
+        return new IpamReport(
+                status.paxos().map(paxos -> new IpamReport.Paxos(paxos.elector(), paxos.knownNodes(), paxos.quorum())),
+                status.range(),
+                status.rangeSize(),
+                status.active(),
+                status.defaultSubnet().toString(),
+                Lists.transform(status.entries(), IpamFormatter::entry),
+                Lists.transform(status.pendingClaims(), claim -> claim(claim.identifier(), claim.address())),
+                Lists.transform(status.pendingAllocates(), Object::toString),
+                troubles.fault().stream().toList(),
+                Lists.transform(troubles.conflicts(), IpamFormatter::clash),
+                Lists.transform(troubles.strays(), IpamFormatter::clash),
+                troubles.abandonedRanges(),
+                troubles.gone().stream().sorted().toList());
     }
 
-    private static JsonObject entry(AllocatorStatus.Entry entry) {
-        return new JsonObject()
-                .with("Token", entry.token())
-                .with("Size", entry.size())
-                .with("Peer", entry.peer().toString())
-                .with("Nickname", entry.nickName())
-                .with("IsKnownPeer", entry.known())
-                .with("Version", entry.version());
+    static IpamReport.Status readiness(AllocatorStatus status) {
+        boolean works = status.unavailableReason().isEmpty();
+        return new IpamReport.Status(works && status.pendingAllocates().isEmpty(), status.summary());
     }
 
-    private static JsonObject claim(AllocatorStatus.PendingClaim claim) {
-        return new JsonObject()
-                .with("Ident", claim.identifier())
-                .with(
-                        "CIDR",
-                        new JsonObject()
-                                .with("Addr", claim.address().address().getHostAddress())
-                                .with("PrefixLen", claim.address().prefixLength()));
+    private static IpamReport.Entry entry(AllocatorStatus.Entry entry) {
+        return new IpamReport.Entry(
+                entry.token(), entry.size(), entry.peer().toString(), entry.nickName(), entry.known(), entry.version());
     }
 
-    private static JsonObject withProblems(JsonObject fields, AllocatorStatus.Problems troubles) {
-        return fields.withListUnlessEmpty("Faults", troubles.fault().stream().toList())
-                .withListUnlessEmpty(
-                        "Clashes",
-                        troubles.conflicts().stream().map(IpamFormatter::clash).toList())
-                .withListUnlessEmpty(
-                        "Strays",
-                        troubles.strays().stream().map(IpamFormatter::clash).toList())
-                .withListUnlessEmpty("LosingRanges", troubles.abandonedRanges())
-                .withListUnlessEmpty(
-                        "DeclaredGone",
-                        troubles.gone().stream()
-                                .sorted()
-                                .map(PeerName::toString)
-                                .toList());
+    private static IpamReport.Claim claim(String identifier, Cidr cidr) {
+        return new IpamReport.Claim(
+                identifier, new IpamReport.ClaimedAddress(cidr.address().getHostAddress(), cidr.prefixLength()));
     }
 
-    private static JsonObject clash(AllocatorStatus.AddressConflict clash) {
-        return new JsonObject()
-                .with("Ident", clash.identifier())
-                .with("CIDR", clash.address().toString())
-                .with("Owner", clash.owner().toString())
-                .with("Other", clash.other().toString());
+    private static IpamReport.Clash clash(AllocatorStatus.AddressConflict clash) {
+        return new IpamReport.Clash(
+                clash.identifier(),
+                clash.address(),
+                clash.owner().toString(),
+                clash.other().toString());
     }
 }

@@ -232,7 +232,7 @@ final class IpamHandler {
         return json.substring(0, json.length() - end.length());
     }
 
-    static List<JsonObject> owned(Map<String, List<Cidr>> listed) {
+    private static List<JsonObject> owned(Map<String, List<Cidr>> listed) {
         List<JsonObject> owned = new ArrayList<>();
         listed.forEach((id, addresses) -> owned.add(new JsonObject()
                 .with("containerid", id)

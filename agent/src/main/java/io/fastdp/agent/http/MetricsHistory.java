@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.log.Problem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -40,7 +41,7 @@ final class MetricsHistory {
     private record MulticastRates(long sent, long suppressed) {}
 
     synchronized void add(MetricsSample now) {
-        firstSeen.update(now.lines(), now.time());
+        firstSeen.update(now.conditions(), now.time());
         last.ifPresent(before -> {
             if (samples.size() == LENGTH) {
                 samples.removeFirst();
@@ -78,8 +79,8 @@ final class MetricsHistory {
         return now >= before ? now - before : now;
     }
 
-    synchronized Optional<Instant> since(String line) {
-        return firstSeen.of(line);
+    synchronized Optional<Instant> since(Problem.Key key) {
+        return firstSeen.of(key);
     }
 
     /** Columns of the same length, oldest first. */

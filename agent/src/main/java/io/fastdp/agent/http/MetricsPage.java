@@ -3,15 +3,13 @@ package io.fastdp.agent.http;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.policy.enforcement.PolicyStatus;
+import io.fastdp.sleeve.forwarder.SleeveCounters.Traffic;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -23,11 +21,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Renders {@code /metrics} in the Prometheus text format. Weave Net's metrics keep their names, so that existing
@@ -47,7 +46,7 @@ final class MetricsPage {
         page.weaveNetMetrics(status, counters);
         page.upcalls(counters.upcalls());
         page.flows(counters.flows());
-        if (status.datapath().hasTunnels()) {
+        if (status.dataPath().type() == DataPathReport.Type.VXLAN) {
             page.tunnels(counters.tunnels());
         }
         page.addresses(status);
@@ -58,13 +57,13 @@ final class MetricsPage {
         page.gauge(
                 "fastdp_peers_held",
                 "Disconnected peers to which traffic is still forwarded, as only their agent may be down.",
-                status.router().held().size());
+                status.router().heldPeers().size());
         status.router()
                 .podMtu()
                 .ifPresent(pod -> page.gauge("fastdp_pod_mtu_bytes", "MTU that new containers get.", pod.mtu()));
-        status.directRouting().map(DirectRoutingMetrics::of).ifPresent(page.metrics::addAll);
-        status.multicast().map(MulticastMetrics::of).ifPresent(page.metrics::addAll);
-        status.guard().map(SourceGuardMetrics::of).ifPresent(page.metrics::addAll);
+        status.features().directRouting().map(DirectRoutingMetrics::of).ifPresent(page.metrics::addAll);
+        status.features().multicast().map(MulticastMetrics::of).ifPresent(page.metrics::addAll);
+        status.features().guard().map(SourceGuardMetrics::of).ifPresent(page.metrics::addAll);
         status.policies().ifPresent(page::policies);
         status.names().ifPresent(names -> page.gauge("weave_dns_entries", "Number of DNS entries.", names.own()));
         page.process(process);
@@ -77,36 +76,21 @@ final class MetricsPage {
                 "weave_connection_terminations",
                 "Number of peer connections terminated.",
                 status.router().terminationCount());
-        if (status.datapath().present()) {
+        if (status.dataPath().type() == DataPathReport.Type.OPENVSWITCH) {
             gauge("weave_flows", "Number of FastDP flows.", counters.flows().installed());
         }
     }
 
     /** As in Weave Net: two series, encrypted and unencrypted, for every state and type that occurs. */
     private void connections(AgentStatus status) {
-        Map<String, long[]> counts = new TreeMap<>();
-        for (ConnectionLine connection : status.router().connections()) {
-            Object type = connection.attributes().getOrDefault("name", "unknown");
-            boolean encrypted = Boolean.TRUE.equals(connection.attributes().get("encrypted"));
-            counts.computeIfAbsent(connection.state().text() + " " + type, key -> new long[2])[encrypted ? 1 : 0]++;
+        Map<Labels, Long> counts = new HashMap<>();
+        for (ConnectionReport connection : status.router().connections()) {
+            String type = connection.overlay().orElse("unknown");
+            Labels labels = Labels.of("state", connection.state().text(), "type", type);
+            counts.merge(labels.add("encryption", "yes"), connection.encrypted() ? 1L : 0L, Long::sum);
+            counts.merge(labels.add("encryption", ""), connection.encrypted() ? 0L : 1L, Long::sum);
         }
-        GaugeSnapshot.Builder gauge =
-                GaugeSnapshot.builder().name("weave_connections").help("Number of peer-to-peer connections.");
-        counts.forEach((key, count) -> {
-            String[] stateAndType = key.split(" ", 2);
-            for (int encrypted = 0; encrypted < 2; encrypted++) {
-                gauge.dataPoint(point(
-                        count[encrypted],
-                        Labels.of(
-                                "encryption",
-                                encrypted == 1 ? "yes" : "",
-                                "state",
-                                stateAndType[0],
-                                "type",
-                                stateAndType[1])));
-            }
-        });
-        metrics.add(gauge.build());
+        metrics.add(Metrics.gauge("weave_connections", "Number of peer-to-peer connections.", counts));
     }
 
     private void upcalls(AgentCounters.Upcalls upcalls) {
@@ -156,12 +140,8 @@ final class MetricsPage {
 
     /** Reports zeros if IPAM is off; Weave Net fails the whole request in that case. */
     private void addresses(AgentStatus status) {
-        metrics.add(GaugeSnapshot.builder()
-                .name("weave_ips")
-                .help("Number of IP addresses.")
-                .dataPoint(
-                        point(status.ipam().map(AllocatorStatus::active).orElse(0L), Labels.of("state", "local-used")))
-                .build());
+        long used = status.host().ipam().map(AllocatorStatus::active).orElse(0L);
+        gauge("weave_ips", "Number of IP addresses.", "state", Map.of("local-used", used));
         ipam(status, "weave_max_ips", "Size of IP address space used by allocator.", AllocatorStatus::rangeSize);
         ipam(
                 status,
@@ -186,45 +166,27 @@ final class MetricsPage {
     }
 
     private void ipam(AgentStatus status, String name, String help, ToDoubleFunction<AllocatorStatus> value) {
-        metrics.add(GaugeSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(GaugeDataPointSnapshot.builder()
-                        .value(status.ipam().map(value::applyAsDouble).orElse(0.0))
-                        .build())
-                .build());
+        gauge(name, help, status.host().ipam().map(value::applyAsDouble).orElse(0.0));
     }
 
     private void endpoints(AgentCounters.Endpoints endpoints) {
-        metrics.add(GaugeSnapshot.builder()
-                .name("fastdp_endpoints")
-                .help("Endpoints known, on this node and announced by others.")
-                .dataPoint(point(endpoints.local(), Labels.of("where", "local")))
-                .dataPoint(point(endpoints.remote(), Labels.of("where", "remote")))
-                .build());
+        Map<String, Long> counts = Map.of("local", endpoints.local(), "remote", endpoints.remote());
+        gauge("fastdp_endpoints", "Endpoints known, on this node and announced by others.", "where", counts);
         counter("fastdp_mac_moves", "MAC addresses that moved to another peer.", endpoints.moves());
     }
 
     private void sleeve(AgentCounters.Sleeve sleeve) {
-        traffic("fastdp_sleeve_packets", "UDP packets of sleeve.", sleeve, AgentCounters.Traffic::packets);
-        traffic("fastdp_sleeve_bytes", "UDP payload bytes of sleeve.", sleeve, AgentCounters.Traffic::octets);
-        traffic(
-                "fastdp_sleeve_frames",
-                "Frames in sleeve packets, including control frames.",
-                sleeve,
-                AgentCounters.Traffic::frames);
+        traffic("fastdp_sleeve_packets", "UDP packets of sleeve.", sleeve, Traffic::packets);
+        traffic("fastdp_sleeve_bytes", "UDP payload bytes of sleeve.", sleeve, Traffic::octets);
+        traffic("fastdp_sleeve_frames", "Frames in sleeve packets, including control frames.", sleeve, Traffic::frames);
         counter("fastdp_sleeve_captured_frames", "Frames that sleeve captured from containers.", sleeve.captured());
         counter("fastdp_sleeve_delivered_frames", "Frames that sleeve delivered to containers.", sleeve.delivered());
-        GaugeSnapshot.Builder links = GaugeSnapshot.builder()
-                .name("fastdp_sleeve_connections")
-                .help("Connections that use sleeve, by fallback reason.");
-        sleeve.links().forEach((reason, count) -> links.dataPoint(point(count, Labels.of("reason", reason))));
-        metrics.add(links.build());
-        CounterSnapshot.Builder drops = CounterSnapshot.builder()
-                .name("fastdp_sleeve_drops")
-                .help("Frames and packets that sleeve dropped, by reason.");
-        sleeve.drops().forEach((reason, count) -> drops.dataPoint(total(count, Labels.of("reason", reason))));
-        metrics.add(drops.build());
+        gauge(
+                "fastdp_sleeve_connections",
+                "Connections that use sleeve, by fallback reason.",
+                "reason",
+                sleeve.links());
+        counter("fastdp_sleeve_drops", "Frames and packets that sleeve dropped, by reason.", "reason", sleeve.drops());
     }
 
     private void policies(PolicyStatus policies) {
@@ -244,27 +206,22 @@ final class MetricsPage {
                 "Changes to policy tables by other programs that were reverted.",
                 counts.repairs());
         counter("fastdp_policy_faults", "Attempts to enforce policies that failed.", counts.faults());
-        CounterSnapshot.Builder dropped = CounterSnapshot.builder()
-                .name("fastdp_policy_dropped_packets")
-                .help("Packets that policies dropped, by reason.");
-        counts.dropped().forEach((reason, count) -> dropped.dataPoint(total(count, Labels.of("reason", reason))));
-        metrics.add(dropped.build());
+        counter(
+                "fastdp_policy_dropped_packets",
+                "Packets that policies dropped, by reason.",
+                "reason",
+                counts.dropped());
         weaveNpcMetrics(counts);
     }
 
     private void weaveNpcMetrics(PolicyStatus.Counts counts) {
-        CounterSnapshot.Builder blocked = CounterSnapshot.builder()
-                .name("weavenpc_blocked_connections")
-                .help("Connection attempts blocked by policy controller.");
-        counts.blocked()
-                .forEach((port, count) -> blocked.dataPoint(total(
-                        count,
-                        Labels.of(
-                                "dport",
-                                String.valueOf(port.port()),
-                                "protocol",
-                                port.protocol().toLowerCase(Locale.ROOT)))));
-        metrics.add(blocked.build());
+        Map<Labels, Long> blocked = new HashMap<>();
+        counts.blocked().forEach((port, count) -> {
+            String protocol = port.protocol().toLowerCase(Locale.ROOT);
+            blocked.put(Labels.of("dport", String.valueOf(port.port()), "protocol", protocol), count);
+        });
+        metrics.add(Metrics.counter(
+                "weavenpc_blocked_connections", "Connection attempts blocked by policy controller.", blocked));
         // The name of a counter would end with _total.
         metrics.add(UnknownSnapshot.builder()
                 .name("weavenpc_policy_enforcement_errors")
@@ -275,14 +232,9 @@ final class MetricsPage {
                 .build());
     }
 
-    private void traffic(
-            String name, String help, AgentCounters.Sleeve sleeve, ToDoubleFunction<AgentCounters.Traffic> value) {
-        metrics.add(CounterSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(total(value.applyAsDouble(sleeve.received()), Labels.of("direction", "received")))
-                .dataPoint(total(value.applyAsDouble(sleeve.sent()), Labels.of("direction", "sent")))
-                .build());
+    private void traffic(String name, String help, AgentCounters.Sleeve sleeve, ToLongFunction<Traffic> value) {
+        long received = value.applyAsLong(sleeve.received());
+        counter(name, help, "direction", Map.of("received", received, "sent", value.applyAsLong(sleeve.sent())));
     }
 
     private void process(ProcessMetrics process) {
@@ -313,35 +265,20 @@ final class MetricsPage {
                 .build());
     }
 
-    private void gauge(String name, String help, long value) {
-        metrics.add(GaugeSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(point(value, Labels.EMPTY))
-                .build());
+    private void gauge(String name, String help, Number value) {
+        metrics.add(Metrics.gauge(name, help, value));
     }
 
-    private void counter(String name, String help, long value) {
-        counter(name, help, (double) value);
+    private void gauge(String name, String help, String label, Map<String, Long> values) {
+        metrics.add(Metrics.gauge(name, help, Metrics.by(label, values)));
     }
 
-    private void counter(String name, String help, double value) {
-        metrics.add(CounterSnapshot.builder()
-                .name(name)
-                .help(help)
-                .dataPoint(total(value, Labels.EMPTY))
-                .build());
+    private void counter(String name, String help, Number value) {
+        metrics.add(Metrics.counter(name, help, value));
     }
 
-    private static CounterDataPointSnapshot total(double value, Labels labels) {
-        return CounterDataPointSnapshot.builder().value(value).labels(labels).build();
-    }
-
-    private static GaugeDataPointSnapshot point(long value, Labels labels) {
-        return GaugeDataPointSnapshot.builder()
-                .value((double) value)
-                .labels(labels)
-                .build();
+    private void counter(String name, String help, String label, Map<String, Long> values) {
+        metrics.add(Metrics.counter(name, help, Metrics.by(label, values)));
     }
 
     private String print() {

@@ -2,8 +2,10 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
+import io.fastdp.base.log.Problem;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.policy.enforcement.PolicyStatus;
@@ -31,7 +33,7 @@ import java.util.Set;
  * @param blocked packets that network policies have dropped so far
  * @param lost frames and packets dropped so far because a queue of the agent was full
  * @param processor CPU time that the agent has used so far
- * @param lines one line of text for each current problem and connection state, used to track how long each has lasted
+ * @param conditions the key of each current problem and connection state, used to track how long each has lasted
  */
 public record MetricsSample(
         Instant time,
@@ -43,7 +45,7 @@ public record MetricsSample(
         long blocked,
         long lost,
         Duration processor,
-        Set<String> lines) {
+        Set<Problem.Key> conditions) {
     private static final Path DEVICES = Path.of("/proc/net/dev");
     /** The index of the transmitted bytes among a device's counters in that file; received bytes come first. */
     private static final int SENT = 8;
@@ -62,16 +64,16 @@ public record MetricsSample(
         int fastdp = 0;
         int sleeve = 0;
         int broken = 0;
-        Set<String> lines = new HashSet<>();
-        ProblemCollector.withNotReadyReason(status).forEach(problem -> lines.add(problem.text()));
-        for (ConnectionLine connection : status.router().connections()) {
+        Set<Problem.Key> conditions = new HashSet<>();
+        ProblemCollector.withNotReadyReason(status).forEach(problem -> conditions.add(problem.key()));
+        for (ConnectionReport connection : status.router().connections()) {
             if (!connection.isHarmless()) {
                 switch (overlayOrState(connection)) {
                     case "fastdp" -> fastdp++;
                     case "sleeve" -> sleeve++;
                     default -> broken++;
                 }
-                lines.add(stateKey(connection));
+                conditions.add(stateKey(connection));
             }
         }
         Map<String, Long> drops = counters.sleeve().drops();
@@ -81,7 +83,7 @@ public record MetricsSample(
                 sleeve,
                 broken,
                 countedTraffic().map(tunnelled -> tunnelled.plus(directTraffic(status))),
-                status.multicast().map(MulticastStatus::copies),
+                status.features().multicast().map(MulticastStatus::copies),
                 status.policies()
                         .map(PolicyStatus::counts)
                         .map(counts -> sum(counts.dropped()))
@@ -91,11 +93,12 @@ public record MetricsSample(
                                 .mapToLong(reason -> drops.getOrDefault(reason, 0L))
                                 .sum(),
                 ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO),
-                lines);
+                conditions);
     }
 
     static Traffic directTraffic(AgentStatus status) {
-        return status.directRouting()
+        return status.features()
+                .directRouting()
                 .map(routing ->
                         new Traffic(routing.received().bytes(), routing.sent().bytes()))
                 .orElse(new Traffic(0, 0));
@@ -106,16 +109,18 @@ public record MetricsSample(
     }
 
     /** The overlay of an established connection; otherwise the connection's state. */
-    static String overlayOrState(ConnectionLine connection) {
-        return connection.state() == ConnectionLine.State.ESTABLISHED
-                ? String.valueOf(connection.attributes().getOrDefault("name", "none"))
+    static String overlayOrState(ConnectionReport connection) {
+        return connection.isEstablished()
+                ? connection.overlay().orElse("none")
                 : connection.state().text();
     }
 
     /** A key that is constant while a connection uses the same overlay, or while its attempts keep failing. */
-    static String stateKey(ConnectionLine connection) {
+    static Problem.Key stateKey(ConnectionReport connection) {
         boolean fails = !connection.info().isEmpty() && connection.attributes().isEmpty();
-        return connection.address() + " " + (fails ? "fails" : overlayOrState(connection));
+        return fails
+                ? new Problem.Key(ConnectionState.FAILED, connection.address())
+                : new Problem.Key(connection.state(), connection.address() + " " + overlayOrState(connection));
     }
 
     private static Optional<Traffic> countedTraffic() {

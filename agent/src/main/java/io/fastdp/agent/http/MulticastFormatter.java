@@ -2,9 +2,10 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.groups.GroupListing.FloodedNode;
 import io.fastdp.agent.groups.GroupListingBuilder;
-import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.report.FloodReasonText;
+import io.fastdp.diagnostics.report.MulticastReport;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
 import java.util.LinkedHashMap;
@@ -46,32 +47,24 @@ final class MulticastFormatter {
     }
 
     /** The section {@code Multicast} of the report. */
-    static JsonObject report(MulticastStatus status, RouterStatus router) {
-        JsonObject fields = new JsonObject();
-        status.kernelError().ifPresent(error -> fields.with("Error", error));
-        status.local().flood().ifPresent(reason -> fields.with("Flooded", reason.code()));
+    static MulticastReport report(MulticastStatus status, RouterReport router) {
         CopyCounts copies = status.copies();
-        return fields.with("Groups", groups(status))
-                .with("Subscribers", subscribers(status))
-                .with("SentPackets", copies.sentPackets())
-                .with("SentBytes", copies.sentBytes())
-                .with("SuppressedPackets", copies.suppressedPackets())
-                .with("SuppressedBytes", copies.suppressedBytes())
-                .with("Peers", status.peers().size())
-                .with(
-                        "FloodedPeers",
-                        new GroupListingBuilder(status, router)
-                                .flooded().stream()
-                                        .filter(node -> !node.isLocal())
-                                        .map(node -> new JsonObject()
-                                                .with("Name", node.name())
-                                                .with("NickName", node.nickName())
-                                                .with("Reason", node.reason()))
-                                        .toList());
+        return new MulticastReport(
+                status.kernelError(),
+                status.local().flood(),
+                new MulticastReport.Counts(
+                        groups(status),
+                        subscribers(status),
+                        copies.sentPackets(),
+                        copies.sentBytes(),
+                        copies.suppressedPackets(),
+                        copies.suppressedBytes(),
+                        status.peers().size()),
+                new GroupListingBuilder(status, router).floodedPeers());
     }
 
     /** The data of the web page's section on multicast. */
-    static JsonObject webPage(MulticastStatus status, RouterStatus router) {
+    static JsonObject webPage(MulticastStatus status, RouterReport router) {
         Map<String, List<FloodedNode>> byReason = new GroupListingBuilder(status, router)
                 .flooded().stream()
                         .collect(Collectors.groupingBy(FloodedNode::reason, LinkedHashMap::new, Collectors.toList()));

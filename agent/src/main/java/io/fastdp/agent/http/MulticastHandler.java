@@ -19,9 +19,10 @@ final class MulticastHandler {
 
     static ApiResponse answer(AgentControl agent, ApiRequest request) {
         AgentStatus status = agent.status();
-        if (status.multicast().isEmpty()) {
-            boolean starting = !status.ready() && status.notReadyReason().isEmpty();
-            return starting ? ApiRouter.starting() : ApiResponse.error(404, UnavailableFeatureMessages.SNOOPING);
+        if (status.features().multicast().isEmpty()) {
+            return status.health().started()
+                    ? ApiResponse.error(404, UnavailableFeatureMessages.SNOOPING)
+                    : ApiRouter.starting();
         }
         Optional<Group> group;
         try {
@@ -29,11 +30,12 @@ final class MulticastHandler {
         } catch (IllegalArgumentException e) {
             return ApiResponse.error(400, String.valueOf(e.getMessage()));
         }
-        GroupListingBuilder builder = new GroupListingBuilder(status.multicast().get(), status.router());
+        GroupListingBuilder builder =
+                new GroupListingBuilder(status.features().multicast().get(), status.router());
         GroupListing listing =
                 group.isPresent() ? builder.of(group.get(), agent.containers()) : builder.all(agent.containers());
         return request.acceptsJson() || request.isTrue("json")
-                ? ApiResponse.inParts(200, ApiRouter.JSON, JsonWriter.goIndentedChunks(listing.json()))
+                ? ApiResponse.inParts(200, ApiRouter.JSON, JsonWriter.goIndentedChunks(listing))
                 : ApiResponse.ok(GroupListingText.of(listing, request.isTrue("all")));
     }
 

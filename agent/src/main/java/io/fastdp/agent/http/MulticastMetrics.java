@@ -1,16 +1,16 @@
 package io.fastdp.agent.http;
 
-import static io.fastdp.agent.http.SingleMetrics.counter;
-import static io.fastdp.agent.http.SingleMetrics.gauge;
+import static io.fastdp.agent.http.Metrics.counter;
+import static io.fastdp.agent.http.Metrics.gauge;
 
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.multicast.group.FloodReason;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
@@ -63,13 +63,10 @@ final class MulticastMetrics {
 
     /** Includes every reason, so that a series does not vanish with its last node. */
     private static MetricSnapshot byReason(String name, String help, ToLongFunction<Optional<FloodReason>> value) {
-        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
+        Map<Labels, Long> series = new HashMap<>();
         for (FloodReason reason : FloodReason.values()) {
-            gauge.dataPoint(GaugeDataPointSnapshot.builder()
-                    .value((double) value.applyAsLong(Optional.of(reason)))
-                    .labels(Labels.of("reason", reason.code()))
-                    .build());
+            series.put(Labels.of("reason", reason.code()), value.applyAsLong(Optional.of(reason)));
         }
-        return gauge.build();
+        return gauge(name, help, series);
     }
 }

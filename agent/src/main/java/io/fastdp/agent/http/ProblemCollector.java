@@ -1,14 +1,15 @@
 package io.fastdp.agent.http;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.ConnectionLine.State;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.ipam.AllocatorStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -24,50 +25,57 @@ final class ProblemCollector {
 
     /** The reason why the agent is not ready, if there is one, and then all problems. */
     static List<Problem> withNotReadyReason(AgentStatus status) {
-        return Stream.concat(status.notReadyReason().stream(), of(status).stream())
+        return Stream.concat(status.health().notReadyReason().stream(), of(status).stream())
                 .toList();
     }
 
     static List<Problem> of(AgentStatus status) {
+        return of(status, ConnectionReport::info);
+    }
+
+    /** @param error chooses the text that describes a failed connection */
+    static List<Problem> of(AgentStatus status, Function<ConnectionReport, String> error) {
         List<Problem> all = new ArrayList<>();
-        all.addAll(Problem.all(
-                ProblemCode.CONNECTION_FAILED, unconnected(status.router().connections())));
+        unconnected(status.router().connections(), error, all);
         sleeveFallbacks(status.router().connections(), all);
-        status.ipam().ifPresent(ipam -> addresses(ipam, status.notReadyReason(), all));
+        status.host().ipam().ifPresent(ipam -> addresses(ipam, status.health().notReadyReason(), all));
         status.policies()
                 .ifPresent(policies -> all.addAll(Problem.all(ProblemCode.NETWORK_POLICY, policies.problems())));
-        status.rules()
+        status.host()
+                .rules()
                 .filter(rules -> !rules.problem().isEmpty())
                 .ifPresent(rules -> all.add(new Problem(ProblemCode.HOST_RULES, "host rules: " + rules)));
-        all.addAll(status.problems());
+        all.addAll(status.health().problems());
         return all;
     }
 
-    private static List<String> unconnected(List<ConnectionLine> connections) {
-        List<String> failed = connections.stream()
-                .filter(c -> c.hasFailed() && !c.isHarmless())
-                .map(c -> "no connection to " + c.address() + ": " + c.info())
+    private static void unconnected(
+            List<ConnectionReport> connections, Function<ConnectionReport, String> error, List<Problem> all) {
+        List<ConnectionReport> failed = connections.stream()
+                .filter(c -> c.isBroken() && !c.isHarmless())
                 .toList();
-        if (failed.size() <= SHOWN) {
-            return failed;
+        for (ConnectionReport each : Iterables.limit(failed, SHOWN)) {
+            String text = "no connection to " + each.address() + ": " + error.apply(each);
+            all.add(new Problem(ProblemCode.CONNECTION_FAILED, text).about(each.address()));
         }
-        List<String> some = new ArrayList<>(failed.subList(0, SHOWN));
-        some.add((failed.size() - SHOWN) + " more connections failed: 'fastdp status connections'");
-        return some;
+        if (failed.size() > SHOWN) {
+            String text = (failed.size() - SHOWN) + " more connections failed: 'fastdp status connections'";
+            all.add(new Problem(ProblemCode.CONNECTION_FAILED, text));
+        }
     }
 
-    private static void sleeveFallbacks(List<ConnectionLine> connections, List<Problem> all) {
-        List<ConnectionLine> live =
-                connections.stream().filter(c -> c.state() == State.ESTABLISHED).toList();
-        List<ConnectionLine> slow = live.stream()
-                .filter(c -> "sleeve".equals(c.attributes().get("name")))
-                .filter(c -> c.attributes().containsKey("reason"))
+    private static void sleeveFallbacks(List<ConnectionReport> connections, List<Problem> all) {
+        List<ConnectionReport> live =
+                connections.stream().filter(ConnectionReport::isEstablished).toList();
+        List<ConnectionReport> slow = live.stream()
+                .filter(c -> c.overlay().equals(Optional.of("sleeve")))
+                .filter(c -> c.fallbackText().isPresent())
                 .toList();
         if (!slow.isEmpty()) {
             all.add(new Problem(
                     ProblemCode.SLEEVE_FALLBACK,
                     slow.size() + " of " + live.size() + " connections over sleeve, which is slower: "
-                            + slow.get(0).attributes().get("reason")));
+                            + slow.get(0).fallbackText().orElseThrow()));
         }
     }
 

@@ -4,7 +4,6 @@ import io.fastdp.agent.http.template.Template;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +25,9 @@ final class ReportTemplateValues implements Template.Values {
             return Optional.empty();
         }
         boolean root = fields.value("VersionCheck").isPresent();
-        return fields.value(name).or(() -> root && SERVICES.contains(name) ? Optional.of(Json.NULL) : Optional.empty());
+        return fields.value(name)
+                .map(ReportTemplateValues::plain)
+                .or(() -> root && SERVICES.contains(name) ? Optional.of(Json.NULL) : Optional.empty());
     }
 
     @Override
@@ -37,10 +38,12 @@ final class ReportTemplateValues implements Template.Values {
     @Override
     public Optional<List<Object>> elements(Object value) {
         if (value instanceof JsonObject fields) {
-            return Optional.of(new ArrayList<>(fields.entries().values()));
+            return Optional.of(fields.entries().values().stream()
+                    .map(ReportTemplateValues::plain)
+                    .toList());
         }
         if (value instanceof List<?> list) {
-            return Optional.of(new ArrayList<>(list));
+            return Optional.of(list.stream().map(ReportTemplateValues::plain).toList());
         }
         return Optional.empty();
     }
@@ -55,12 +58,15 @@ final class ReportTemplateValues implements Template.Values {
         if (isNil(value)) {
             return "<nil>";
         }
-        if (value instanceof JsonObject fields) {
-            return fields.entries().values().stream().map(this::text).collect(Collectors.joining(" ", "{", "}"));
-        }
-        if (value instanceof List<?> list) {
-            return list.stream().map(this::text).collect(Collectors.joining(" ", "[", "]"));
-        }
-        return value.toString();
+        return elements(value)
+                .map(all -> all.stream().map(this::text).collect(Collectors.joining(" ")))
+                .map(text -> value instanceof JsonObject ? "{" + text + "}" : "[" + text + "]")
+                .orElseGet(value::toString);
+    }
+
+    /** A template sees a typed value as JSON has it: a record as an object, and an address as a string. */
+    private static Object plain(Object value) {
+        boolean isPlain = value instanceof Number || value instanceof Boolean || value instanceof List;
+        return isPlain || Json.NULL.equals(value) ? value : JsonWriter.convert(value);
     }
 }

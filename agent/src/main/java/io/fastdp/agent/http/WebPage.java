@@ -65,9 +65,8 @@ final class WebPage {
 
     private String fields() {
         AgentStatus status = agent.status();
-        Set<String> problems = ProblemCollector.withNotReadyReason(status).stream()
-                .map(Problem::text)
-                .map(ProblemStartTimes::key)
+        Set<Problem.Key> problems = ProblemCollector.withNotReadyReason(status).stream()
+                .map(Problem::key)
                 .collect(Collectors.toSet());
         findings.refreshIfDue(problems);
         return JsonWriter.goCompact(new WebPageData(status, history, findings).all(agent.hang(), Instant.now()));

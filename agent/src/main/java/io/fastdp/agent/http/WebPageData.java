@@ -1,12 +1,12 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.PeerStatus;
-import io.fastdp.agent.status.RouterSettings;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.Finding;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.PeerReport;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.enforcement.PolicyStatus;
@@ -38,14 +38,14 @@ final class WebPageData {
 
     /** @param hang present if the agent is hung and must be restarted */
     JsonObject all(Optional<String> hang, Instant now) {
-        RouterSettings settings = status.router().settings();
+        RouterReport.Settings settings = status.router().settings();
         JsonObject all = new JsonObject()
                 .with("time", now.getEpochSecond())
                 .with("version", status.version())
                 .with("name", settings.name())
                 .with("nickname", settings.nickName())
                 .with("ready", status.ready())
-                .with("encryption", settings.encryption())
+                .with("encryption", settings.encryption().orElseThrow())
                 .with("problems", problems(hang))
                 .with("doctor", findings.fields(this::since))
                 .with("nodes", new WebPageNodeTable(status, history).all())
@@ -54,13 +54,16 @@ final class WebPageData {
         status.router()
                 .podMtu()
                 .ifPresent(pod -> all.with(
-                        "podMtu", new JsonObject().with("mtu", pod.mtu()).with("why", pod.why())));
-        status.rules().ifPresent(rules -> all.with("rules", rules.toString()));
-        status.datapath().fallbackDescription().ifPresent(type -> all.with("bridgeType", type));
-        status.directRouting().ifPresent(routing -> all.with("directRouting", DirectRoutingFormatter.summary(routing)));
-        status.multicast()
+                        "podMtu", new JsonObject().with("mtu", pod.mtu()).with("why", pod.reason())));
+        status.host().rules().ifPresent(rules -> all.with("rules", rules.toString()));
+        status.dataPath().fallbackDescription().ifPresent(type -> all.with("bridgeType", type));
+        status.features()
+                .directRouting()
+                .ifPresent(routing -> all.with("directRouting", DirectRoutingFormatter.summary(routing)));
+        status.features()
+                .multicast()
                 .ifPresent(multicast -> all.with("multicast", MulticastFormatter.webPage(multicast, status.router())));
-        status.ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
+        status.host().ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
         return all;
     }
@@ -69,27 +72,21 @@ final class WebPageData {
     private List<JsonObject> problems(Optional<String> hang) {
         List<JsonObject> problems = new ArrayList<>();
         hang.ifPresent(why -> problems.add(line("critical", "the agent hangs: " + why, Optional.empty())));
-        if (!status.ready() && status.notReadyReason().isEmpty()) {
+        if (!status.health().started()) {
             problems.add(line("problem", "the agent is still starting", Optional.empty()));
         }
         // The reason why the node is not ready is shown even if the doctor finds nothing.
-        Stream<String> obstacle = status.notReadyReason().stream()
-                .map(Problem::text)
-                .filter(why -> !isCovered(why) || findings.isClear());
-        Stream<String> others =
-                ProblemCollector.of(status).stream().map(Problem::text).filter(problem -> !isCovered(problem));
+        Stream<Problem> obstacle = status.health().notReadyReason().stream()
+                .filter(why -> !findings.covers(why.key()) || findings.isClear());
+        Stream<Problem> others = ProblemCollector.of(status, ConnectionReport::summary).stream()
+                .filter(problem -> !findings.covers(problem.key()));
         Stream.concat(obstacle, others)
-                .forEach(problem -> problems.add(line("problem", problem, history.since(problem))));
+                .forEach(problem -> problems.add(line("problem", problem.text(), history.since(problem.key()))));
         return problems;
     }
 
-    private boolean isCovered(String problem) {
-        return findings.covers(ProblemStartTimes.key(problem));
-    }
-
     private static JsonObject line(String severity, String text, Optional<Instant> since) {
-        JsonObject line =
-                new JsonObject().with("severity", severity).with("what", ProblemStartTimes.withoutRetry(text));
+        JsonObject line = new JsonObject().with("severity", severity).with("what", text);
         since.ifPresent(time -> line.with("since", time.getEpochSecond()));
         return line;
     }
@@ -99,7 +96,7 @@ final class WebPageData {
      * state begin.
      */
     private Optional<Instant> since(Finding finding) {
-        return history.since(finding.what())
+        return history.since(finding.key())
                 .or(() -> status.router().connections().stream()
                         .filter(connection ->
                                 finding.evidence().stream().anyMatch(line -> mentions(line, connection.address())))
@@ -116,13 +113,13 @@ final class WebPageData {
 
     /** The connection attempts that have reached no peer. */
     private List<JsonObject> attempts() {
-        List<ConnectionLine> attempts = status.router().connections().stream()
+        List<ConnectionReport> attempts = status.router().connections().stream()
                 .filter(connection -> connection.attributes().isEmpty())
                 .filter(connection -> !connection.isHarmless())
                 .toList();
         Set<String> unreached = new HashSet<>();
         attempts.forEach(connection -> unreached.add(connection.address()));
-        for (PeerStatus peer : status.router().peers()) {
+        for (PeerReport peer : status.router().peers()) {
             if (!unreached.isEmpty()) {
                 peer.links().forEach(link -> unreached.remove(link.address()));
             }
@@ -133,11 +130,11 @@ final class WebPageData {
                 .toList();
     }
 
-    private JsonObject attempt(ConnectionLine connection) {
+    private JsonObject attempt(ConnectionReport connection) {
         JsonObject fields = new JsonObject()
                 .with("address", connection.address())
                 .with("state", connection.state().text())
-                .with("info", ProblemStartTimes.withoutRetry(connection.info()));
+                .with("info", connection.summary());
         history.since(MetricsSample.stateKey(connection))
                 .ifPresent(time -> fields.with("since", time.getEpochSecond()));
         return fields;

@@ -1,6 +1,7 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.NodeFindings;
 import io.fastdp.diagnostics.report.Advice;
@@ -58,7 +59,7 @@ public final class WebPageFindings {
     }
 
     /** @param problems the agent's problems when the check began */
-    private record Result(NodeFindings seen, Instant at, Duration ended, Duration took, Set<String> problems) {}
+    private record Result(NodeFindings seen, Instant at, Duration ended, Duration took, Set<Problem.Key> problems) {}
 
     /** @param clock a monotonic clock */
     WebPageFindings(NodeCheck nodeCheck, Executor threads, Supplier<Duration> clock) {
@@ -68,7 +69,7 @@ public final class WebPageFindings {
     }
 
     /** Starts a check if one is due. */
-    synchronized void refreshIfDue(Set<String> problems) {
+    synchronized void refreshIfDue(Set<Problem.Key> problems) {
         Duration now = clock.get();
         if (!running && last.filter(result -> !isOld(result, problems, now)).isEmpty()) {
             running = true;
@@ -76,13 +77,13 @@ public final class WebPageFindings {
         }
     }
 
-    private static boolean isOld(Result result, Set<String> problems, Duration now) {
+    private static boolean isOld(Result result, Set<Problem.Key> problems, Duration now) {
         Duration age = now.minus(result.ended());
         boolean idleLongEnough = age.compareTo(result.took().multipliedBy(IDLE_FACTOR)) > 0;
         return idleLongEnough && age.compareTo(problems.equals(result.problems()) ? INTERVAL : SHORT_INTERVAL) > 0;
     }
 
-    private void runCheck(Set<String> problems, Duration began) {
+    private void runCheck(Set<Problem.Key> problems, Duration began) {
         NodeFindings seen = new NodeFindings(List.of(), List.of());
         try {
             seen = nodeCheck.run();
@@ -96,22 +97,22 @@ public final class WebPageFindings {
         }
     }
 
-    private synchronized void end(NodeFindings checked, Set<String> problems, Duration began) {
+    private synchronized void end(NodeFindings checked, Set<Problem.Key> problems, Duration began) {
         Instant now = Instant.now();
         Duration ended = clock.get();
         NodeFindings seen = checked.isPartial() ? withRetained(checked, ended) : checked;
-        firstSeen.update(seen.findings().stream().map(Finding::what).collect(Collectors.toSet()), now);
+        firstSeen.update(kinds(seen), now);
         last = Optional.of(new Result(seen, now, ended, ended.minus(began), problems));
         lastComplete = checked.isPartial() ? lastComplete : last;
         running = false;
     }
 
     private NodeFindings withRetained(NodeFindings checked, Duration now) {
-        Set<String> found = kinds(checked);
+        Set<Problem.Key> found = kinds(checked);
         Stream<Finding> kept =
                 lastComplete.filter(result -> now.minus(result.ended()).compareTo(RETENTION) < 0).stream()
                         .flatMap(result -> result.seen().findings().stream())
-                        .filter(finding -> !found.contains(ProblemStartTimes.key(finding.what())));
+                        .filter(finding -> !found.contains(finding.key()));
         return new NodeFindings(
                 Stream.concat(checked.findings().stream(), kept)
                         .sorted(Comparator.comparing(Finding::severity))
@@ -120,17 +121,15 @@ public final class WebPageFindings {
                 true);
     }
 
-    private static Set<String> kinds(NodeFindings seen) {
-        return seen.findings().stream()
-                .map(finding -> ProblemStartTimes.key(finding.what()))
-                .collect(Collectors.toSet());
+    private static Set<Problem.Key> kinds(NodeFindings seen) {
+        return seen.findings().stream().map(Finding::key).collect(Collectors.toSet());
     }
 
     /**
      * Whether the last check was complete and ran while this problem existed. Then a finding explains the problem, or
      * it is harmless.
      */
-    synchronized boolean covers(String problem) {
+    synchronized boolean covers(Problem.Key problem) {
         return last.filter(result -> !result.seen().isPartial())
                 .filter(result -> result.problems().contains(problem))
                 .isPresent();
@@ -171,7 +170,7 @@ public final class WebPageFindings {
                 .with("evidence", finding.evidence());
         since.ifPresentOrElse(
                 time -> fields.with("since", time.getEpochSecond()),
-                () -> firstSeen.of(finding.what()).ifPresent(time -> fields.with("seen", time.getEpochSecond())));
+                () -> firstSeen.of(finding.key()).ifPresent(time -> fields.with("seen", time.getEpochSecond())));
         return fields;
     }
 }

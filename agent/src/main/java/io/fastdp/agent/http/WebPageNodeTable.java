@@ -1,12 +1,12 @@
 package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
 import io.fastdp.agent.status.ConnectionRouting;
-import io.fastdp.agent.status.HeldPeerStatus;
-import io.fastdp.agent.status.PeerStatus;
-import io.fastdp.agent.status.RouterStatus;
 import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.PeerReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
 import io.fastdp.diagnostics.report.TunnelReasonText;
 import io.fastdp.ipam.AllocatorStatus;
 import java.util.ArrayList;
@@ -31,9 +31,9 @@ final class WebPageNodeTable {
     private final AgentStatus status;
     private final MetricsHistory history;
     private final ConnectionRouting routing;
-    private final Map<String, PeerStatus> peers;
+    private final Map<String, PeerReport> peers;
     private final Map<String, String> routes;
-    private final Map<String, HeldPeerStatus> held;
+    private final Map<String, HeldPeer> held;
     private final Map<String, Long> addresses = new HashMap<>();
     private final Map<String, String> owners = new HashMap<>();
     private final Map<String, Neighbours> neighbours = new HashMap<>();
@@ -43,18 +43,18 @@ final class WebPageNodeTable {
         this.status = status;
         this.history = history;
         routing = new ConnectionRouting(status);
-        RouterStatus router = status.router();
-        peers = byName(router.peers(), PeerStatus::name);
-        held = byName(router.held(), HeldPeerStatus::name);
-        routes = router.unicastRoutes().stream()
-                .collect(Collectors.toMap(
-                        RouterStatus.UnicastRoute::destination, RouterStatus.UnicastRoute::via, (a, b) -> a));
-        status.ipam().stream().flatMap(ipam -> ipam.entries().stream()).forEach((AllocatorStatus.Entry entry) -> {
-            addresses.merge(entry.peer().toString(), entry.size(), Long::sum);
-            owners.put(entry.peer().toString(), entry.nickName());
-        });
+        RouterReport router = status.router();
+        peers = byName(router.peers(), PeerReport::name);
+        held = byName(router.heldPeers(), HeldPeer::name);
+        routes = router.nextHops();
+        status.host().ipam().stream()
+                .flatMap(ipam -> ipam.entries().stream())
+                .forEach((AllocatorStatus.Entry entry) -> {
+                    addresses.merge(entry.peer().toString(), entry.size(), Long::sum);
+                    owners.put(entry.peer().toString(), entry.nickName());
+                });
         router.peers().forEach(this::addConnections);
-        Optional.ofNullable(peers.get(router.settings().name()))
+        Optional.ofNullable(peers.get(router.name()))
                 .ifPresent(self ->
                         self.links().forEach(link -> neighbourAddresses.putIfAbsent(link.name(), link.address())));
     }
@@ -64,9 +64,9 @@ final class WebPageNodeTable {
     }
 
     /** A connection counts if either end reports it, so one end's gossip may lag. */
-    private void addConnections(PeerStatus peer) {
+    private void addConnections(PeerReport peer) {
         Neighbours ours = neighbours(peer.name());
-        for (PeerStatus.Link link : peer.links()) {
+        for (PeerReport.Link link : peer.links()) {
             if (link.established()) {
                 Neighbours theirs = neighbours(link.name());
                 ours.connected().set(theirs.number());
@@ -102,9 +102,9 @@ final class WebPageNodeTable {
         return all;
     }
 
-    private JsonObject node(PeerStatus peer) {
+    private JsonObject node(PeerReport peer) {
         JsonObject fields = new JsonObject().with("name", peer.name()).with("nickname", peer.nickName());
-        String self = status.router().settings().name();
+        String self = status.router().name();
         if (peer.name().equals(self)) {
             fields.with("way", "self");
         } else {
@@ -124,9 +124,9 @@ final class WebPageNodeTable {
      * The nodes that this peer should be connected to but is not. A missing connection is attributed to the end with
      * fewer connections, so that one isolated node does not flag all others.
      */
-    private List<String> missing(PeerStatus peer) {
+    private List<String> missing(PeerReport peer) {
         Neighbours to = neighbours(peer.name());
-        boolean isSelf = peer.name().equals(status.router().settings().name()); // shown in the other nodes' rows
+        boolean isSelf = peer.name().equals(status.router().name()); // shown in the other nodes' rows
         if (isSelf || !status.router().settings().peerDiscovery() || to.count() == peers.size() - 1) {
             return List.of();
         }
@@ -138,20 +138,19 @@ final class WebPageNodeTable {
                 .toList();
     }
 
-    private Optional<ConnectionLine> connection(String peer) {
+    private Optional<ConnectionReport> connection(String peer) {
         String address = neighbourAddresses.get(peer);
         return status.router().connections().stream()
                 .filter(connection -> connection.address().equals(address))
                 .findFirst();
     }
 
-    private void neighbour(JsonObject fields, ConnectionLine connection) {
-        Map<String, Object> attributes = connection.attributes();
+    private void neighbour(JsonObject fields, ConnectionReport connection) {
         fields.with("way", MetricsSample.overlayOrState(connection)).with("address", connection.address());
-        attributes.forEach((name, value) -> {
-            if (!name.equals("name")) {
-                fields.with(name, value);
-            }
+        connection.attributes().ifPresent(attributes -> {
+            attributes.encrypted().ifPresent(encrypted -> fields.with("encrypted", encrypted));
+            attributes.mtu().ifPresent(mtu -> fields.with("mtu", mtu));
+            attributes.reason().ifPresent(reason -> fields.with("reason", reason));
         });
         if (routing.isDirect(connection)) {
             fields.with("direct", true);
@@ -161,9 +160,9 @@ final class WebPageNodeTable {
                 .ifPresent(time -> fields.with("since", time.getEpochSecond()));
     }
 
-    private void relayed(JsonObject fields, PeerStatus peer) {
+    private void relayed(JsonObject fields, PeerReport peer) {
         String via = routes.getOrDefault(peer.name(), "");
-        PeerStatus next = peers.get(via);
+        PeerReport next = peers.get(via);
         if (next == null || via.equals(peer.name())) {
             fields.with("way", "none");
         } else {
@@ -172,13 +171,13 @@ final class WebPageNodeTable {
     }
 
     private JsonObject gone(String name) {
-        HeldPeerStatus kept = held.get(name);
+        HeldPeer kept = held.get(name);
         JsonObject fields = new JsonObject()
                 .with("name", name)
                 .with("nickname", kept == null ? owners.getOrDefault(name, "") : kept.nickName())
                 .with("way", kept == null ? "gone" : "held");
         if (kept != null) {
-            fields.with("address", kept.address()).with("left", kept.left().toSeconds());
+            fields.with("address", kept.address()).with("left", kept.secondsLeft());
         }
         return withAddresses(fields, name);
     }
@@ -187,7 +186,7 @@ final class WebPageNodeTable {
         return fields.with("addresses", addresses.getOrDefault(name, 0L));
     }
 
-    private static String shown(PeerStatus peer) {
+    private static String shown(PeerReport peer) {
         return peer.nickName().isEmpty() ? peer.name() : peer.nickName();
     }
 }

@@ -3,8 +3,6 @@ package io.fastdp.agent.kubernetes;
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -12,6 +10,8 @@ import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.kubernetes.PeerListReconciler;
 import io.fastdp.kubernetes.Timing;
@@ -343,24 +343,23 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         }
 
         @Override
-        public Optional<Problem> whyNotReady(AgentStatus status) {
+        public Optional<Problem> whyNotReady(RouterReport router, Optional<AllocatorStatus> ipam) {
             LocalAgentAdapter started = ours.get();
             boolean isExposed = started != null && started.hasNetwork();
-            return NodeReadiness.problem(status, isExposed, !problems(status).isEmpty());
+            return NodeReadiness.problem(
+                    router, ipam, isExposed, !problems(router).isEmpty());
         }
 
         @Override
-        public List<Problem> problems(AgentStatus status) {
-            return unusableAddresses(ours.get(), status);
+        public List<Problem> problems(RouterReport router) {
+            return unusableAddresses(ours.get(), router);
         }
     }
 
-    static List<Problem> unusableAddresses(@Nullable LocalAgentAdapter agent, AgentStatus status) {
+    static List<Problem> unusableAddresses(@Nullable LocalAgentAdapter agent, RouterReport router) {
         return agent == null
                 ? List.of()
-                : Problem.all(
-                        ProblemCode.NODE_ADDRESS_UNUSABLE,
-                        agent.describeUnusable(status.router().peers()));
+                : Problem.all(ProblemCode.NODE_ADDRESS_UNUSABLE, agent.describeUnusable(router.peers()));
     }
 
     private PeerListReconciler newReconciler(
@@ -410,8 +409,9 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
          * @param exposed whether the bridge has an address
          * @param hasUnusableNodes whether there are other nodes of which no address is known
          */
-        static Optional<Problem> problem(AgentStatus status, boolean exposed, boolean hasUnusableNodes) {
-            Optional<String> addresses = status.ipam().flatMap(AllocatorStatus::unavailableReason);
+        static Optional<Problem> problem(
+                RouterReport router, Optional<AllocatorStatus> ipam, boolean exposed, boolean hasUnusableNodes) {
+            Optional<String> addresses = ipam.flatMap(AllocatorStatus::unavailableReason);
             if (addresses.isPresent()) {
                 return Optional.of(
                         new Problem(ProblemCode.IPAM_UNAVAILABLE, "cannot allocate addresses: " + addresses.get()));
@@ -419,11 +419,11 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             if (!exposed) {
                 return Optional.of(new Problem(ProblemCode.BRIDGE_ADDRESS_MISSING, "the bridge has no address yet"));
             }
-            List<ConnectionLine> connections = status.router().connections();
-            boolean alone = status.router().targets().isEmpty() && connections.isEmpty() && !hasUnusableNodes;
+            List<ConnectionReport> connections = router.connections();
+            boolean alone = router.targets().isEmpty() && connections.isEmpty() && !hasUnusableNodes;
             // One connection suffices: it relays frames for other nodes, and a dead node must not make all others
             // unready.
-            boolean reaches = connections.stream().anyMatch(each -> each.state() == ConnectionLine.State.ESTABLISHED);
+            boolean reaches = connections.stream().anyMatch(ConnectionReport::isEstablished);
             return alone || reaches
                     ? Optional.empty()
                     : Optional.of(new Problem(

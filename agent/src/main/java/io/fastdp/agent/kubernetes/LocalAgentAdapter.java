@@ -1,8 +1,8 @@
 package io.fastdp.agent.kubernetes;
 
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.agent.status.PeerStatus;
 import io.fastdp.base.concurrent.Futures;
+import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.service.AddressControl;
@@ -51,7 +51,7 @@ final class LocalAgentAdapter implements LocalAgent {
 
     @Override
     public Set<String> reachablePeers() {
-        return agent.status().router().peers().stream().map(PeerStatus::name).collect(Collectors.toUnmodifiableSet());
+        return agent.status().router().peers().stream().map(PeerReport::name).collect(Collectors.toUnmodifiableSet());
     }
 
     @Override
@@ -148,7 +148,7 @@ final class LocalAgentAdapter implements LocalAgent {
      *
      * @param reached the reachable peers, whose nodes are omitted
      */
-    List<String> describeUnusable(List<PeerStatus> reached) {
+    List<String> describeUnusable(List<PeerReport> reached) {
         SortedMap<String, String> left = new TreeMap<>(unusable);
         reached.forEach(peer -> left.remove(peer.nickName()));
         return describe(left);

@@ -2,10 +2,11 @@ package io.fastdp.agent.kubernetes;
 
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.status.AgentControl;
-import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.Problem;
+import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.ipam.AllocatorEvent;
+import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.kubernetes.PeerListReconciler;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -74,13 +75,13 @@ final class SecondaryExtension implements AgentExtension {
     }
 
     @Override
-    public Optional<Problem> whyNotReady(AgentStatus status) {
+    public Optional<Problem> whyNotReady(RouterReport router, Optional<AllocatorStatus> ipam) {
         return KubernetesIntegration.NodeReadiness.problem(
-                status, true, !problems(status).isEmpty());
+                router, ipam, true, !problems(router).isEmpty());
     }
 
     @Override
-    public List<Problem> problems(AgentStatus status) {
-        return KubernetesIntegration.unusableAddresses(ours.get(), status);
+    public List<Problem> problems(RouterReport router) {
+        return KubernetesIntegration.unusableAddresses(ours.get(), router);
     }
 }

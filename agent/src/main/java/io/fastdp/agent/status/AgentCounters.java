@@ -2,6 +2,7 @@ package io.fastdp.agent.status;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import io.fastdp.sleeve.forwarder.SleeveCounters.Traffic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -110,15 +111,6 @@ public record AgentCounters(
         public static final Sleeve ZERO =
                 new Sleeve(new Traffic(0, 0, 0), new Traffic(0, 0, 0), 0, 0, ImmutableMap.of(), ImmutableMap.of());
     }
-
-    /**
-     * Sleeve traffic in one direction.
-     *
-     * @param packets UDP packets
-     * @param octets of those packets' payloads
-     * @param frames in them
-     */
-    public record Traffic(long packets, long octets, long frames) {}
 
     /**
      * A histogram of durations. Immutable.

@@ -1,9 +1,9 @@
 package io.fastdp.agent.status;
 
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.path.TunnelReason;
-import io.fastdp.mesh.peer.PeerName;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,29 +15,30 @@ import java.util.Optional;
  */
 public final class ConnectionRouting {
     private final Optional<TunnelReason> unavailable;
-    private final Map<PeerName, DirectRoutingStatus.Path> byPeer = new HashMap<>();
+    private final Map<String, DirectRoutingStatus.Path> byPeer = new HashMap<>();
 
     public ConnectionRouting(AgentStatus status) {
-        boolean ipv6 = status.ipv6().range().filter(Ipv6Range::only).isPresent();
-        unavailable = status.directRouting().flatMap(DirectRoutingStatus::unavailable);
-        status.directRouting()
+        boolean ipv6 = status.host().ipv6().filter(Ipv6Range::only).isPresent();
+        unavailable = status.features().directRouting().flatMap(DirectRoutingStatus::unavailable);
+        status.features()
+                .directRouting()
                 .ifPresent(routing -> routing.paths().stream()
                         .filter(path -> path.ipv6() == ipv6)
-                        .forEach(path -> byPeer.put(path.peer(), path)));
+                        .forEach(path -> byPeer.put(path.peer().toString(), path)));
     }
 
-    public boolean isDirect(ConnectionLine connection) {
+    public boolean isDirect(ConnectionReport connection) {
         return path(connection).filter(path -> path.tunnelled().isEmpty()).isPresent();
     }
 
     /** Empty if the packets are routed directly, if direct routing is off, or if the connection is not live. */
-    public Optional<TunnelReason> whyTunnelled(ConnectionLine connection) {
+    public Optional<TunnelReason> whyTunnelled(ConnectionReport connection) {
         return connection.peer().isEmpty()
                 ? Optional.empty()
                 : unavailable.or(() -> path(connection).flatMap(DirectRoutingStatus.Path::tunnelled));
     }
 
-    private Optional<DirectRoutingStatus.Path> path(ConnectionLine connection) {
+    private Optional<DirectRoutingStatus.Path> path(ConnectionReport connection) {
         return connection.peer().map(peer -> byPeer.get(peer.name()));
     }
 }

@@ -65,8 +65,8 @@ public record CounterCollector(
         ImmutableMap.Builder<String, Long> drops = ImmutableMap.builder();
         sleeve.drops().forEach((reason, count) -> drops.put(reason.label(), count));
         return new AgentCounters.Sleeve(
-                traffic(sleeve.received()),
-                traffic(sleeve.sent()),
+                sleeve.received(),
+                sleeve.sent(),
                 sleeve.captured(),
                 sleeve.delivered(),
                 sleeveFallbacks(links),
@@ -86,9 +86,5 @@ public record CounterCollector(
             counts.put(kind.label(), count);
         }
         return counts.buildOrThrow();
-    }
-
-    private static AgentCounters.Traffic traffic(SleeveCounters.Traffic direction) {
-        return new AgentCounters.Traffic(direction.packets(), direction.octets(), direction.frames());
     }
 }

@@ -1,7 +1,7 @@
 package io.fastdp.agent.status;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.status.DatapathStatus.FlowStatus;
+import io.fastdp.diagnostics.report.OverlayReport;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.Flow;
@@ -20,8 +20,8 @@ final class FlowFormatter {
     private FlowFormatter() {}
 
     /** A flow as the report shows it. */
-    static FlowStatus of(Flow flow) {
-        return new FlowStatus(
+    static OverlayReport.Flow of(Flow flow) {
+        return new OverlayReport.Flow(
                 flow.match().normalised().fields().stream()
                         .map(FlowFormatter::key)
                         .toList(),

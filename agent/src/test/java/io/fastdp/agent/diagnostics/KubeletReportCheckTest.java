@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.AgentReport;
-import io.fastdp.diagnostics.report.IpamReport;
-import io.fastdp.ipam.address.Cidr;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
 import io.fastdp.kubernetes.api.PodNetworkStatus;
@@ -143,22 +142,10 @@ class KubeletReportCheckTest {
 
     private String findings() throws IOException {
         ApiServerClient api = new ApiServerClient(new ApiServerConfig(server.uri(), root), Duration.ofMinutes(1));
-        IpamReport ipam = new IpamReport(
-                Cidr.parse("10.32.0.0/12"), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
-        // The check does not read the router's part.
-        AgentReport report = new AgentReport(
-                Optional.empty(),
-                null,
-                Optional.of(ipam),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                true,
-                false,
-                Optional.empty(),
-                Optional.empty());
+        AgentReport report = ReportReader.parse("""
+                {"Router":{"Name":"n","NickName":"","Port":6783,"Connections":null,"UnicastRoutes":[],"MACs":null},
+                 "IPAM":{"Range":"10.32.0.0/12","Entries":null,"PendingAllocates":null}}
+                """);
         return new KubeletReportCheck(new PodNetworkStatus(api, "node1"), root, directories, () -> now)
                 .run(Optional.of(report)).stream().map(Finding::toString).collect(Collectors.joining("\n"));
     }

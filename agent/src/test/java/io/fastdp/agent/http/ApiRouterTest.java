@@ -4,16 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.StatusSource;
+import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TimeZone;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -23,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiRouterTest {
     private final FakeAgentControl agent = new FakeAgentControl();
-    private final ApiRouter router = new ApiRouter(agent, new StatusText(TimeZone.getTimeZone("UTC")));
+    private final ApiRouter router = new ApiRouter(agent);
 
     @ParameterizedTest
     @CsvSource({
@@ -57,11 +60,11 @@ class ApiRouterTest {
     void reportForTheDoctorHasConnectionsAndNoTables() throws IOException {
         InProcessDoctorClient pages = new InProcessDoctorClient(agent);
 
-        assertThat(pages.get("/report?tables=false"))
+        assertThat(JsonWriter.goCompact(pages.report()))
                 .contains("\"NickName\"", "\"Connections\"", "\"Address\"")
                 .doesNotContain("FlowKeys", "\"ShortID\"", "\"LastSeen\"");
         assertThat(get(ListenerRole.CONTROL, "/report").body()).contains("\"ShortID\"");
-        assertThat(pages.get("/metrics")).contains("process_");
+        assertThat(pages.counters()).containsOnlyKeys(StatusSource.Counter.values());
     }
 
     @Test
@@ -73,15 +76,15 @@ class ApiRouterTest {
 
     @Test
     void shortReportHasRoutesAndTheMacAddressThatIsAskedFor() throws IOException {
-        String mac = agent.status().datapath().macs().get(0).mac();
+        String mac = agent.status().router().macs().get(0).mac();
         Map<String, List<String>> query = Map.of("tables", List.of("false"), "mac", List.of(mac));
 
         ApiResponse brief = answer(new ApiRequest("GET", "/report", query, false, false));
 
         assertThat(brief.body()).contains("\"Via\"", mac).containsOnlyOnce("\"LastSeen\"");
-        assertThat(new InProcessDoctorClient(agent).get("/report?tables=false&mac=" + mac))
-                .contains(mac)
-                .containsOnlyOnce("\"LastSeen\"");
+        assertThat(new InProcessDoctorClient(agent).ownerOf(MacAddress.parse(mac)))
+                .map(RouterReport.MacOwner::mac)
+                .contains(mac);
     }
 
     @Test
@@ -118,7 +121,8 @@ class ApiRouterTest {
     void pagesAre503WithTheSameTextWhileStarting() {
         String ready = get(ListenerRole.CONTROL, "/status").body();
         AgentStatus was = agent.status;
-        agent.status = new AgentStatus(was.version(), false, was.versionCheck(), was.router(), was.datapath());
+        agent.status =
+                new StatusBuilder(was).with(StatusBuilder.STARTING.health()).build();
 
         ApiResponse starting = get(ListenerRole.CONTROL, "/status");
 
@@ -135,7 +139,7 @@ class ApiRouterTest {
         ApiResponse two = answer(new ApiRequest("GET", "/report", Map.of("format", List.of("a", "b")), false, false));
 
         assertThat(json.contentType()).isEqualTo("application/json");
-        assertThat(json.body()).isEqualTo(CapturedReport.golden("node1-report"));
+        assertThat(json.body()).isEqualTo(JsonWriter.goIndented(ReportBuilder.of(agent.status)));
         assertThat(template).isEqualTo(ApiResponse.ok("2.8.1"));
         assertThat(bad).isEqualTo(ApiResponse.error(400, "template: format:1: function \"nope\" not defined"));
         assertThat(failing.status()).isEqualTo(500);
@@ -184,7 +188,9 @@ class ApiRouterTest {
     @Test
     void anAgentThatHangsIsNotLiveAndOneThatIsNotReadyIs() {
         AgentStatus was = agent.status;
-        agent.status = was.notReady(new Problem(ProblemCode.NO_PEER_REACHABLE, "no other node can be reached"));
+        agent.status = new StatusBuilder(was)
+                .notReady(new Problem(ProblemCode.NO_PEER_REACHABLE, "no other node can be reached"))
+                .build();
 
         assertThat(get(ListenerRole.METRICS, "/live")).isEqualTo(ApiResponse.ok("ok\n"));
         agent.hang = Optional.of("at one piece of work for 61 s");

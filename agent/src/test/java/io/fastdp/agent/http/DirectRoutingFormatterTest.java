@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
@@ -12,7 +13,6 @@ import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,7 +38,7 @@ class DirectRoutingFormatterTest {
     void theIpv6PathStandsForAConnectionIfContainersHaveNoIpv4() {
         Ipv6Range only = new Ipv6Range(IpPrefix.parse("fd00:32::/96"), true, true);
 
-        String page = StatusText.connections(MIXED.with(new AgentStatus.Ipv6(Optional.of(only), List.of())));
+        String page = StatusText.connections(new StatusBuilder(MIXED).with(only).build());
 
         assertThat(page).contains("(node2) mtu=1450 tunnel=IP forwarding is off\n", "(node3) mtu=1438 direct reason=");
     }
@@ -87,10 +87,12 @@ class DirectRoutingFormatterTest {
         assertThat(report.path("00:00:00:00:00:02", true))
                 .contains(new DirectRoutingReport.Path(
                         "00:00:00:00:00:02",
-                        true,
+                        6,
                         false,
                         Optional.of(TunnelReason.FORWARDING_OFF),
-                        Optional.of("eth0")));
+                        Optional.of("eth0"),
+                        0,
+                        0));
     }
 
     @Test
@@ -100,6 +102,6 @@ class DirectRoutingFormatterTest {
     }
 
     private static String overview(AgentStatus status) {
-        return new StatusText(TimeZone.getTimeZone("UTC")).overview(status);
+        return StatusText.overview(status);
     }
 }

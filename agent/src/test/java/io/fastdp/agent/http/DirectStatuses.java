@@ -2,14 +2,14 @@ package io.fastdp.agent.http;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.RouterStatus;
-import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.agent.status.StatusBuilder;
+import io.fastdp.controller.forwarding.path.FallbackReason;
+import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.DirectRoutingStatus.Path;
 import io.fastdp.direct.kernel.TrafficCounts.Count;
 import io.fastdp.direct.path.TunnelReason;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
@@ -22,27 +22,16 @@ final class DirectStatuses {
     private DirectStatuses() {}
 
     static AgentStatus withoutFlag() {
-        List<ConnectionLine> connections = List.of(
+        List<ConnectionReport> connections = List.of(
                 live(2, Map.of("name", "fastdp", "mtu", 1450)),
                 live(3, Map.of("name", "sleeve", "mtu", 1438, "reason", "UDP is blocked")),
-                new ConnectionLine("192.0.2.4:6783", true, ConnectionLine.State.CONNECTING, "", Map.of()));
-        RouterStatus router = new RouterStatus(
-                RouterStatus.EMPTY.settings(),
-                List.of(),
-                List.of(),
-                List.of(),
-                connections,
-                0,
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                Map.of());
-        return new AgentStatus("1", true, VersionCheck.DISABLED, router, DatapathStatus.NONE);
+                StatusBuilder.connection("192.0.2.4:6783", true, ConnectionState.CONNECTING, "", Map.of()));
+        return StatusBuilder.ready().connections(connections).build();
     }
 
     static AgentStatus with(Path... paths) {
         Optional<Inet4Address> probeAddress = Optional.of((Inet4Address) InetAddresses.forString("10.32.0.9"));
-        return withoutFlag()
+        return new StatusBuilder(withoutFlag())
                 .with(new DirectRoutingStatus(
                         Optional.empty(),
                         Optional.empty(),
@@ -52,13 +41,15 @@ final class DirectStatuses {
                         2,
                         5,
                         new Count(10, 15_000),
-                        new Count(7, 9000)));
+                        new Count(7, 9000)))
+                .build();
     }
 
     static AgentStatus unavailable(TunnelReason reason, Optional<String> error) {
-        return withoutFlag()
+        return new StatusBuilder(withoutFlag())
                 .with(new DirectRoutingStatus(
-                        Optional.of(reason), error, Optional.empty(), List.of(), 0, 0, 0, Count.ZERO, Count.ZERO));
+                        Optional.of(reason), error, Optional.empty(), List.of(), 0, 0, 0, Count.ZERO, Count.ZERO))
+                .build();
     }
 
     static Path direct(int node, boolean ipv6) {
@@ -73,17 +64,18 @@ final class DirectStatuses {
         return PeerName.parse("00:00:00:00:00:0" + node);
     }
 
-    private static ConnectionLine live(int node, Map<String, Object> attributes) {
+    private static ConnectionReport live(int node, Map<String, Object> attributes) {
         PeerId peer = new PeerId(name(node), "node" + node);
-        return new ConnectionLine(
+        return new ConnectionReport(
                 "192.0.2." + node + ":6783",
                 true,
-                ConnectionLine.State.ESTABLISHED,
-                ConnectionLine.liveInfo(false, false, String.valueOf(attributes.get("name")), peer.toString()),
-                attributes,
-                Optional.of(peer),
+                ConnectionState.ESTABLISHED,
+                StatusBuilder.liveInfo(false, false, String.valueOf(attributes.get("name")), peer.toString()),
+                "",
+                Optional.of(new ConnectionReport.Peer(peer.name().toString(), peer.nickName())),
+                Optional.of(FallbackReason.Kind.SILENCE).filter(any -> attributes.containsKey("reason")),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                StatusBuilder.attributes(attributes));
     }
 }

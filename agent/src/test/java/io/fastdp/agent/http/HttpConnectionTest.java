@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -31,7 +30,7 @@ class HttpConnectionTest {
     private static final int FUZZ = Integer.getInteger("fastdp.fuzz.iterations", 5_000);
 
     private final FakeAgentControl agent = new FakeAgentControl();
-    private final ApiRouter router = new ApiRouter(agent, new StatusText(TimeZone.getTimeZone("UTC")));
+    private final ApiRouter router = new ApiRouter(agent);
     private final ChannelGroup clients = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false, true);
 
@@ -44,8 +43,8 @@ class HttpConnectionTest {
         assertThat(answer)
                 .startsWith("HTTP/1.1 200 OK\r\n")
                 .contains("content-type: text/plain; charset=utf-8\r\n")
-                .contains("content-length: 401\r\n")
-                .endsWith("\r\n\r\n" + CapturedReport.golden("node1-status"));
+                .contains("content-length: 354\r\n")
+                .endsWith("\r\n\r\n" + CapturedReport.overview(1));
         assertThat(channel.isOpen()).isTrue();
     }
 
@@ -53,7 +52,7 @@ class HttpConnectionTest {
     void headHasNoBody() {
         String answer = exchange(open(), "HEAD /status HTTP/1.1\r\nHost: x\r\n\r\n");
 
-        assertThat(answer).contains("content-length: 401\r\n").endsWith("\r\n\r\n");
+        assertThat(answer).contains("content-length: 354\r\n").endsWith("\r\n\r\n");
     }
 
     @Test
@@ -187,7 +186,7 @@ class HttpConnectionTest {
                 .doesNotContain("content-length")
                 .endsWith("\r\n\r\n" + chunk("{\"owned\":[" + entry(0)) + chunk("," + entry(1)) + chunk("]}")
                         + chunk(""));
-        assertThat(next).startsWith("HTTP/1.1 200 OK\r\n").contains("content-length: 401\r\n");
+        assertThat(next).startsWith("HTTP/1.1 200 OK\r\n").contains("content-length: 354\r\n");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorStatus;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class IpamHandlerTest {
     private final FakeAgentControl agent = new FakeAgentControl();
     private final Ledger ledger = new Ledger();
-    private final ApiRouter router = new ApiRouter(agent, new StatusText(TimeZone.getTimeZone("UTC")));
+    private final ApiRouter router = new ApiRouter(agent);
 
     @Test
     void withoutAllocationThePathsDoNotExist() {
@@ -181,7 +181,7 @@ class IpamHandlerTest {
 
     @Test
     void pagesShowTheAllocator() {
-        agent.status = agent.status.with(ledger.status());
+        agent.status = new StatusBuilder(agent.status).with(ledger.status()).build();
 
         assertThat(get("/status").body().lines())
                 .endsWith(
@@ -204,7 +204,7 @@ class IpamHandlerTest {
 
     @Test
     void reportHasWeaveNetsObject() {
-        agent.status = agent.status.with(ledger.status());
+        agent.status = new StatusBuilder(agent.status).with(ledger.status()).build();
 
         ApiRequest request =
                 new ApiRequest("GET", "/report", Map.of("format", List.of("{{json .IPAM}}")), false, false);

@@ -2,11 +2,8 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.RouterStatus;
-import io.fastdp.agent.status.VersionCheck;
-import io.fastdp.controller.device.SkipReason;
+import io.fastdp.agent.status.StatusBuilder;
+import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.guard.GuardStatus;
 import java.io.IOException;
@@ -63,28 +60,23 @@ class MetricsDocumentTest {
     /** The metrics of two agents, because no single agent has them all. */
     private static String allMetrics() {
         String metrics = MetricsPage.text(
-                CapturedReport.withHeldPeer(CapturedReport.status(1))
+                new StatusBuilder(CapturedReport.withHeldPeer(CapturedReport.status(1)))
                         .with(MetricsPageTest.policies())
-                        .with(MulticastStatuses.small().multicast().orElseThrow())
-                        .with(DirectStatuses.with().directRouting().orElseThrow()),
+                        .with(MulticastStatuses.small().features().multicast().orElseThrow())
+                        .with(DirectStatuses.with().features().directRouting().orElseThrow())
+                        .build(),
                 MetricsPageTest.counters(),
                 MetricsPageTest.PROCESS);
 
-        DatapathStatus tunnels = new DatapathStatus(
-                false,
-                List.of(new SkipReason(SkipReason.Code.OPENVSWITCH_MISSING, "no openvswitch")),
-                true,
-                "",
-                List.of(),
-                List::of,
-                0,
-                List.of());
+        DataPathReport tunnels = new DataPathReport(DataPathReport.Type.VXLAN, List.of());
         DnsStatus names = new DnsStatus("weave.local.", Optional.empty(), List.of(), 1, 0, 0, List::of, List.of());
         return metrics
                 + MetricsPage.text(
-                        new AgentStatus("1", true, VersionCheck.DISABLED, RouterStatus.EMPTY, tunnels)
+                        StatusBuilder.ready()
+                                .with(tunnels)
                                 .with(names)
-                                .with(new GuardStatus(GuardStatus.State.ON, Map.of())),
+                                .with(new GuardStatus(GuardStatus.State.ON, Map.of()))
+                                .build(),
                         MetricsPageTest.counters(),
                         MetricsPageTest.PROCESS);
     }

@@ -2,6 +2,8 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.multicast.group.CopyCounts;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,21 +49,31 @@ class MetricsHistoryTest {
 
     @Test
     void aProblemHasLastedSinceItWasTheFirstTimeWithoutABreak() {
-        history.add(moment(0, 0, Set.of("3 of 9 connections over sleeve")));
+        history.add(moment(0, 0, Set.of(overSleeve(3))));
         history.add(moment(15, 0, Set.of()));
-        history.add(moment(30, 0, Set.of("1 of 9 connections over sleeve", "10.0.0.7:6783 fails")));
-        history.add(moment(45, 0, Set.of("2 of 9 connections over sleeve", "10.0.0.8:6783 fails")));
+        history.add(moment(30, 0, Set.of(overSleeve(1), failed("10.0.0.7:6783"))));
+        history.add(moment(45, 0, Set.of(overSleeve(2), failed("10.0.0.8:6783"))));
 
-        assertThat(history.since("2 of 9 connections over sleeve")).contains(BEGIN.plusSeconds(30));
-        assertThat(history.since("10.0.0.8:6783 fails")).contains(BEGIN.plusSeconds(45));
-        assertThat(history.since("10.0.0.7:6783 fails")).isEmpty();
+        assertThat(history.since(overSleeve(2))).contains(BEGIN.plusSeconds(30));
+        assertThat(history.since(failed("10.0.0.8:6783"))).contains(BEGIN.plusSeconds(45));
+        assertThat(history.since(failed("10.0.0.7:6783"))).isEmpty();
+    }
+
+    private static Problem.Key overSleeve(int count) {
+        return new Problem(ProblemCode.SLEEVE_FALLBACK, count + " of 9 connections over sleeve").key();
+    }
+
+    private static Problem.Key failed(String address) {
+        return new Problem(ProblemCode.CONNECTION_FAILED, "no connection")
+                .about(address)
+                .key();
     }
 
     private List<Object> column(String name) {
         return List.copyOf((List<?>) history.fields().value(name).orElseThrow());
     }
 
-    private static MetricsSample moment(int second, long counter, Set<String> lines) {
+    private static MetricsSample moment(int second, long counter, Set<Problem.Key> lines) {
         return new MetricsSample(
                 BEGIN.plusSeconds(second),
                 3,

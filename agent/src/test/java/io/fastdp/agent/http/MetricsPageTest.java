@@ -8,11 +8,12 @@ import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentCounters.Endpoints;
 import io.fastdp.agent.status.AgentCounters.Flows;
 import io.fastdp.agent.status.AgentCounters.Sleeve;
-import io.fastdp.agent.status.AgentCounters.Traffic;
 import io.fastdp.agent.status.AgentCounters.Upcalls;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.enforcement.PolicyStatus;
+import io.fastdp.sleeve.forwarder.SleeveCounters.Traffic;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,12 @@ class MetricsPageTest {
 
     @Test
     void networkPoliciesAreThereWhereTheAgentEnforcesThem() {
-        assertThat(MetricsPage.text(CapturedReport.status(1).with(policies()), counters(), PROCESS)
+        assertThat(MetricsPage.text(
+                                new StatusBuilder(CapturedReport.status(1))
+                                        .with(policies())
+                                        .build(),
+                                counters(),
+                                PROCESS)
                         .lines())
                 .contains(
                         "fastdp_policies 5.0",
@@ -147,7 +153,7 @@ class MetricsPageTest {
 
     @Test
     void flowsAreAbsentWithoutADatapath() {
-        String page = MetricsPage.text(AgentStatus.starting("1"), AgentCounters.ZERO, PROCESS);
+        String page = MetricsPage.text(StatusBuilder.STARTING, AgentCounters.ZERO, PROCESS);
 
         assertThat(page).doesNotContain("weave_flows");
     }

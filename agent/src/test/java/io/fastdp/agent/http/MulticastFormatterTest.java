@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.TimeZone;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -37,6 +36,7 @@ class MulticastFormatterTest {
                 .contains(new MulticastReport(
                         Optional.of("EPERM"),
                         Optional.of(FloodReason.LEARNING),
+                        new MulticastReport.Counts(0, 0, 10, 15_000, 80, 120_000, 1),
                         List.of(new FloodedPeer("00:00:00:00:00:02", "node2", FloodReason.QUERIER))));
     }
 
@@ -92,7 +92,7 @@ class MulticastFormatterTest {
     }
 
     private static String overview(AgentStatus status) {
-        return new StatusText(TimeZone.getTimeZone("UTC")).overview(status);
+        return StatusText.overview(status);
     }
 
     private static String report(AgentStatus status) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.groups.GroupListing;
 import io.fastdp.agent.groups.GroupListingText;
-import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.LocalMembers;
@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TimeZone;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -118,7 +117,7 @@ class MulticastHandlerTest {
     void theJsonHasAllThatTheTextShows(String parameter, String value) throws IOException {
         ApiResponse json = get(parameter, value, "json", "true");
 
-        GroupListing read = GroupListing.read(JsonField.parse(json.body().getBytes(UTF_8)));
+        GroupListing read = JsonField.parse(json.body().getBytes(UTF_8)).as(GroupListing.class);
 
         assertThat(json.contentType()).isEqualTo("application/json");
         assertThat(GroupListingText.of(read, false))
@@ -150,7 +149,7 @@ class MulticastHandlerTest {
 
     @Test
     void aStartingAgentDoesNotClaimThatSnoopingIsOff() {
-        agent.status = AgentStatus.starting("1");
+        agent.status = StatusBuilder.STARTING;
 
         assertThat(get().status()).isEqualTo(503);
     }
@@ -160,7 +159,7 @@ class MulticastHandlerTest {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             parameters.put(namesAndValues[i], List.of(namesAndValues[i + 1]));
         }
-        return new ApiRouter(agent, new StatusText(TimeZone.getTimeZone("UTC")))
+        return new ApiRouter(agent)
                 .handle(ListenerRole.STATUS, new ApiRequest("GET", "/status/multicast", parameters, false, false))
                 .toCompletableFuture()
                 .join();

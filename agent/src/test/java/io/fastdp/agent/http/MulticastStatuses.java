@@ -4,14 +4,10 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.PeerStatus;
-import io.fastdp.agent.status.RouterSettings;
-import io.fastdp.agent.status.RouterStatus;
-import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PodRef;
-import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
@@ -79,30 +75,21 @@ final class MulticastStatuses {
 
     static AgentStatus of(LocalMembers local, List<Subscription> others, Optional<String> kernelError) {
         ImmutableMap.Builder<PeerName, Subscription> subscriptions = ImmutableMap.builder();
-        List<PeerStatus> peers = new ArrayList<>();
+        List<PeerReport> peers = new ArrayList<>();
         for (int node = others.size() + 1; node >= 2; node--) {
             subscriptions.put(PeerName.of(node), others.get(node - 2));
-            peers.add(new PeerStatus(PeerName.of(node).toString(), "node" + node, node, node, 1, List.of()));
+            peers.add(StatusBuilder.peer(PeerName.of(node).toString(), "node" + node, List.of()));
         }
-        RouterStatus router = new RouterStatus(
-                new RouterSettings(
-                        PeerName.of(1).toString(), "node1", 6783, 1, 2, false, true, List.of(), NetworkRole.PRIMARY),
-                peers,
-                List.of(),
-                List.of(),
-                List.of(),
-                0,
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                Map.of());
-        return new AgentStatus("1", true, VersionCheck.DISABLED, router, DatapathStatus.NONE)
+        return StatusBuilder.ready()
+                .named(PeerName.of(1).toString(), "node1")
+                .peers(peers)
                 .with(new MulticastStatus(
                         local,
                         subscriptions.buildOrThrow(),
                         HopFilter.FLOOD,
                         kernelError,
-                        new CopyCounts(10, 15_000, 80, 120_000)));
+                        new CopyCounts(10, 15_000, 80, 120_000)))
+                .build();
     }
 
     static Subscription joined(Map<Group, Integer> groups) {

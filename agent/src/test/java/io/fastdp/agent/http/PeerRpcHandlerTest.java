@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TimeZone;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +38,7 @@ class PeerRpcHandlerTest {
     }
 
     private ApiResponse ask(ListenerRole surface, String method, Map<String, List<String>> parameters) {
-        ApiRouter router = new ApiRouter(agent, new StatusText(TimeZone.getTimeZone("UTC")));
+        ApiRouter router = new ApiRouter(agent);
         return router.handle(surface, new ApiRequest(method, "/ask", parameters, false, false))
                 .toCompletableFuture()
                 .join();

@@ -2,7 +2,7 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.policy.explain.KnownCluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,7 +12,6 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
 
 class PolicyHandlerTest {
@@ -20,7 +19,7 @@ class PolicyHandlerTest {
     private final KnownCluster cluster = new KnownCluster();
 
     private String ask(ListenerRole surface, String request) {
-        ApiRouter router = new ApiRouter(agent, new StatusText(TimeZone.getTimeZone("UTC")));
+        ApiRouter router = new ApiRouter(agent);
         EmbeddedChannel channel = new EmbeddedChannel(
                 new HttpConnection.Pipeline(surface, router, new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE)));
         channel.writeInbound(Unpooled.copiedBuffer(request, StandardCharsets.UTF_8));
@@ -92,7 +91,7 @@ class PolicyHandlerTest {
         assertThat(get("/policy"))
                 .startsWith("HTTP/1.1 404 ")
                 .contains("enforces no network policies: this feature is off");
-        agent.status = AgentStatus.starting("1");
+        agent.status = StatusBuilder.STARTING;
         assertThat(get("/policy")).startsWith("HTTP/1.1 503 ").contains("'fastdp status' says why");
         assertThat(ask(ListenerRole.STATUS, "GET /policy HTTP/1.0\r\n\r\n"))
                 .startsWith("HTTP/1.1 404 ")

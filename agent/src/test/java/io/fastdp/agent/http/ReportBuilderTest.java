@@ -3,12 +3,11 @@ package io.fastdp.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.DatapathStatus.MacStatus;
-import io.fastdp.agent.status.DatapathStatus.MacStatus.Origin;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonWriter;
-import io.fastdp.controller.bridge.HostResourceNames;
-import java.time.Instant;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.RouterReport.MacOwner;
+import io.fastdp.diagnostics.report.RouterReport.Origin;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -19,23 +18,21 @@ class ReportBuilderTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void reportIsWeaveNetsByteForByte(int node) {
-        AgentStatus status = CapturedReport.status(node);
-
-        String json = JsonWriter.goIndented(ReportBuilder.of(status));
+        String json = JsonWriter.goIndented(CapturedReport.report(node));
 
         assertThat(json).isEqualTo(CapturedReport.golden("node" + node + "-report"));
     }
 
     @Test
     void anAgentWithoutDatapathHasNoFastOverlay() {
-        String json = JsonWriter.goCompact(ReportBuilder.of(AgentStatus.starting("0.1")));
+        String json = JsonWriter.goCompact(ReportBuilder.of(StatusBuilder.STARTING));
 
         assertThat(json)
                 .startsWith(
                         "{\"Ready\":false,\"Version\":\"0.1\",\"VersionCheck\":{\"Enabled\":false,\"Success\":false,"
                                 + "\"NewVersion\":\"\",\"NextCheckAt\":\"0001-01-01T00:00:00Z\"},")
                 .contains("\"OverlayDiagnostics\":{\"sleeve\":null},")
-                .endsWith("\"CaptureStats\":{},\"MACs\":null}}");
+                .contains("\"CaptureStats\":{},\"MACs\":null},\"Host\"");
     }
 
     @Test
@@ -43,15 +40,14 @@ class ReportBuilderTest {
         String json = JsonWriter.goCompact(ReportBuilder.of(CapturedReport.withHeldPeer(CapturedReport.status(1))));
 
         assertThat(json)
-                .endsWith(",\"HeldPeers\":[{\"Name\":\"00:00:00:00:00:09\",\"NickName\":\"\","
+                .contains(",\"HeldPeers\":[{\"Name\":\"00:00:00:00:00:09\",\"NickName\":\"\","
                         + "\"Via\":\"00:00:00:00:00:02\",\"Address\":\"172.17.0.12:6784\",\"SecondsLeft\":180}],"
-                        + "\"PodMTU\":{\"MTU\":1450,\"Reason\":\"path to b\",\"BlackHole\":false}}}");
+                        + "\"PodMTU\":{\"MTU\":1450,\"Reason\":\"path to b\",\"BlackHole\":false}},\"Host\"");
     }
 
     @Test
     void namesWhatTheAgentHasOnItsHost() {
-        AgentStatus status =
-                AgentStatus.starting("0.1").with(new HostResourceNames("weave", "datapath", "/weavedb/weave"));
+        AgentStatus status = StatusBuilder.STARTING;
 
         assertThat(JsonWriter.goCompact(ReportBuilder.of(status)))
                 .endsWith(
@@ -60,18 +56,15 @@ class ReportBuilderTest {
 
     @Test
     void addressesThatWereNotLearntHaveNoTimeAndSayWhereTheyAreFrom() {
-        MacStatus announced =
-                new MacStatus("02:00:00:00:00:05", "00:00:00:00:00:02", "b", Origin.ANNOUNCED, Optional.empty());
-        DatapathStatus datapath =
-                new DatapathStatus(true, List.of(), false, "", List.of(), List::of, 0, List.of(announced));
-        AgentStatus starting = AgentStatus.starting("0.1");
+        MacOwner announced = new MacOwner(
+                "02:00:00:00:00:05", "00:00:00:00:00:02", "b", AgentReport.NO_TIME, Optional.of(Origin.ANNOUNCED));
 
         String json = JsonWriter.goCompact(
-                ReportBuilder.of(new AgentStatus("0.1", true, starting.versionCheck(), starting.router(), datapath)));
+                ReportBuilder.of(StatusBuilder.ready().macs(List.of(announced)).build()));
 
         assertThat(json)
-                .endsWith("\"MACs\":[{\"Mac\":\"02:00:00:00:00:05\",\"Name\":\"00:00:00:00:00:02\",\"NickName\":\"b\","
-                        + "\"LastSeen\":\"0001-01-01T00:00:00Z\",\"Origin\":\"announced\"}]}}");
+                .contains("\"MACs\":[{\"Mac\":\"02:00:00:00:00:05\",\"Name\":\"00:00:00:00:00:02\",\"NickName\":\"b\","
+                        + "\"LastSeen\":\"0001-01-01T00:00:00Z\",\"Origin\":\"announced\"}]},\"Host\"");
     }
 
     @Test
@@ -80,14 +73,5 @@ class ReportBuilderTest {
 
         assertThat(json)
                 .isEqualTo("[\"a\\\"b\\\\c\\n\\t\\r\\u003c\\u0026\\u003e\\u0001\\u2028\\ufffdx\ud83d\ude00é\"]");
-    }
-
-    @Test
-    void timesLoseTrailingZeros() {
-        assertThat(ReportBuilder.time(Instant.parse("2026-11-21T11:18:27.500Z")))
-                .isEqualTo("2026-11-21T11:18:27.5Z");
-        assertThat(ReportBuilder.time(Instant.parse("2026-11-21T11:18:27Z"))).isEqualTo("2026-11-21T11:18:27Z");
-        assertThat(ReportBuilder.time(Instant.parse("2026-11-21T11:18:27.000000001Z")))
-                .isEqualTo("2026-11-21T11:18:27.000000001Z");
     }
 }

@@ -3,42 +3,40 @@ package io.fastdp.agent.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.HeldPeerStatus;
-import io.fastdp.agent.status.RouterSettings;
-import io.fastdp.agent.status.RouterStatus;
-import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
-import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
+import io.fastdp.diagnostics.report.RouterReport.MacOwner;
+import io.fastdp.diagnostics.report.RouterReport.Origin;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
-import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -55,75 +53,81 @@ class ReportRoundTripTest {
     private static final String B = "00:00:00:00:00:02";
     private static final String C = "00:00:00:00:00:03";
     private static final Cidr RANGE = Cidr.parse("10.32.0.0/12");
-    private static final HostResourceNames HOST = new HostResourceNames("br", "dp", "/db/");
     private static final Ipv6Range IPV6 = new Ipv6Range(IpPrefix.parse("fd00::/64"), true, false);
     private static final Problem SILENCE = new Problem(ProblemCode.VXLAN_NOT_RECEIVED, "silence", Optional.of(B));
 
     @Test
     void routerIsReadWhole() throws IOException {
-        ConnectionReport live = new ConnectionReport(
-                "192.0.2.2:4000",
-                false,
-                ConnectionState.ESTABLISHED,
-                "live",
-                Optional.of(new ConnectionReport.Peer(B, "b")),
-                Optional.of("sleeve"),
-                true,
-                Optional.of(new ConnectionReport.Fallback(Optional.of(FallbackReason.Kind.NO_DATAPATH), "why")),
-                Optional.empty(),
-                Optional.empty());
-        ConnectionReport failed = new ConnectionReport(
-                "192.0.2.3:6783",
-                true,
-                ConnectionState.FAILED,
-                "error",
-                Optional.empty(),
-                Optional.empty(),
-                false,
-                Optional.empty(),
-                Optional.of(ConnectionFailure.DIAL_REFUSED),
-                Optional.of(FailureCause.RELAYED));
-
         assertThat(ReportReader.parse(written()).router())
-                .isEqualTo(new RouterReport(
-                        "00:00:00:00:00:01",
-                        "a",
-                        7000,
-                        List.of(live, failed),
-                        Map.of(C, B),
-                        List.of(new RouterReport.MacOwner("02:00:00:00:00:09", B, "b")),
-                        Map.of(C, "192.0.2.2:6784"),
-                        Map.of(C, "192.0.2.3"),
-                        Optional.of(new RouterReport.PodMtu(1350, "hop", true))));
+                .isEqualTo(router().build().router());
+    }
+
+    @Test
+    void aReportThatWasReadIsWrittenUnchanged() throws IOException {
+        assertThat(JsonWriter.goCompact(ReportReader.parse(written()))).isEqualTo(written());
+    }
+
+    @Test
+    void codesOfALaterVersionAreTolerated() throws IOException {
+        AgentReport report = ReportReader.parse(
+                written().replaceAll("\"(no_datapath|dial_refused|openvswitch_missing|devices_changed)\"", "\"new\""));
+
+        assertThat(report.router().connections().get(0).fallback()).isEmpty();
+        assertThat(report.router().connections().get(1).failure()).contains(ConnectionFailure.OTHER);
+        assertThat(report.sleeveOnly()).contains(List.of());
+        assertThat(report.problems().orElseThrow().get(0).code()).isEqualTo(ProblemCode.OTHER);
+    }
+
+    @Test
+    void theDoctorGetsTheSameInsideTheAgentAsOverHttp() throws IOException {
+        FakeAgentControl agent = new FakeAgentControl();
+        agent.status = status();
+        agent.counters = MetricsPageTest.counters();
+        StatusSource inside = new InProcessDoctorClient(agent);
+        String metrics = MetricsPage.text(agent.status, agent.counters, MetricsPageTest.PROCESS);
+        MacAddress mac = MacAddress.parse("02:00:00:00:00:09");
+        StatusSource outside =
+                new ReportReader("", Map.of("/metrics", metrics, ReportReader.PATH_WITH_MAC + mac, written())::get);
+
+        assertThat(Maps.filterValues(inside.counters(), count -> count > 0))
+                .isNotEmpty()
+                .isEqualTo(Maps.filterValues(outside.counters(), count -> count > 0));
+        assertThat(inside.ownerOf(mac)).isPresent().isEqualTo(outside.ownerOf(mac));
     }
 
     @Test
     void allocatorIsReadWhole() throws IOException {
         assertThat(ReportReader.parse(written()).ipam())
                 .contains(new IpamReport(
+                        Optional.empty(),
                         RANGE,
-                        List.of(new IpamReport.Entry(C, "c", 70, false)),
+                        RANGE.size(),
+                        0,
+                        "10.32.0.0/12",
+                        List.of(new IpamReport.Entry("10.32.0.0", 70, C, "c", false, 1)),
+                        List.of(),
                         List.of("web 10.32.0.0/12"),
                         List.of("disk"),
-                        List.of(new IpamReport.Clash("one", Cidr.parse("10.32.0.5/12"), B)),
-                        List.of(new IpamReport.Clash("two", Cidr.parse("10.32.0.6/12"), C)),
-                        List.of("lost")));
+                        List.of(new IpamReport.Clash("one", Cidr.parse("10.32.0.5/12"), "00:00:00:00:00:01", B)),
+                        List.of(new IpamReport.Clash("two", Cidr.parse("10.32.0.6/12"), C, C)),
+                        List.of("lost"),
+                        List.of()));
         assertThat(ReportReader.ipamStatus(Map.of(ReportReader.PATH, written())::get))
                 .contains(new IpamReport.Status(false, "summary"));
     }
 
     @Test
     void hostAndProblemsAreReadWhole() throws IOException {
-        AgentReport report = ReportReader.withProblems(ReportReader.parse(written()), page -> {
+        AgentReport report = ReportReader.parse(written());
+        StatusSource agent = new ReportReader("", page -> {
             throw new AssertionError("asked for " + page);
         });
 
-        assertThat(report.host()).contains(HOST);
+        assertThat(report.host()).contains(StatusBuilder.HOST);
         assertThat(report.ipv6()).contains(IPV6);
         assertThat(report.dnsAddress()).contains("172.17.0.1:53");
-        assertThat(report.sleeveOnly())
-                .contains(new AgentReport.SleeveOnly(Set.of(SkipReason.Code.OPENVSWITCH_MISSING)));
-        assertThat(report.problems())
+        assertThat(report.sleeveOnly()).contains(List.of(SkipReason.Code.OPENVSWITCH_MISSING));
+        assertThat(agent.problems(report))
                 .contains(SILENCE)
                 .extracting(Problem::code)
                 .containsExactly(
@@ -162,10 +166,9 @@ class ReportRoundTripTest {
 
     @Test
     void reportOfAStartingAgentIsReadable() throws IOException {
-        AgentReport report = ReportReader.parse(JsonWriter.goCompact(
-                ReportBuilder.of(AgentStatus.starting("0.1").with(HOST))));
+        AgentReport report = ReportReader.parse(JsonWriter.goCompact(ReportBuilder.of(StatusBuilder.STARTING)));
 
-        assertThat(report.hasCodes()).isTrue();
+        assertThat(report.problems()).isPresent();
         assertThat(report.router().portOrDefault()).isEqualTo(6783);
     }
 
@@ -173,7 +176,7 @@ class ReportRoundTripTest {
     void recordedReportOfWeaveNetGetsCodes() throws IOException {
         AgentReport report = ReportReader.parse(CapturedReport.golden("node2-report"));
 
-        assertThat(report.hasCodes()).isFalse();
+        assertThat(report.problems()).isEmpty();
         assertThat(report.router().connections())
                 .flatMap(each -> each.failure().stream().toList())
                 .containsExactly(ConnectionFailure.SELF);
@@ -198,21 +201,16 @@ class ReportRoundTripTest {
 
     /** A report in which every field that the reader knows has a value. */
     private static String written() {
-        DatapathStatus datapath = new DatapathStatus(
-                false,
-                List.of(new SkipReason(SkipReason.Code.OPENVSWITCH_MISSING, "no module")),
-                false,
-                "",
-                List.of(),
-                List::of,
-                0,
-                List.of(new DatapathStatus.MacStatus(
-                        "02:00:00:00:00:09", B, "b", DatapathStatus.MacStatus.Origin.ANNOUNCED, Optional.empty())));
-        AgentStatus status = new AgentStatus("0.1", true, VersionCheck.DISABLED, router(), datapath)
-                .with(HOST)
+        return JsonWriter.goCompact(ReportBuilder.withoutTables(status(), List.of("02:00:00:00:00:09")));
+    }
+
+    private static AgentStatus status() {
+        return router().with(new DataPathReport(
+                        DataPathReport.Type.SLEEVE,
+                        List.of(new SkipReason(SkipReason.Code.OPENVSWITCH_MISSING, "no module"))))
                 .with(allocator())
                 .with(new RulesStatus("nftables", "flushed"))
-                .with(new AgentStatus.Ipv6(Optional.of(IPV6), List.of()))
+                .with(IPV6)
                 .with(new DnsStatus(
                         "weave.local.",
                         Optional.of(new InetSocketAddress(InetAddresses.forString("172.17.0.1"), 53)),
@@ -222,44 +220,46 @@ class ReportRoundTripTest {
                         0,
                         List::of,
                         List.of()))
-                .withProblems(List.of(SILENCE))
-                .notReady(new Problem(ProblemCode.DEVICES_CHANGED, "down"))
-                .withHang(Optional.of("stuck"));
-        return JsonWriter.goCompact(ReportBuilder.withoutTables(status, List.of("02:00:00:00:00:09")));
+                .with(new AgentStatus.Health(
+                        true,
+                        Optional.of(new Problem(ProblemCode.DEVICES_CHANGED, "down")),
+                        List.of(SILENCE),
+                        Optional.of("stuck")))
+                .build();
     }
 
-    private static RouterStatus router() {
-        ConnectionLine live = new ConnectionLine(
+    private static StatusBuilder router() {
+        ConnectionReport live = new ConnectionReport(
                 "192.0.2.2:4000",
                 false,
-                ConnectionLine.State.ESTABLISHED,
+                ConnectionState.ESTABLISHED,
                 "live",
-                Map.of("name", "sleeve", "encrypted", true, "reason", "why"),
-                Optional.of(new PeerId(PeerName.of(2), "b")),
+                "",
+                Optional.of(new ConnectionReport.Peer(B, "b")),
                 Optional.of(FallbackReason.Kind.NO_DATAPATH),
                 Optional.empty(),
-                Optional.empty());
-        ConnectionLine failed = new ConnectionLine(
+                Optional.empty(),
+                StatusBuilder.attributes(Map.of("name", "sleeve", "encrypted", true, "reason", "why")));
+        ConnectionReport failed = new ConnectionReport(
                 "192.0.2.3:6783",
                 true,
-                ConnectionLine.State.FAILED,
+                ConnectionState.FAILED,
                 "error",
-                Map.of(),
+                "",
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(ConnectionFailure.DIAL_REFUSED),
-                Optional.of(FailureCause.RELAYED));
-        return new RouterStatus(
-                new RouterSettings("00:00:00:00:00:01", "a", 7000, 1, 2, true, true, List.of(), NetworkRole.PRIMARY),
-                List.of(),
-                List.of(new RouterStatus.UnicastRoute(C, B)),
-                List.of(),
-                List.of(live, failed),
-                0,
-                List.of(),
-                List.of(new HeldPeerStatus(C, "c", B, "192.0.2.2:6784", Duration.ofMinutes(1))),
-                Optional.of(new RouterStatus.PodMtu(1350, "hop", true)),
-                Map.of(C, "192.0.2.3"));
+                Optional.of(FailureCause.RELAYED),
+                Optional.empty());
+        return StatusBuilder.ready()
+                .with(new RouterReport.Settings("weave", 1, 2, Optional.of(true), true, "00:00:00:00:00:01", "a", 7000))
+                .unicastRoutes(List.of(new RouterReport.UnicastRoute(C, B)))
+                .connections(List.of(live, failed))
+                .macs(List.of(
+                        new MacOwner("02:00:00:00:00:09", B, "b", AgentReport.NO_TIME, Optional.of(Origin.ANNOUNCED))))
+                .heldPeers(List.of(new HeldPeer(C, "c", B, "192.0.2.2:6784", 60)))
+                .lostPeers(List.of(new RouterReport.LostPeer(C, "192.0.2.3")))
+                .with(new RouterReport.PodMtu(1350, "hop", true));
     }
 
     private static AllocatorStatus allocator() {

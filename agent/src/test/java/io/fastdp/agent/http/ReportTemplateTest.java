@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ReportTemplateTest {
     private static final int FUZZ = Integer.getInteger("fastdp.fuzz.iterations", 5_000);
 
-    private final JsonObject report = ReportBuilder.of(CapturedReport.status(1));
+    private final JsonObject report = JsonObject.of(CapturedReport.report(1));
 
     @ParameterizedTest
     @CsvSource(

@@ -4,46 +4,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Joiner;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.ConnectionLine.State;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.HeldPeerStatus;
-import io.fastdp.agent.status.PeerStatus;
-import io.fastdp.agent.status.RouterSettings;
-import io.fastdp.agent.status.RouterStatus;
-import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.PeerReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
 import io.fastdp.firewall.RulesStatus;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StatusTextTest {
-    private static final HeldPeerStatus NEIGHBOUR = new HeldPeerStatus(
-            "00:00:00:00:00:02", "node02", "00:00:00:00:00:02", "172.17.0.12:6784", Duration.ofSeconds(252));
-    private static final HeldPeerStatus BEHIND_IT = new HeldPeerStatus(
-            "00:00:00:00:00:03", "", "00:00:00:00:00:02", "172.17.0.12:6784", Duration.ofMillis(42_900));
-
-    private final StatusText pages = new StatusText(TimeZone.getTimeZone("UTC"));
+    private static final HeldPeer NEIGHBOUR =
+            new HeldPeer("00:00:00:00:00:02", "node02", "00:00:00:00:00:02", "172.17.0.12:6784", 252);
+    private static final HeldPeer BEHIND_IT =
+            new HeldPeer("00:00:00:00:00:03", "", "00:00:00:00:00:02", "172.17.0.12:6784", 42);
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3})
     void overviewIsWeaveNetsByteForByte(int node) {
-        String page = pages.overview(CapturedReport.status(node));
+        String page = StatusText.overview(CapturedReport.status(node));
 
-        assertThat(page).isEqualTo(CapturedReport.golden("node" + node + "-status"));
+        assertThat(page).isEqualTo(CapturedReport.overview(node));
     }
 
     @ParameterizedTest
@@ -57,7 +50,7 @@ class StatusTextTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void peersAreWeaveNetsByteForByte(int node) {
-        AgentStatus status = CapturedReport.withPeersInOrder(CapturedReport.status(node));
+        AgentStatus status = CapturedReport.status(node);
 
         String page = Joiner.on("").join(StatusText.peers(status));
 
@@ -66,26 +59,26 @@ class StatusTextTest {
 
     @Test
     void everyConnectionStateHasItsLayout() {
-        List<ConnectionLine> connections = List.of(
-                new ConnectionLine(
+        List<ConnectionReport> connections = List.of(
+                StatusBuilder.connection(
                         "192.0.2.12:33866",
                         false,
-                        State.ESTABLISHED,
-                        ConnectionLine.liveInfo(false, false, "fastdp", "7e:21:4a:70:2f:45(node-b)"),
+                        ConnectionState.ESTABLISHED,
+                        StatusBuilder.liveInfo(false, false, "fastdp", "7e:21:4a:70:2f:45(node-b)"),
                         Map.of("name", "fastdp", "mtu", 1376)),
-                new ConnectionLine(
+                StatusBuilder.connection(
                         "192.0.2.13:6783",
                         true,
-                        State.ESTABLISHED,
-                        ConnectionLine.liveInfo(true, true, "sleeve", "7e:ae:cd:d5:23:8d(node-c)"),
+                        ConnectionState.ESTABLISHED,
+                        StatusBuilder.liveInfo(true, true, "sleeve", "7e:ae:cd:d5:23:8d(node-c)"),
                         Map.of("name", "sleeve", "mtu", 1414, "encrypted", true)),
-                new ConnectionLine(
+                StatusBuilder.connection(
                         "192.0.2.14:6783",
                         true,
-                        State.PENDING,
-                        ConnectionLine.liveInfo(true, false, "none", "66:c4:47:c6:65:bf(node-d)"),
+                        ConnectionState.PENDING,
+                        StatusBuilder.liveInfo(true, false, "none", "66:c4:47:c6:65:bf(node-d)"),
                         Map.of()),
-                new ConnectionLine("192.0.2.17:6783", true, State.CONNECTING, "", Map.of()));
+                StatusBuilder.connection("192.0.2.17:6783", true, ConnectionState.CONNECTING, "", Map.of()));
 
         String page = StatusText.connections(status(connections, List.of()));
 
@@ -99,9 +92,9 @@ class StatusTextTest {
 
     @Test
     void aLonelyAgentHasNoBracketsAndSaysNone() {
-        AgentStatus status = status(List.of(), List.of(new PeerStatus("00:00:00:00:00:01", "a", 1, 1, 1, List.of())));
+        AgentStatus status = status(List.of(), List.of(StatusBuilder.peer("00:00:00:00:00:01", "a", List.of())));
 
-        String page = pages.overview(status);
+        String page = StatusText.overview(status);
 
         assertThat(page).isEqualTo("""
                     Version: 0.1 (version check update disabled)
@@ -121,9 +114,9 @@ class StatusTextTest {
 
     @Test
     void ownAddressIsCountedAsFailedAndCalledHarmless() {
-        ConnectionLine own = toSelf().explainedBy(Map.of());
+        ConnectionReport own = toSelf().explainedBy(Map.of());
 
-        assertThat(pages.overview(status(List.of(own), List.of())))
+        assertThat(StatusText.overview(status(List.of(own), List.of())))
                 .doesNotContain("Problem")
                 .contains("""
                             Connections: 1 (1 failed)
@@ -134,32 +127,34 @@ class StatusTextTest {
     @Test
     void onlyFailedDialsAreExplainedByTheTopology() {
         Map<String, FailureCause> causes = Map.of("192.0.2.9:6783", FailureCause.OWN_ADDRESS);
-        ConnectionLine refused =
+        ConnectionReport refused =
                 failed(ConnectionFailure.DIAL_REFUSED, "dial tcp :0->192.0.2.9:6783: connect: connection refused");
-        ConnectionLine answered =
+        ConnectionReport answered =
                 failed(ConnectionFailure.PASSWORD, "no password specified, but peer requested an encrypted connection");
 
-        assertThat(pages.overview(status(List.of(refused.explainedBy(causes)), List.of())))
+        assertThat(StatusText.overview(status(List.of(refused.explainedBy(causes)), List.of())))
                 .doesNotContain("Problem");
-        assertThat(pages.overview(status(List.of(answered.explainedBy(causes)), List.of())))
+        assertThat(StatusText.overview(status(List.of(answered.explainedBy(causes)), List.of())))
                 .contains("Problem: no connection to 192.0.2.9:6783");
     }
 
     @Test
     void theOverviewBeginsWithWhatIsWrong() {
-        ConnectionLine well = live("192.0.2.1:6783", Map.of("name", "fastdp"));
-        ConnectionLine wanted = live("192.0.2.2:6783", Map.of("name", "sleeve"));
-        ConnectionLine slow = live("192.0.2.3:6783", Map.of("name", "sleeve", "reason", "UDP 6784 is silent"));
-        List<ConnectionLine> connections = new ArrayList<>(List.of(well, wanted, slow));
+        ConnectionReport well = live("192.0.2.1:6783", Map.of("name", "fastdp"));
+        ConnectionReport wanted = live("192.0.2.2:6783", Map.of("name", "sleeve"));
+        ConnectionReport slow = live("192.0.2.3:6783", Map.of("name", "sleeve", "reason", "UDP 6784 is silent"));
+        List<ConnectionReport> connections = new ArrayList<>(List.of(well, wanted, slow));
         connections.add(toSelf());
         for (int host = 10; host < 15; host++) {
             connections.add(failed("192.0.2." + host + ":6783", "connection refused"));
         }
 
-        String page = pages.overview(status(connections, List.of())
+        String page = StatusText.overview(new StatusBuilder(status(connections, List.of()))
                 .with(new RulesStatus("nftables", "not in place: no rights"))
-                .withProblems(List.of(new Problem(ProblemCode.STATE_NOT_SAVED, "Cannot write state.json")))
-                .notReady(new Problem(ProblemCode.DEVICES_CHANGED, "no bridge")));
+                .notReady(
+                        new Problem(ProblemCode.DEVICES_CHANGED, "no bridge"),
+                        new Problem(ProblemCode.STATE_NOT_SAVED, "Cannot write state.json"))
+                .build());
 
         assertThat(page).startsWith("""
                    NotReady: no bridge
@@ -176,40 +171,43 @@ class StatusTextTest {
 
     @Test
     void rulesThatAreInPlaceAreNoProblemWhateverThePlaceIsCalled() {
-        String page = pages.overview(status(List.of(), List.of()).with(new RulesStatus("iptables (legacy)", "")));
+        String page = StatusText.overview(StatusBuilder.ready()
+                .with(new RulesStatus("iptables (legacy)", ""))
+                .build());
 
         assertThat(page).contains("HostRules: iptables (legacy)\n").doesNotContain("Problem");
     }
 
-    private static ConnectionLine live(String address, Map<String, Object> attributes) {
-        return new ConnectionLine(address, true, State.ESTABLISHED, "", attributes);
+    private static ConnectionReport live(String address, Map<String, Object> attributes) {
+        return StatusBuilder.connection(address, true, ConnectionState.ESTABLISHED, "", attributes);
     }
 
-    private static ConnectionLine failed(ConnectionFailure failure, String info) {
-        return new ConnectionLine(
+    private static ConnectionReport failed(ConnectionFailure failure, String info) {
+        return new ConnectionReport(
                 "192.0.2.9:6783",
                 true,
-                State.FAILED,
+                ConnectionState.FAILED,
                 info,
-                Map.of(),
+                info,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(failure),
+                Optional.empty(),
                 Optional.empty());
     }
 
-    private static ConnectionLine toSelf() {
+    private static ConnectionReport toSelf() {
         return failed(ConnectionFailure.SELF, "cannot connect to ourself, retry: never");
     }
 
-    private static ConnectionLine failed(String address, String why) {
-        return new ConnectionLine(address, true, State.FAILED, why, Map.of());
+    private static ConnectionReport failed(String address, String why) {
+        return StatusBuilder.connection(address, true, ConnectionState.FAILED, why, Map.of());
     }
 
     @Test
     void peersThatAreHeldShowBesideTheConnectionThatFailed() {
-        List<ConnectionLine> connections = List.of(new ConnectionLine(
-                "172.17.0.12:6783", true, State.FAILED, "connection refused, retry: in 2s", Map.of()));
+        List<ConnectionReport> connections = List.of(StatusBuilder.connection(
+                "172.17.0.12:6783", true, ConnectionState.FAILED, "connection refused, retry: in 2s", Map.of()));
 
         String page = StatusText.connections(status(connections, List.of(), List.of(NEIGHBOUR, BEHIND_IT)));
 
@@ -223,8 +221,8 @@ class StatusTextTest {
 
     @Test
     void theOverviewCountsPeersThatAreHeldAndSaysForHowLong() {
-        String one = pages.overview(status(List.of(), List.of(), List.of(NEIGHBOUR)));
-        String two = pages.overview(status(List.of(), List.of(), List.of(NEIGHBOUR, BEHIND_IT)));
+        String one = StatusText.overview(status(List.of(), List.of(), List.of(NEIGHBOUR)));
+        String two = StatusText.overview(status(List.of(), List.of(), List.of(NEIGHBOUR, BEHIND_IT)));
 
         assertThat(one.lines())
                 .containsSubsequence(
@@ -237,64 +235,29 @@ class StatusTextTest {
 
     @Test
     void whyThereIsNoDatapathIsShown() {
-        DatapathStatus plain = new DatapathStatus(
-                false,
-                List.of(new SkipReason(SkipReason.Code.NO_FASTDP_FLAG, "started with --no-fastdp")),
-                false,
-                "",
-                List.of(),
-                List::of,
-                0,
-                List.of());
-        AgentStatus status = new AgentStatus(
-                "1", true, VersionCheck.DISABLED, CapturedReport.status(1).router(), plain);
+        DataPathReport plain = new DataPathReport(
+                DataPathReport.Type.SLEEVE,
+                List.of(new SkipReason(SkipReason.Code.NO_FASTDP_FLAG, "started with --no-fastdp")));
+        AgentStatus status =
+                new StatusBuilder(CapturedReport.status(1)).with(plain).build();
 
-        assertThat(pages.overview(status)).endsWith("     BridgeType: bridge (started with --no-fastdp)\n");
+        assertThat(StatusText.overview(status)).endsWith("     BridgeType: bridge (started with --no-fastdp)\n");
     }
 
-    @Test
-    void versionRemarksAreWeaveNets() {
-        Optional<Instant> next = Optional.of(Instant.parse("2024-05-06T07:08:09Z"));
-
-        assertThat(firstLine(new VersionCheck(true, true, "", next)))
-                .isEqualTo("        Version: 0.1 (up to date; next check at 2024/05/06 07:08:09)");
-        assertThat(firstLine(new VersionCheck(true, true, "9.9", next)))
-                .isEqualTo("        Version: 0.1 (version 9.9 available - please upgrade!)");
-    }
-
-    private String firstLine(VersionCheck check) {
-        AgentStatus status = new AgentStatus("0.1", true, check, RouterStatus.EMPTY, DatapathStatus.NONE);
-        return pages.overview(status).lines().findFirst().orElseThrow();
-    }
-
-    private static AgentStatus status(List<ConnectionLine> connections, List<PeerStatus> peers) {
+    private static AgentStatus status(List<ConnectionReport> connections, List<PeerReport> peers) {
         return status(connections, peers, List.of());
     }
 
-    private static AgentStatus status(
-            List<ConnectionLine> connections, List<PeerStatus> peers, List<HeldPeerStatus> held) {
-        RouterSettings settings = new RouterSettings(
-                "00:00:00:00:00:01",
-                "a",
-                6783,
-                2,
-                2,
-                true,
-                false,
-                List.of("10.0.0.0/8", "172.16.0.0/12"),
-                NetworkRole.PRIMARY);
-        RouterStatus router = new RouterStatus(
-                settings,
-                peers,
-                List.of(),
-                List.of(),
-                connections,
-                0,
-                List.of(),
-                held,
-                Optional.of(new RouterStatus.PodMtu(1450, "path to b")),
-                Map.of());
-        return new AgentStatus("0.1", true, VersionCheck.DISABLED, router, DatapathStatus.NONE);
+    private static AgentStatus status(List<ConnectionReport> connections, List<PeerReport> peers, List<HeldPeer> held) {
+        return StatusBuilder.ready()
+                .with(new RouterReport.Settings(
+                        "weave", 2, 2, Optional.of(true), false, "00:00:00:00:00:01", "a", 6783))
+                .trustedSubnets(List.of("10.0.0.0/8", "172.16.0.0/12"))
+                .peers(peers)
+                .connections(connections)
+                .heldPeers(held)
+                .with(new RouterReport.PodMtu(1450, "path to b", false))
+                .build();
     }
 
     private static List<String> sorted(String page) {

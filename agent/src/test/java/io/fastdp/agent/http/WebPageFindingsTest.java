@@ -2,6 +2,8 @@ package io.fastdp.agent.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.NodeFindings;
 import java.time.Duration;
@@ -14,7 +16,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class WebPageFindingsTest {
-    private static final Set<String> WELL = Set.of();
+    private static final Set<Problem.Key> WELL = Set.of();
+    private static final Problem.Key UNCONNECTED = new Problem.Key(ProblemCode.CONNECTION_FAILED, "");
     private static final Finding FAULT =
             new Finding(Finding.Severity.ERROR, "weave is down", Optional.empty(), "mend it", List.of(), List.of());
 
@@ -51,10 +54,10 @@ class WebPageFindingsTest {
         ask(WELL);
         assertThat(looks).isEqualTo(1);
 
-        ask(Set.of("no connection"));
+        ask(Set.of(UNCONNECTED));
 
         assertThat(looks).isEqualTo(2);
-        assertThat(findings.covers("no connection")).isTrue();
+        assertThat(findings.covers(UNCONNECTED)).isTrue();
     }
 
     @Test
@@ -63,17 +66,17 @@ class WebPageFindingsTest {
         ask(WELL);
 
         now = now.plusSeconds(170);
-        ask(Set.of("no connection"));
+        ask(Set.of(UNCONNECTED));
         assertThat(looks).isEqualTo(1);
         now = now.plusSeconds(15);
-        ask(Set.of("no connection"));
+        ask(Set.of(UNCONNECTED));
         assertThat(looks).isEqualTo(2);
     }
 
     @Test
     void onlyOneLookIsMadeAtATime() {
         findings.refreshIfDue(WELL);
-        findings.refreshIfDue(Set.of("no connection"));
+        findings.refreshIfDue(Set.of(UNCONNECTED));
 
         assertThat(started).hasSize(1);
     }
@@ -105,7 +108,7 @@ class WebPageFindingsTest {
 
         List<Integer> shown = new ArrayList<>();
         while (!seen.isEmpty()) {
-            page.refreshIfDue(Set.of("a problem"));
+            page.refreshIfDue(Set.of(UNCONNECTED));
             shown.add(page.fields(finding -> Optional.empty())
                     .value("findings")
                     .map(all -> ((List<?>) all).size())
@@ -123,12 +126,12 @@ class WebPageFindingsTest {
                 Runnable::run,
                 () -> now);
 
-        page.refreshIfDue(Set.of("no connection"));
+        page.refreshIfDue(Set.of(UNCONNECTED));
 
-        assertThat(page.covers("no connection")).isFalse();
+        assertThat(page.covers(UNCONNECTED)).isFalse();
     }
 
-    private void ask(Set<String> problems) {
+    private void ask(Set<Problem.Key> problems) {
         findings.refreshIfDue(problems);
         started.forEach(Runnable::run);
         started.clear();

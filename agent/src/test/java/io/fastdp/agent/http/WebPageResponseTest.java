@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import java.io.IOException;
 import java.util.Map;
-import java.util.TimeZone;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +17,7 @@ class WebPageResponseTest {
     private static final String BROWSER = "text/html,application/xhtml+xml,application/xml;q=0.9,image/webp,*/*;q=0.8";
 
     private final FakeAgentControl agent = new FakeAgentControl();
-    private final ApiRouter router = new ApiRouter(agent, new StatusText(TimeZone.getTimeZone("UTC")));
+    private final ApiRouter router = new ApiRouter(agent);
 
     @ParameterizedTest
     @CsvSource(
@@ -63,10 +62,11 @@ class WebPageResponseTest {
 
     @Test
     void anAgentThatIsOfNoUseYetSaysWhy() throws IOException {
-        agent.status =
-                agent.status.notReady(new Problem(ProblemCode.NO_PEER_REACHABLE, "no other node can be reached"));
+        agent.status = new StatusBuilder(agent.status)
+                .notReady(new Problem(ProblemCode.NO_PEER_REACHABLE, "no other node can be reached"))
+                .build();
         String waiting = answer(ApiRequest.get("/status/page")).body();
-        agent.status = AgentStatus.starting("1");
+        agent.status = StatusBuilder.STARTING;
         String starting = answer(ApiRequest.get("/status/page")).body();
 
         assertThat(new ObjectMapper().readTree(waiting).at("/problems/0/what").asText())

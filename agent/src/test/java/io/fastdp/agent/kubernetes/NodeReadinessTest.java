@@ -3,14 +3,12 @@ package io.fastdp.agent.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.RouterStatus;
-import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.List;
 import java.util.Map;
@@ -23,18 +21,17 @@ class NodeReadinessTest {
 
     @Test
     void nodeWithoutARingCannotGiveAddresses() {
-        assertThat(KubernetesIntegration.NodeReadiness.problem(status(false, List.of()), true, false))
+        assertThat(problem(status(false, List.of()), true, false))
                 .contains(new Problem(ProblemCode.IPAM_UNAVAILABLE, "cannot allocate addresses: awaiting consensus"));
     }
 
     @Test
     void nodeWhoseAllocatorIsBrokenCannotGiveAddresses() {
-        AgentStatus status = status(true, List.of());
+        StatusBuilder status = status(true, List.of());
         AllocatorStatus.Problems troubles = new AllocatorStatus.Problems(
                 Optional.of("no space left on device"), List.of(), List.of(), 0, List.of(), Set.of());
 
-        assertThat(KubernetesIntegration.NodeReadiness.problem(
-                        status.with(ipam("no space left on device", List.of(entry(true)), troubles)), true, false))
+        assertThat(problem(status.with(ipam("no space left on device", List.of(entry(true)), troubles)), true, false))
                 .contains(new Problem(
                         ProblemCode.IPAM_UNAVAILABLE, "cannot allocate addresses: no space left on device"));
     }
@@ -43,26 +40,24 @@ class NodeReadinessTest {
     void aNodeThatReachesNoOwnerOfAddressesCannotGiveAny() {
         AllocatorStatus ipam = ipam("all owners away", List.of(entry(false)), AllocatorStatus.Problems.NONE);
 
-        assertThat(KubernetesIntegration.NodeReadiness.problem(
-                        status(true, List.of()).with(ipam), true, false))
+        assertThat(problem(status(true, List.of()).with(ipam), true, false))
                 .contains(new Problem(ProblemCode.IPAM_UNAVAILABLE, "cannot allocate addresses: all owners away"));
     }
 
     @Test
     void nodeWhoseBridgeHasNoAddressIsNotReady() {
-        assertThat(KubernetesIntegration.NodeReadiness.problem(status(true, List.of()), false, false))
+        assertThat(problem(status(true, List.of()), false, false))
                 .contains(new Problem(ProblemCode.BRIDGE_ADDRESS_MISSING, "the bridge has no address yet"));
     }
 
     @Test
     void aSingleNodeIsReady() {
-        assertThat(KubernetesIntegration.NodeReadiness.problem(status(true, List.of()), true, false))
-                .isEmpty();
+        assertThat(problem(status(true, List.of()), true, false)).isEmpty();
     }
 
     @Test
     void nodeThatKnowsNoAddressOfTheOthersIsNotReady() {
-        assertThat(KubernetesIntegration.NodeReadiness.problem(status(true, List.of()), true, true))
+        assertThat(problem(status(true, List.of()), true, true))
                 .contains(new Problem(
                         ProblemCode.NO_PEER_REACHABLE,
                         "no other node can be reached: 0 connections, none established"));
@@ -70,8 +65,7 @@ class NodeReadinessTest {
 
     @Test
     void aNodeThatReachesNoOtherIsNotReady() {
-        assertThat(KubernetesIntegration.NodeReadiness.problem(
-                        status(true, List.of(ConnectionLine.State.RETRYING)), true, false))
+        assertThat(problem(status(true, List.of(ConnectionState.RETRYING)), true, false))
                 .contains(new Problem(
                         ProblemCode.NO_PEER_REACHABLE,
                         "no other node can be reached: 1 connections, none established"));
@@ -79,32 +73,26 @@ class NodeReadinessTest {
 
     @Test
     void nodeThatReachesOneOtherIsReady() {
-        assertThat(KubernetesIntegration.NodeReadiness.problem(
-                        status(true, List.of(ConnectionLine.State.FAILED, ConnectionLine.State.ESTABLISHED)),
-                        true,
-                        false))
+        assertThat(problem(status(true, List.of(ConnectionState.FAILED, ConnectionState.ESTABLISHED)), true, false))
                 .isEmpty();
     }
 
-    private static AgentStatus status(boolean ring, List<ConnectionLine.State> connections) {
+    private static Optional<Problem> problem(StatusBuilder agent, boolean exposed, boolean hasUnusableNodes) {
+        AgentStatus status = agent.build();
+        return KubernetesIntegration.NodeReadiness.problem(
+                status.router(), status.host().ipam(), exposed, hasUnusableNodes);
+    }
+
+    private static StatusBuilder status(boolean ring, List<ConnectionState> connections) {
         AllocatorStatus ipam = ipam(
                 ring ? "ready" : "awaiting consensus",
                 ring ? List.of(entry(true)) : List.of(),
                 AllocatorStatus.Problems.NONE);
-        RouterStatus router = new RouterStatus(
-                RouterStatus.EMPTY.settings(),
-                List.of(),
-                List.of(),
-                List.of(),
-                connections.stream()
-                        .map(state -> new ConnectionLine("192.0.2.12:6783", true, state, "", Map.of()))
-                        .toList(),
-                0,
-                List.of(),
-                List.of(),
-                Optional.empty(),
-                Map.of());
-        return new AgentStatus("1", true, VersionCheck.DISABLED, router, DatapathStatus.NONE).with(ipam);
+        return StatusBuilder.ready()
+                .connections(connections.stream()
+                        .map(state -> StatusBuilder.connection("192.0.2.12:6783", true, state, "", Map.of()))
+                        .toList())
+                .with(ipam);
     }
 
     private static AllocatorStatus.Entry entry(boolean known) {

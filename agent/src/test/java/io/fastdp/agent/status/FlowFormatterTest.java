@@ -2,7 +2,7 @@ package io.fastdp.agent.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.agent.status.DatapathStatus.FlowStatus;
+import io.fastdp.diagnostics.report.OverlayReport;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
@@ -39,7 +39,7 @@ class FlowFormatterTest {
         List<Action> actions = List.of(new Action.SetTunnel(tunnel), new Action.Output(new VportNumber(1)));
         FlowStats stats = new FlowStats(3, 238, 0, Optional.of(Duration.ofMillis(35525)));
 
-        FlowStatus shown = FlowFormatter.of(new Flow(match, actions, Optional.empty(), stats));
+        OverlayReport.Flow shown = FlowFormatter.of(new Flow(match, actions, Optional.empty(), stats));
 
         assertThat(shown.keys())
                 .containsExactlyInAnyOrder(

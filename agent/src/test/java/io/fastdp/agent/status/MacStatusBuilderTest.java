@@ -6,8 +6,6 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.status.DatapathStatus.MacStatus;
-import io.fastdp.agent.status.DatapathStatus.MacStatus.Origin;
 import io.fastdp.controller.endpoints.EndpointClaim;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.AgentEvent;
@@ -20,6 +18,9 @@ import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.forwarding.routing.TunnelId;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.RouterReport.MacOwner;
+import io.fastdp.diagnostics.report.RouterReport.Origin;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
@@ -47,16 +48,25 @@ class MacStatusBuilderTest {
     private final Map<PeerName, String> nickNames = Map.of(SELF, "node01", ORIGINAL, "node02");
 
     @Test
+    void timesLoseTrailingZeros() {
+        assertThat(MacStatusBuilder.time(Instant.parse("2026-11-21T11:18:27.500Z")))
+                .isEqualTo("2026-11-21T11:18:27.5Z");
+        assertThat(MacStatusBuilder.time(Instant.parse("2026-11-21T11:18:27Z"))).isEqualTo("2026-11-21T11:18:27Z");
+        assertThat(MacStatusBuilder.time(Instant.parse("2026-11-21T11:18:27.000000001Z")))
+                .isEqualTo("2026-11-21T11:18:27.000000001Z");
+    }
+
+    @Test
     void aLearntAddressHasTheTimeOfItsLastFrame() {
         ForwardingState state = learnt(Duration.ofSeconds(100));
 
         assertThat(MacStatusBuilder.of(state, nickNames, Duration.ofSeconds(130), NOON))
-                .containsExactly(new MacStatus(
+                .containsExactly(new MacOwner(
                         "02:00:00:00:02:01",
                         ORIGINAL.toString(),
                         "node02",
-                        Origin.LEARNED,
-                        Optional.of(NOON.minusSeconds(30))));
+                        MacStatusBuilder.time(NOON.minusSeconds(30)),
+                        Optional.empty()));
     }
 
     @Test
@@ -70,8 +80,8 @@ class MacStatusBuilderTest {
                 .next();
 
         assertThat(MacStatusBuilder.of(state, nickNames, Duration.ofSeconds(130), NOON))
-                .extracting(MacStatus::lastSeen)
-                .containsExactly(Optional.of(NOON.minusSeconds(10)));
+                .extracting(MacOwner::lastSeen)
+                .containsExactly(MacStatusBuilder.time(NOON.minusSeconds(10)));
     }
 
     @Test
@@ -86,8 +96,18 @@ class MacStatusBuilderTest {
 
         assertThat(MacStatusBuilder.of(state, nickNames, Duration.ofSeconds(130), NOON))
                 .containsExactly(
-                        new MacStatus("02:00:00:00:01:01", SELF.toString(), "node01", Origin.LOCAL, Optional.empty()),
-                        new MacStatus("02:00:00:00:03:01", OURS.toString(), "", Origin.ANNOUNCED, Optional.empty()));
+                        new MacOwner(
+                                "02:00:00:00:01:01",
+                                SELF.toString(),
+                                "node01",
+                                AgentReport.NO_TIME,
+                                Optional.of(Origin.LOCAL)),
+                        new MacOwner(
+                                "02:00:00:00:03:01",
+                                OURS.toString(),
+                                "",
+                                AgentReport.NO_TIME,
+                                Optional.of(Origin.ANNOUNCED)));
     }
 
     /** A state to which the peer that announces nothing has sent one frame. */

@@ -133,6 +133,13 @@ public final class JsonField {
         return new JsonField(parent, name, index, replacement);
     }
 
+    /** Returns a copy of this object in which a member has the given value. */
+    public JsonField with(String member, Object replacement) {
+        Map<String, Object> copy = new LinkedHashMap<>(members());
+        copy.put(member, replacement);
+        return withValue(copy);
+    }
+
     /** Reads an optional field: empty if it is missing, otherwise the reader's result. */
     public <T> Optional<T> optional(Function<JsonField, T> reader) {
         return value == null ? Optional.empty() : Optional.of(reader.apply(this));

@@ -111,7 +111,7 @@ public final class JsonWriter {
     }
 
     /** Returns what to write for a value that is not one of JSON's own types. */
-    static Object convert(Object value) {
+    public static Object convert(Object value) {
         if (value instanceof JsonRecord.Custom custom) {
             return custom.toJson();
         } else if (value instanceof JsonRecord record) {

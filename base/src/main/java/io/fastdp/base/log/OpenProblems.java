@@ -10,7 +10,7 @@ public final class OpenProblems {
 
     /** Records a problem until its cause is resolved. Replaces an earlier problem with the same cause. */
     public void report(String cause, ProblemCode code, String text) {
-        byCause.put(cause, new Problem(code, text));
+        byCause.put(cause, new Problem(code, text).about(cause));
     }
 
     /** Removes the problem of a cause, if there is one. */

@@ -1,5 +1,7 @@
 package io.fastdp.base.log;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,14 +11,37 @@ import java.util.Optional;
  * @param code the reason code, on which programs branch
  * @param text one line for people; never parsed
  * @param peer the name of the peer concerned, for codes that refer to one
+ * @param subject distinguishes simultaneous problems that have the same code and no peer; known only inside the agent
  */
-public record Problem(ProblemCode code, String text, Optional<String> peer) {
+public record Problem(
+        @JsonMember(code = true, ifUnknown = "OTHER") ProblemCode code,
+        String text,
+        Optional<String> peer,
+        @JsonMember(ignored = true) String subject)
+        implements Capitalized {
+
+    /** Identifies a problem for as long as it lasts, even if counts and times in its text change. */
+    public record Key(Enum<?> code, String subject) {}
+
+    public Problem(ProblemCode code, String text, Optional<String> peer) {
+        this(code, text, peer, "");
+    }
+
     public Problem(ProblemCode code, String text) {
         this(code, text, Optional.empty());
     }
 
-    /** One problem for each line. */
+    /** One problem for each line, which is also its subject. */
     public static List<Problem> all(ProblemCode code, List<String> lines) {
-        return lines.stream().map(line -> new Problem(code, line)).toList();
+        return lines.stream().map(line -> new Problem(code, line).about(line)).toList();
+    }
+
+    /** Returns a copy with this subject. */
+    public Problem about(String what) {
+        return new Problem(code, text, peer, what);
+    }
+
+    public Key key() {
+        return new Key(code, peer.orElse(subject));
     }
 }

@@ -134,11 +134,12 @@ final class AddressCheck implements Check {
         return waiting.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Finding(
-                        Severity.ERROR,
-                        waiting.size() + " address requests are blocked, so containers cannot start",
-                        Optional.empty(),
-                        "run `fastdp status ipam` to see which nodes they are waiting for",
-                        waiting,
-                        List.of()));
+                                Severity.ERROR,
+                                waiting.size() + " address requests are blocked, so containers cannot start",
+                                Optional.empty(),
+                                "run `fastdp status ipam` to see which nodes they are waiting for",
+                                waiting,
+                                List.of())
+                        .about("blocked requests"));
     }
 }

@@ -5,6 +5,7 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.doctor.NodeReadings.Service;
+import io.fastdp.diagnostics.report.StatusSource.Counter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +44,10 @@ final class AgentCheck implements Check {
             "log a thread dump with `kill -QUIT`, then restart the agent; VXLAN traffic is not interrupted";
 
     /** The counters of queue overflows, each with the name of its queue. */
-    private static final Map<String, String> QUEUES = Map.of(
-            "fastdp_upcalls_lost_total", "upcall queue (frames that match no flow)",
-            "fastdp_sleeve_drops_total{reason=\"queue_full\"", "sleeve send queue",
-            "fastdp_sleeve_drops_total{reason=\"frame_overrun\"", "sleeve frame queue");
+    private static final Map<Counter, String> QUEUES = Map.of(
+            Counter.UPCALLS_LOST, "upcall queue (frames that match no flow)",
+            Counter.SLEEVE_QUEUE_FULL, "sleeve send queue",
+            Counter.SLEEVE_FRAME_OVERRUN, "sleeve frame queue");
 
     @Override
     public List<Finding> of(NodeReadings readings) {
@@ -158,17 +159,16 @@ final class AgentCheck implements Check {
 
     private static void overload(AgentSnapshot agent, List<Finding> findings) {
         QUEUES.forEach((counter, queue) -> {
-            double lost = agent.increaseOf(counter, "");
+            long lost = agent.grown().getOrDefault(counter, 0L);
             if (lost > 0) {
                 findings.add(Finding.of(
                         Severity.ERROR,
                         "the agent is overloaded: its " + queue + " is overflowing",
                         "find the source of the traffic with `fastdp datapath monitor datapath` or `tcpdump -ni weave`",
-                        counter + " increased by " + Math.round(lost) + " during the check"));
+                        counter.series() + " increased by " + lost + " during the check"));
             }
         });
-        if (agent.increaseOf("fastdp_foreign_flows_total", "") + agent.increaseOf("fastdp_drift_repaired_total", "")
-                > 0) {
+        if (agent.grown().containsKey(Counter.FOREIGN_FLOWS) || agent.grown().containsKey(Counter.DRIFT_REPAIRED)) {
             findings.add(Finding.of(
                     Severity.ERROR,
                     "another program is modifying the datapath's flows",
@@ -191,19 +191,22 @@ final class AgentCheck implements Check {
                 }
             } else if (ABOUT_SERVICES.contains(problem.code())) {
                 findings.add(Finding.of(
-                        Severity.ERROR,
-                        problem.text(),
-                        "see docs/reference/kubernetes.md#services-inside-the-address-range"));
+                                Severity.ERROR,
+                                problem.text(),
+                                "see docs/reference/kubernetes.md#services-inside-the-address-range")
+                        .identifiedBy(problem.key()));
             } else if (WARNING_ADVICE.containsKey(problem.code())) {
-                findings.add(Finding.of(Severity.WARNING, problem.text(), WARNING_ADVICE.get(problem.code())));
+                findings.add(Finding.of(Severity.WARNING, problem.text(), WARNING_ADVICE.get(problem.code()))
+                        .identifiedBy(problem.key()));
             } else if (!DIAGNOSED_ELSEWHERE.contains(problem.code())) {
                 boolean devices = problem.code() == ProblemCode.DEVICES_CHANGED;
                 findings.add(Finding.of(
-                        devices ? Severity.CRITICAL : Severity.ERROR,
-                        problem.text(),
-                        devices
-                                ? "find and stop that program; the agent reverts its changes"
-                                : "see the agent's log: `journalctl -u fastdp`, or `kubectl logs` on Kubernetes"));
+                                devices ? Severity.CRITICAL : Severity.ERROR,
+                                problem.text(),
+                                devices
+                                        ? "find and stop that program; the agent reverts its changes"
+                                        : "see the agent's log: `journalctl -u fastdp`, or `kubectl logs` on Kubernetes")
+                        .identifiedBy(problem.key()));
             }
         }
     }

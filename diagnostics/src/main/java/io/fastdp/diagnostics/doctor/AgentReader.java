@@ -1,19 +1,18 @@
 package io.fastdp.diagnostics.doctor;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.primitives.Doubles;
-import io.fastdp.base.json.JsonField;
+import io.fastdp.base.log.Problem;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.StatusSource;
+import io.fastdp.diagnostics.report.StatusSource.Counter;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +36,7 @@ final class AgentReader {
      */
     private static final Duration EXTENDED_SCAN = Duration.ofMillis(5500);
 
-    private final Doctor.Agent agent;
+    private final StatusSource agent;
     private final DoctorScan scan;
     private final CpuLoadReader load;
     private AgentSnapshot.State state = AgentSnapshot.State.NOT_RUNNING;
@@ -47,9 +46,9 @@ final class AgentReader {
     private volatile boolean hasResponded;
 
     private Optional<AgentReport> earlier = Optional.empty();
-    private Map<String, Double> counters = Map.of();
+    private Map<Counter, Long> counters = Map.of();
 
-    AgentReader(Doctor.Agent agent, DoctorScan scan, CpuLoadReader load) {
+    AgentReader(StatusSource agent, DoctorScan scan, CpuLoadReader load) {
         this.agent = agent;
         this.scan = scan;
         this.load = load;
@@ -103,10 +102,7 @@ final class AgentReader {
             return Optional.empty();
         }
         try {
-            return ReportReader.parse(agent.get(ReportReader.PATH_WITH_MAC + mac))
-                    .router()
-                    .ownerOf(mac)
-                    .map(RouterReport.MacOwner::nickName);
+            return agent.ownerOf(mac).map(RouterReport.MacOwner::nickName);
         } catch (IOException e) {
             return Optional.empty(); // the agent has exited; the duplicate is reported without the name
         }
@@ -114,21 +110,14 @@ final class AgentReader {
 
     /** Returns the identifiers to which addresses are assigned. */
     List<String> holders() {
-        return responds() ? scan.read("agent's addresses", List.of(), () -> holders(agent.get("/ip"))) : List.of();
-    }
-
-    /** The response is not a JSON object if there are no addresses. */
-    private static List<String> holders(String page) throws IOException {
-        return page.startsWith("{")
-                ? JsonField.parse(page.getBytes(UTF_8))
-                        .get("owned")
-                        .listOrEmpty(entry -> entry.get("containerid").string())
+        return responds()
+                ? scan.read("agent's addresses", List.of(), () -> List.copyOf(agent.addressHolders()))
                 : List.of();
     }
 
     /** The mesh port: that of the running agent, or else the one that its service is configured with. */
     int port(Optional<NodeReadings.Service> service) {
-        int port = earlier.map(report -> report.router().port()).orElse(0);
+        int port = earlier.map(report -> report.router().settings().port()).orElse(0);
         return port != 0
                 ? port
                 : configuredPort(service.map(NodeReadings.Service::flags).orElse(List.of()));
@@ -154,17 +143,23 @@ final class AgentReader {
         }
         Optional<AgentReport> second = scan.read("agent's report", Optional.empty(), () -> Optional.of(report()));
         AgentReport latest = second.or(() -> earlier).orElseThrow();
-        AgentReport report = scan.read("agent's problems", latest, () -> ReportReader.withProblems(latest, agent::get));
-        Map<String, Double> grown = new HashMap<>();
+        List<Problem> problems =
+                scan.read("agent's problems", latest.problems().orElse(List.of()), () -> agent.problems(latest));
+        Map<Counter, Long> grown = new EnumMap<>(Counter.class);
         metrics().forEach((name, value) -> {
-            double more = value - counters.getOrDefault(name, value);
+            long more = value - counters.getOrDefault(name, value);
             if (more > 0) {
                 grown.put(name, more);
             }
         });
         // Without a second report, no state is known to be persistent.
         return new AgentSnapshot(
-                state, agent.address(), second.isPresent() ? earlier : Optional.empty(), Optional.of(report), grown);
+                state,
+                agent.address(),
+                second.isPresent() ? earlier : Optional.empty(),
+                Optional.of(latest),
+                problems,
+                grown);
     }
 
     private AgentSnapshot.State stateWithoutListener(AgentProcess process) {
@@ -193,27 +188,17 @@ final class AgentReader {
     }
 
     private AgentReport report() throws IOException {
-        String text = agent.get(ReportReader.PATH);
-        hasResponded = true;
-        return ReportReader.parse(text);
-    }
-
-    private Map<String, Double> metrics() {
-        return scan.read("agent's counters", Map.of(), () -> parseMetrics(agent.get("/metrics")));
-    }
-
-    /** Parses Prometheus text into values keyed by metric name and labels. */
-    static Map<String, Double> parseMetrics(String metrics) {
-        Map<String, Double> numbers = new HashMap<>();
-        for (String line : metrics.lines().toList()) {
-            int end = line.lastIndexOf(' ');
-            if (end > 0 && !line.startsWith("#")) {
-                Double value = Doubles.tryParse(line.substring(end + 1));
-                if (value != null) {
-                    numbers.put(line.substring(0, end), value);
-                }
-            }
+        try {
+            AgentReport report = agent.report();
+            hasResponded = true;
+            return report;
+        } catch (ReportReader.MalformedException e) {
+            hasResponded = true;
+            throw e;
         }
-        return numbers;
+    }
+
+    private Map<Counter, Long> metrics() {
+        return scan.read("agent's counters", Map.of(), agent::counters);
     }
 }

@@ -5,6 +5,7 @@ import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.StatusSource.Counter;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,14 +17,15 @@ import java.util.Optional;
  * @param address the address of its HTTP API
  * @param earlier its report at the start of the run; empty unless the report could be read both then and at the end
  * @param report its latest report; empty unless it responds
- * @param grown the increase of each counter that grew during the run, by metric name and labels
+ * @param grown the increase of each counter that grew during the run
  */
 record AgentSnapshot(
         State state,
         String address,
         Optional<AgentReport> earlier,
         Optional<AgentReport> report,
-        Map<String, Double> grown) {
+        List<Problem> problems,
+        Map<Counter, Long> grown) {
 
     /** Whether the agent responds and, if not, what its process is doing. */
     enum State {
@@ -44,15 +46,11 @@ record AgentSnapshot(
     }
 
     static AgentSnapshot without(State state, String address) {
-        return new AgentSnapshot(state, address, Optional.empty(), Optional.empty(), Map.of());
+        return new AgentSnapshot(state, address, Optional.empty(), Optional.empty(), List.of(), Map.of());
     }
 
     boolean isDown() {
         return state == State.NOT_RUNNING;
-    }
-
-    List<Problem> problems() {
-        return report.map(AgentReport::problems).orElse(List.of());
     }
 
     Optional<RouterReport> router() {
@@ -80,14 +78,5 @@ record AgentSnapshot(
 
     static List<ConnectionReport> connections(Optional<AgentReport> report) {
         return report.map(it -> it.router().connections()).orElse(List.of());
-    }
-
-    /** The increase of a metric, summed over all series whose labels contain this text. */
-    double increaseOf(String metric, String label) {
-        return grown.entrySet().stream()
-                .filter(entry ->
-                        entry.getKey().startsWith(metric) && entry.getKey().contains(label))
-                .mapToDouble(Map.Entry::getValue)
-                .sum();
     }
 }

@@ -41,8 +41,8 @@ final class ConnectionCheck implements Check {
             switch (connection.state()) {
                 case ESTABLISHED ->
                     connection
-                            .fallback()
-                            .flatMap(fallback -> fallback(connection, fallback, readings))
+                            .fallbackText()
+                            .flatMap(text -> fallback(connection, readings))
                             .ifPresent(findings::add);
                 case PENDING -> findings.add(pending(connection, port(readings)));
                 case FAILED, RETRYING -> failed(connection).ifPresent(findings::add);
@@ -94,16 +94,15 @@ final class ConnectionCheck implements Check {
     }
 
     /** Diagnoses an established connection that has fallen back to sleeve. */
-    private static Optional<Finding> fallback(
-            ConnectionReport connection, ConnectionReport.Fallback fallback, NodeReadings readings) {
-        if (fallback.kind().isEmpty()) {
+    private static Optional<Finding> fallback(ConnectionReport connection, NodeReadings readings) {
+        if (connection.fallback().isEmpty()) {
             return Optional.of(overSleeve(
                     connection,
                     "the connection to " + connection.remote() + " does not use the fast datapath",
                     "run `fastdp doctor` from the same version as the agent; this version does not know the reason"));
         }
         String carrier = transport(connection, port(readings));
-        return fallback.kind().flatMap(kind -> switch (kind) {
+        return connection.fallback().flatMap(kind -> switch (kind) {
             case NOT_RECEIVED ->
                 Optional.of(overSleeve(
                         connection,
@@ -134,10 +133,7 @@ final class ConnectionCheck implements Check {
     private static Optional<Finding> encryption(List<ConnectionReport> connections) {
         List<ConnectionReport> affected = connections.stream()
                 .filter(connection -> connection.state() == ConnectionState.ESTABLISHED)
-                .filter(connection -> connection
-                        .fallback()
-                        .flatMap(ConnectionReport.Fallback::kind)
-                        .equals(Optional.of(FallbackReason.Kind.ENCRYPTION)))
+                .filter(connection -> connection.fallback().equals(Optional.of(FallbackReason.Kind.ENCRYPTION)))
                 .toList();
         return affected.stream()
                 .findFirst()
@@ -149,7 +145,7 @@ final class ConnectionCheck implements Check {
                         affected.stream()
                                 .map(connection -> connection.remote() + " at " + connection.address())
                                 .collect(Collectors.joining(", ", "connections: ", "")),
-                        "first error: " + first.fallback().orElseThrow().text()));
+                        "first error: " + first.fallbackText().orElse("")));
     }
 
     private static Finding overSleeve(ConnectionReport connection, String what, String toDo) {
@@ -158,10 +154,7 @@ final class ConnectionCheck implements Check {
                 what + "; traffic uses sleeve, which is slower",
                 toDo,
                 "connection to " + connection.address() + ": "
-                        + connection
-                                .fallback()
-                                .map(ConnectionReport.Fallback::text)
-                                .orElse(""));
+                        + connection.fallbackText().orElse(""));
     }
 
     private static Finding pending(ConnectionReport connection, int port) {
@@ -234,7 +227,9 @@ final class ConnectionCheck implements Check {
     }
 
     private static Optional<Finding> critical(ConnectionReport connection, String what, String toDo) {
-        return Optional.of(Finding.of(Severity.CRITICAL, what, toDo, evidence(connection)));
+        return Optional.of(Finding.of(Severity.CRITICAL, what, toDo, evidence(connection))
+                .identifiedBy(
+                        new Problem.Key(connection.failure().orElse(ConnectionFailure.OTHER), connection.address())));
     }
 
     private static String evidence(ConnectionReport connection) {
@@ -250,9 +245,10 @@ final class ConnectionCheck implements Check {
                 .flatMap(RouterReport::podMtu)
                 .filter(RouterReport.PodMtu::blackHole)
                 .map(pod -> Finding.of(
-                        Severity.WARNING,
-                        "a hop drops large packets without an ICMP error (MTU black hole): " + pod.reason(),
-                        "allow ICMP 'fragmentation needed' from that hop, or lower the underlay device's MTU to the path MTU",
-                        "containers get an MTU of " + pod.mtu() + " instead"));
+                                Severity.WARNING,
+                                "a hop drops large packets without an ICMP error (MTU black hole): " + pod.reason(),
+                                "allow ICMP 'fragmentation needed' from that hop, or lower the underlay device's MTU to the path MTU",
+                                "containers get an MTU of " + pod.mtu() + " instead")
+                        .about("black hole"));
     }
 }

@@ -161,12 +161,15 @@ final class DeviceCheck implements Check {
                             .sorted(Comparator.comparing(device -> !device.equals(devices.bridge())))
                             .toList();
                     return Finding.of(
-                            Severity.CRITICAL,
-                            manager + " manages " + managed.get(0)
-                                    + (managed.size() == 1 ? "" : " and " + (managed.size() - 1) + " more devices")
-                                    + ": it removes addresses and detaches ports from the bridge",
-                            "run as root: `" + unmanageCommand(manager, devices) + "`",
-                            String.join(", ", managed));
+                                    Severity.CRITICAL,
+                                    manager + " manages " + managed.get(0)
+                                            + (managed.size() == 1
+                                                    ? ""
+                                                    : " and " + (managed.size() - 1) + " more devices")
+                                            + ": it removes addresses and detaches ports from the bridge",
+                                    "run as root: `" + unmanageCommand(manager, devices) + "`",
+                                    String.join(", ", managed))
+                            .about(manager);
                 })
                 .toList();
     }

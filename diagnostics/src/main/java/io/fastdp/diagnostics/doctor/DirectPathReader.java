@@ -98,7 +98,7 @@ final class DirectPathReader {
                                 path.link().orElseThrow(),
                                 link -> dropRule(firewall, own, other, bridge, link)
                                         .or(() -> dropRule(firewall, other, own, link, bridge)))
-                        .ifPresent(rule -> rules.put(path, rule));
+                        .ifPresent(rule -> rules.put(path.withoutTraffic(), rule));
             }
         }
         return rules;

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor;
 
+import com.google.common.collect.Lists;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.report.AgentReport;
@@ -46,9 +47,9 @@ final class DirectRoutingCheck implements Check {
         }
         boolean hasNoEffect = now.get().paths().stream()
                 .allMatch(path -> path.reason().filter(BY_DESIGN::contains).isPresent());
-        Set<Path> earlier = Set.copyOf(before.get().paths());
+        Set<Path> earlier = Set.copyOf(Lists.transform(before.get().paths(), Path::withoutTraffic));
         Map<Cause, List<Path>> byCause = new LinkedHashMap<>();
-        for (Path path : now.get().paths()) {
+        for (Path path : Lists.transform(now.get().paths(), Path::withoutTraffic)) {
             path.reason()
                     .filter(reason -> earlier.contains(path) && reason != TunnelReason.PROBING)
                     .filter(reason -> hasNoEffect || !BY_DESIGN.contains(reason))
@@ -102,12 +103,13 @@ final class DirectRoutingCheck implements Check {
                 .map(rule -> rule.program() + " drops forwarded packets between container addresses")
                 .orElse(TunnelReasonText.of(cause.reason()));
         Finding finding = Finding.of(
-                Severity.WARNING,
-                (cause.ipv6() ? "IPv6 " : "") + "container traffic to "
-                        + (peers.size() == 1 ? peers.get(0) : peers.size() + " nodes")
-                        + " uses the tunnel instead of direct routing: " + why,
-                toDo(cause, report),
-                evidence.toArray(String[]::new));
+                        Severity.WARNING,
+                        (cause.ipv6() ? "IPv6 " : "") + "container traffic to "
+                                + (peers.size() == 1 ? peers.get(0) : peers.size() + " nodes")
+                                + " uses the tunnel instead of direct routing: " + why,
+                        toDo(cause, report),
+                        evidence.toArray(String[]::new))
+                .about(cause.reason() + " " + cause.ipv6() + " " + why);
         return cause.reason() == TunnelReason.FORWARDING_OFF && !cause.ipv6()
                 ? finding.repairedBy("sysctl", "-w", "net.ipv4.ip_forward=1")
                 : finding;

@@ -16,11 +16,11 @@ import io.fastdp.diagnostics.flooding.FloodSampler;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public final class Doctor {
     private static final int MIN_MULTICAST_FRAMES = 15;
 
     private final NetlinkKernel kernel;
-    private final Agent agent;
+    private final StatusSource agent;
     private final Environment environment;
     private final boolean mayCapture;
 
@@ -71,25 +71,11 @@ public final class Doctor {
      * @param environment where the agent's devices and files are on this host
      * @param mayCapture whether it may capture the headers of packets from other nodes
      */
-    public Doctor(NetlinkKernel kernel, Agent agent, Environment environment, boolean mayCapture) {
+    public Doctor(NetlinkKernel kernel, StatusSource agent, Environment environment, boolean mayCapture) {
         this.kernel = kernel;
         this.agent = agent;
         this.environment = environment;
         this.mayCapture = mayCapture;
-    }
-
-    /** The agent's HTTP API. */
-    public interface Agent {
-
-        /** The address of the API, for messages. */
-        String address();
-
-        /**
-         * Returns the response body for a path, whatever the HTTP status.
-         *
-         * @throws IOException if no agent is listening
-         */
-        String get(String page) throws IOException;
     }
 
     /**

@@ -30,9 +30,10 @@ final class FileCheck implements Check {
                     "a test file next to " + files.state() + "state.json could not be written"));
         } else if (files.free() < MIN_FREE_BYTES) {
             findings.add(Finding.of(
-                    Severity.WARNING,
-                    "the agent's disk is almost full: " + (files.free() >> 10) + " KiB are free",
-                    "free up space on the file system of " + files.state() + "state.json"));
+                            Severity.WARNING,
+                            "the agent's disk is almost full: " + (files.free() >> 10) + " KiB are free",
+                            "free up space on the file system of " + files.state() + "state.json")
+                    .about("disk space"));
         }
         if (files.ours().isPresent()
                 && !files.plugins().get(0).equals(files.ours().get())) {

@@ -2,6 +2,8 @@ package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.log.Problem;
+import io.fastdp.base.log.ProblemCode;
 import io.fastdp.diagnostics.report.Advice;
 import java.time.Instant;
 import java.util.Arrays;
@@ -17,6 +19,7 @@ import java.util.Optional;
  * @param advice the advice for the operator, in the markup of {@link Advice#parse}
  * @param evidence the observations behind it, one per line
  * @param repair the arguments of a command that repairs it and is safe to run; empty if there is none
+ * @param identity replaces the text as the {@link #key}, if the text has changing counts; not sent to other nodes
  */
 public record Finding(
         Severity severity,
@@ -24,7 +27,8 @@ public record Finding(
         Optional<Instant> since,
         String advice,
         List<String> evidence,
-        List<String> repair) {
+        List<String> repair,
+        Optional<Problem.Key> identity) {
     private static final int MAX_LENGTH = 500;
     /** The maximum number of list elements accepted from another node. */
     private static final int MAX_TEXTS = 20;
@@ -48,6 +52,16 @@ public record Finding(
         repair = repair.stream().map(Finding::plain).toList();
     }
 
+    public Finding(
+            Severity severity,
+            String what,
+            Optional<Instant> since,
+            String advice,
+            List<String> evidence,
+            List<String> repair) {
+        this(severity, what, since, advice, evidence, repair, Optional.empty());
+    }
+
     public static Finding of(Severity severity, String what, String advice, String... evidence) {
         return new Finding(severity, what, Optional.empty(), advice, Arrays.asList(evidence), List.of());
     }
@@ -57,12 +71,25 @@ public record Finding(
         return Advice.parse(advice).text();
     }
 
+    /** Identifies the fault across runs of the doctor. A problem that the agent reported keeps its key. */
+    public Problem.Key key() {
+        return identity.orElseGet(() -> new Problem.Key(ProblemCode.OTHER, what));
+    }
+
+    Finding identifiedBy(Problem.Key key) {
+        return new Finding(severity, what, since, advice, evidence, repair, Optional.of(key));
+    }
+
+    Finding about(String subject) {
+        return identifiedBy(new Problem.Key(ProblemCode.OTHER, subject));
+    }
+
     Finding since(Optional<Instant> when) {
-        return new Finding(severity, what, when, advice, evidence, repair);
+        return new Finding(severity, what, when, advice, evidence, repair, identity);
     }
 
     Finding repairedBy(String... command) {
-        return new Finding(severity, what, since, advice, evidence, Arrays.asList(command));
+        return new Finding(severity, what, since, advice, evidence, Arrays.asList(command), identity);
     }
 
     public Plain withoutMarkup() {

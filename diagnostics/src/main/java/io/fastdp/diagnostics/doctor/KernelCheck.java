@@ -6,12 +6,10 @@ import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.doctor.NodeReadings.Host;
 import io.fastdp.diagnostics.report.AgentReport;
-import io.fastdp.diagnostics.report.ConnectionReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -93,19 +91,17 @@ final class KernelCheck implements Check {
     /** A node without a kernel data path has a fault only once it has a connection, and not if the operator asked for that. */
     private static Optional<Finding> module(NodeReadings readings) {
         Optional<String> evidence = readings.agent().connections().stream()
-                .flatMap(connection -> connection.fallback().stream())
-                .filter(fallback -> fallback.kind().equals(Optional.of(FallbackReason.Kind.NO_DATAPATH)))
-                .map(ConnectionReport.Fallback::text)
+                .filter(connection -> connection.fallback().equals(Optional.of(FallbackReason.Kind.NO_DATAPATH)))
+                .flatMap(connection -> connection.fallbackText().stream())
                 .findFirst();
         return readings.agent()
                 .report()
                 .flatMap(AgentReport::sleeveOnly)
-                .map(AgentReport.SleeveOnly::reasons)
                 .filter(reasons -> !reasons.contains(SkipReason.Code.NO_FASTDP_FLAG))
                 .flatMap(reasons -> evidence.map(text -> noDatapath(readings, reasons, text)));
     }
 
-    private static Finding noDatapath(NodeReadings readings, Set<SkipReason.Code> reasons, String evidence) {
+    private static Finding noDatapath(NodeReadings readings, List<SkipReason.Code> reasons, String evidence) {
         if (reasons.contains(SkipReason.Code.OPENVSWITCH_MISSING)) {
             return missing(readings, "openvswitch", "", evidence);
         }
@@ -136,9 +132,11 @@ final class KernelCheck implements Check {
         return count < limit * FULL
                 ? Optional.empty()
                 : Optional.of(setting(
-                        Severity.CRITICAL,
-                        "the conntrack table is full (" + count + " of " + limit + "), so new connections are dropped",
-                        "net.netfilter.nf_conntrack_max=" + 2 * limit));
+                                Severity.CRITICAL,
+                                "the conntrack table is full (" + count + " of " + limit
+                                        + "), so new connections are dropped",
+                                "net.netfilter.nf_conntrack_max=" + 2 * limit)
+                        .about(CONNTRACK_MAX));
     }
 
     private static Optional<Finding> neighbours(Host host) {
@@ -147,10 +145,11 @@ final class KernelCheck implements Check {
         return host.neighbours() < limit * FULL && !overflows
                 ? Optional.empty()
                 : Optional.of(setting(
-                        Severity.CRITICAL,
-                        "the neighbour table is full (" + host.neighbours()
-                                + " dynamic entries), so addresses cannot be resolved",
-                        "net.ipv4.neigh.default.gc_thresh3=" + (limit == Long.MAX_VALUE ? 8192 : 4 * limit)));
+                                Severity.CRITICAL,
+                                "the neighbour table is full (" + host.neighbours()
+                                        + " dynamic entries), so addresses cannot be resolved",
+                                "net.ipv4.neigh.default.gc_thresh3=" + (limit == Long.MAX_VALUE ? 8192 : 4 * limit))
+                        .about(NEIGHBOUR_LIMIT));
     }
 
     private static Optional<Finding> ipv6Neighbours(Host host) {

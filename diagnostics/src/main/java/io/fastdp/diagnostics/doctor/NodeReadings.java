@@ -106,6 +106,7 @@ public record NodeReadings(
                         .map(now -> new MulticastReport(
                                 now.error().filter(any -> before.error().isPresent()),
                                 now.flood().filter(any -> before.flood().equals(now.flood())),
+                                now.counts(),
                                 now.floodedPeers().stream()
                                         .filter(Set.copyOf(before.floodedPeers())::contains)
                                         .toList())));

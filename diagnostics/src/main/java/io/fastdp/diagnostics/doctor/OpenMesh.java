@@ -111,7 +111,10 @@ public final class OpenMesh {
         report.ipv6().ifPresent(ipv6 -> ranges.add(ipv6.prefix()));
         List<InetAddress> ofHost = hostAddresses(kernel);
         // The report does not have --host, but the kernel knows where the agent of any release listens.
-        return listeners(Path.of("/proc/thread-self/net"), report.router().port()).stream()
+        return listeners(
+                        Path.of("/proc/thread-self/net"),
+                        report.router().settings().port())
+                .stream()
                 .flatMap(bound -> publicAddresses(bound, ofHost, ranges).stream())
                 .distinct()
                 .toList();

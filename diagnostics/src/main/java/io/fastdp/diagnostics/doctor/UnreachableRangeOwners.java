@@ -4,7 +4,6 @@ import com.google.common.net.HostAndPort;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.IpamReport;
-import io.fastdp.diagnostics.report.RouterReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,18 +30,20 @@ final class UnreachableRangeOwners {
                 nickNames.put(entry.peer(), entry.nickName());
             }
         }
-        Map<String, String> lastHosts =
-                agent.router().map(RouterReport::lostPeers).orElse(Map.of());
+        Map<String, String> lastHosts = new HashMap<>();
+        agent.router().ifPresent(router -> router.lostPeers().forEach(peer -> lastHosts.put(peer.name(), peer.host())));
         List<String> unanswered = agent.stableConnections().stream()
                 .filter(ConnectionCheck::isUnanswered)
                 .map(ConnectionReport::address)
                 .toList();
         return sizes.entrySet().stream()
                 .map(owner -> Finding.of(
-                        Severity.WARNING,
-                        "peer " + owner.getKey() + "(" + nickNames.get(owner.getKey()) + ") is unreachable and owns "
-                                + owner.getValue() + " addresses, which cannot be allocated",
-                        advice(owner.getKey(), lastHosts, unanswered)))
+                                Severity.WARNING,
+                                "peer " + owner.getKey() + "(" + nickNames.get(owner.getKey())
+                                        + ") is unreachable and owns " + owner.getValue()
+                                        + " addresses, which cannot be allocated",
+                                advice(owner.getKey(), lastHosts, unanswered))
+                        .about(owner.getKey()))
                 .toList();
     }
 

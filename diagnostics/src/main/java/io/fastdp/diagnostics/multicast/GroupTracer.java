@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -125,12 +126,11 @@ public final class GroupTracer {
 
     /** A node's own broadcasts follow its unicast routes, because one breadth-first search yields both. */
     static List<Node> nodes(RouterReport router, List<RpcReply<NodeMembers>> replies) {
+        Map<String, String> nextHops = router.nextHops();
         List<Node> nodes = new ArrayList<>();
         for (RpcReply<NodeMembers> reply : replies) {
             boolean isSelf = reply.peer().equals(router.name());
-            Optional<String> via = isSelf
-                    ? Optional.empty()
-                    : Optional.ofNullable(router.nextHops().get(reply.peer()));
+            Optional<String> via = isSelf ? Optional.empty() : Optional.ofNullable(nextHops.get(reply.peer()));
             Optional<ConnectionReport> connection = via.flatMap(router::connectionTo);
             Optional<NodeMembers> members = Optional.empty();
             String trouble = "";
@@ -152,7 +152,8 @@ public final class GroupTracer {
                     members,
                     trouble));
         }
-        router.heldPeers().keySet().stream()
+        router.heldPeers().stream()
+                .map(RouterReport.HeldPeer::name)
                 .filter(peer -> replies.stream().noneMatch(reply -> reply.peer().equals(peer)))
                 .sorted()
                 .forEach(peer -> nodes.add(new Node(

@@ -1,66 +1,89 @@
 package io.fastdp.diagnostics.report;
 
+import com.google.common.collect.Lists;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
+import io.fastdp.netlink.route.IpPrefix;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
- * The agent's JSON status report, from its HTTP endpoint {@code /report}, reduced to what the diagnostic tools use.
- * Immutable.
+ * An agent's status report, the document that {@code GET /report} returns. Immutable.
  *
- * @param version the version of the agent, if it reports one
+ * @param mode the network's role, unless it is the containers' main network
  * @param ipam the state of the IP address allocator; empty if the agent allocates no addresses
- * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
- *     not report them
  * @param ipv6 the containers' IPv6 range, if they have one
- * @param dnsAddress {@code host:port} of the DNS server, if it listens
- * @param sleeveOnly present if the node has no kernel data path, and so sends all frames over sleeve, the user-space
- *     overlay
- * @param problems the problems that the agent reports; if {@code hasCodes} is false, the list is empty until {@link
- *     ReportReader#withProblems} has read them from the text status pages
- * @param hasCodes whether the report identifies problems by machine-readable codes; older agents provide only text
- * @param lacksPassword whether the report says that the mesh has no password
+ * @param formerIpv6 networks of other prefixes that containers still use
  * @param directRouting the state of direct routing, if it is on
  * @param multicast the state of multicast snooping, if it is on
+ * @param sourceGuard the code of the source guard's state; empty on a secondary network
+ * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
+ *     not report them
+ * @param problems absent if the agent predates machine-readable codes; {@link StatusSource#problems} covers both cases
+ * @param dataPath empty until the agent has chosen its data path, and if it predates codes
  */
 public record AgentReport(
+        @JsonMember(lenient = true) boolean ready,
         Optional<String> version,
+        @JsonMember(lenient = true) VersionCheck versionCheck,
         RouterReport router,
-        Optional<IpamReport> ipam,
-        Optional<HostResourceNames> host,
-        Optional<Ipv6Range> ipv6,
-        Optional<String> dnsAddress,
-        Optional<SleeveOnly> sleeveOnly,
-        List<Problem> problems,
-        boolean hasCodes,
-        boolean lacksPassword,
+        @JsonMember(code = true) Optional<NetworkRole> mode,
+        @JsonMember("IPAM") Optional<IpamReport> ipam,
+        @JsonMember("IPv6") Optional<Ipv6Range> ipv6,
+        @JsonMember(value = "FormerIPv6", omitEmpty = true) List<IpPrefix> formerIpv6,
         Optional<DirectRoutingReport> directRouting,
-        Optional<MulticastReport> multicast) {
+        Optional<MulticastReport> multicast,
+        Optional<String> sourceGuard,
+        @JsonMember("DNS") Optional<Dns> dns,
+        Optional<HostResourceNames> host,
+        Optional<List<Problem>> problems,
+        Optional<DataPathReport> dataPath,
+        @JsonMember("IPAMStatus") Optional<IpamReport.Status> ipamStatus)
+        implements Capitalized {
 
-    /**
-     * Why a node sends all frames over sleeve.
-     *
-     * @param reasons those that this version knows; may be empty
-     */
-    public record SleeveOnly(Set<SkipReason.Code> reasons) {}
+    /** Go's zero time, which Weave Net prints for "never". */
+    public static final String NO_TIME = "0001-01-01T00:00:00Z";
 
-    AgentReport withProblems(List<Problem> found) {
-        return new AgentReport(
-                version,
-                router,
-                ipam,
-                host,
-                ipv6,
-                dnsAddress,
-                sleeveOnly,
-                found,
-                hasCodes,
-                lacksPassword,
-                directRouting,
-                multicast);
+    /** The result of Weave Net's check for newer versions. fastdp makes no such check. */
+    public record VersionCheck(boolean enabled, boolean success, String newVersion, String nextCheckAt)
+            implements Capitalized {
+        public static final VersionCheck DISABLED = new VersionCheck(false, false, "", NO_TIME);
+    }
+
+    /** The DNS server. Its address is blank until it listens. */
+    public record Dns(
+            @JsonMember(lenient = true) String domain,
+            @JsonMember(nullIfEmpty = true) List<String> upstream,
+            String address,
+            @JsonMember(value = "TTL", lenient = true) int ttl,
+            @JsonMember(nullIfEmpty = true, lenient = true) List<DnsEntry> entries)
+            implements Capitalized {}
+
+    /** A name that the peer {@code origin} has registered. */
+    public record DnsEntry(
+            String hostname, String origin, String containerID, String address, long version, long tombstone)
+            implements Capitalized {}
+
+    /** The {@code host:port} of the DNS server, if it listens. */
+    public Optional<String> dnsAddress() {
+        return dns.map(Dns::address).filter(address -> !address.isEmpty());
+    }
+
+    /** Whether the report says that the mesh has no password. */
+    public boolean lacksPassword() {
+        return !router.settings().encryption().orElse(true);
+    }
+
+    /** Present, with the reasons that this version knows, if the node has no kernel data path and uses only sleeve. */
+    public Optional<List<SkipReason.Code>> sleeveOnly() {
+        return problems.isEmpty()
+                ? LegacyText.sleeveOnly(router.connections())
+                : dataPath.filter(path -> path.type() == DataPathReport.Type.SLEEVE)
+                        .map(path -> Lists.transform(path.skipped(), SkipReason::code));
     }
 }

@@ -1,53 +1,74 @@
 package io.fastdp.diagnostics.report;
 
 import com.google.common.primitives.Ints;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The entry in an agent's status report for one connection to another node, or for an attempt to open one. Immutable.
+ * One connection from an agent to a peer, or an attempt to open one: a line of {@code fastdp status connections}.
+ * Immutable.
  *
  * @param address {@code host:port} of the other end
- * @param info human-readable text that names the overlay and the peer, or the error
+ * @param outbound whether this agent opened the connection
+ * @param state a state that this version does not know is read as a first attempt, which is not judged
+ * @param info text for people that names the overlay and the peer, or the error and the time of the next attempt
+ * @param summary the same without the time of the next attempt; known only inside the agent
  * @param peer the node at the other end; present only for a live connection
- * @param overlay {@code fastdp} (in the kernel) or {@code sleeve} (in user space); empty until one of them carries
- *     frames
- * @param fallback why a live connection does not use the fast datapath; empty otherwise
+ * @param fallback why a live connection does not use the fast datapath, if this version knows the code
  * @param failure why the last attempt failed
- * @param cause an explanation of the failed attempt from the cluster's topology, for example that the address is this
- *     node's own
+ * @param cause the explanation of the failure, if the mesh topology provides one, such as a peer behind NAT
  */
 public record ConnectionReport(
         String address,
         boolean outbound,
-        ConnectionState state,
+        @JsonMember(code = true, ifUnknown = "CONNECTING") ConnectionState state,
         String info,
-        Optional<Peer> peer,
-        Optional<String> overlay,
-        boolean encrypted,
-        Optional<Fallback> fallback,
-        Optional<ConnectionFailure> failure,
-        Optional<FailureCause> cause) {
+        @JsonMember(ignored = true) String summary,
+        @JsonMember(inline = true) Optional<Peer> peer,
+        @JsonMember(code = true) Optional<FallbackReason.Kind> fallback,
+        @JsonMember(code = true, ifUnknown = "OTHER") Optional<ConnectionFailure> failure,
+        @JsonMember(code = true) Optional<FailureCause> cause,
+        @JsonMember(value = "Attrs", nullIfEmpty = true) Optional<Attributes> attributes)
+        implements Capitalized {
 
     /** A peer's name and nickname. */
-    public record Peer(String name, String nickName) {
+    public record Peer(String name, String nickName) implements Capitalized {
         @Override
         public String toString() {
             return name + "(" + nickName + ")";
         }
     }
 
-    /**
-     * Why frames do not use the fast datapath.
-     *
-     * @param kind empty if a newer agent reports a code that this version does not know
-     * @param text for people
-     */
-    public record Fallback(Optional<FallbackReason.Kind> kind, String text) {}
+    /** The details of a live connection's overlay. Only the reason is present until an overlay carries frames. */
+    public record Attributes(
+            Optional<Boolean> encrypted, Optional<Integer> mtu, Optional<String> name, Optional<String> reason)
+            implements JsonRecord {}
+
+    /** Either {@code fastdp} (in the kernel) or {@code sleeve} (in user space); empty until one carries frames. */
+    public Optional<String> overlay() {
+        return attributes.flatMap(Attributes::name);
+    }
+
+    public boolean encrypted() {
+        return attributes.flatMap(Attributes::encrypted).orElse(false);
+    }
+
+    /** Why frames do not use the fast datapath, for people. */
+    public Optional<String> fallbackText() {
+        return attributes.flatMap(Attributes::reason);
+    }
+
+    public boolean isEstablished() {
+        return state == ConnectionState.ESTABLISHED;
+    }
 
     /** Whether the last attempt failed. */
     public boolean isBroken() {
@@ -67,5 +88,30 @@ public record ConnectionReport(
     public OptionalInt dialledPort() {
         Integer port = Ints.tryParse(address.substring(address.lastIndexOf(':') + 1));
         return outbound && port != null ? OptionalInt.of(port) : OptionalInt.empty();
+    }
+
+    /** Whether the last attempt failed before TCP was connected. */
+    public boolean isDialFailure() {
+        return isBroken() && failure.filter(ConnectionFailure::isDialFailure).isPresent();
+    }
+
+    /** Whether this failure also occurs in a healthy mesh. */
+    public boolean isHarmless() {
+        return failedWith(ConnectionFailure.SELF)
+                || cause.filter(FailureCause::isHarmless).isPresent();
+    }
+
+    /**
+     * Returns a copy with the cause of the failure. A handshake error, such as a wrong password, comes from an agent
+     * that was reached, so the topology does not explain it.
+     *
+     * @param causes by address
+     */
+    public ConnectionReport explainedBy(Map<String, FailureCause> causes) {
+        Optional<FailureCause> found = failedWith(ConnectionFailure.SELF)
+                ? Optional.of(FailureCause.OWN_ADDRESS)
+                : isDialFailure() ? Optional.ofNullable(causes.get(address)) : Optional.empty();
+        return new ConnectionReport(
+                address, outbound, state, info, summary, peer, fallback, failure, found, attributes);
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.report;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.direct.path.TunnelReason;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +16,23 @@ import java.util.Optional;
  * @param paths one path for each connected peer and IP version of the containers
  */
 public record DirectRoutingReport(
-        Optional<TunnelReason> unavailable, Optional<String> error, Optional<String> probeAddress, List<Path> paths) {
+        @JsonMember(code = true) Optional<TunnelReason> unavailable,
+        Optional<String> error,
+        Optional<String> probeAddress,
+        @JsonMember(inline = true, lenient = true) Counts counts,
+        @JsonMember(required = true) List<Path> paths)
+        implements Capitalized {
+
+    /** The counts of {@link io.fastdp.direct.DirectRoutingStatus}. */
+    public record Counts(
+            int routes,
+            long fallbacks,
+            long refusedPackets,
+            long sentPackets,
+            long sentBytes,
+            long receivedPackets,
+            long receivedBytes)
+            implements Capitalized {}
 
     /**
      * The path to one peer, for one IP version.
@@ -25,7 +43,24 @@ public record DirectRoutingReport(
      * @param link the name of the host's interface on the peer's segment, if there is one
      */
     public record Path(
-            String peer, boolean ipv6, boolean direct, Optional<TunnelReason> reason, Optional<String> link) {}
+            @JsonMember("Name") String peer,
+            @JsonMember("IPVersion") int ipVersion,
+            boolean direct,
+            @JsonMember(code = true) Optional<TunnelReason> reason,
+            @JsonMember("Interface") Optional<String> link,
+            @JsonMember(lenient = true) long packets,
+            @JsonMember(lenient = true) long bytes)
+            implements Capitalized {
+
+        public boolean ipv6() {
+            return ipVersion == 6;
+        }
+
+        /** Paths of two reports are equal in this form if only their traffic differs. */
+        public Path withoutTraffic() {
+            return new Path(peer, ipVersion, direct, reason, link, 0, 0);
+        }
+    }
 
     /** The path to the peer with this name. */
     public Optional<Path> path(String peer, boolean ipv6) {

@@ -1,7 +1,12 @@
 package io.fastdp.diagnostics.report;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.peer.PeerName;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The state of an agent's IP address allocator (IPAM), as its status report gives it. Immutable.
@@ -13,22 +18,46 @@ import java.util.List;
  * @param strays addresses in use on this node that lie in a range that another node owns
  * @param losingRanges the ranges that this node gave up when two cluster partitions, which had allocated independently,
  *     merged their rings
+ * @see AllocatorStatus
  */
 public record IpamReport(
+        @JsonMember(nullIfEmpty = true, lenient = true) Optional<Paxos> paxos,
         Cidr range,
-        List<Entry> entries,
-        List<String> pendingAllocates,
-        List<String> faults,
-        List<Clash> clashes,
-        List<Clash> strays,
-        List<String> losingRanges) {
+        @JsonMember(lenient = true) long rangeNumIPs,
+        @JsonMember(lenient = true) long activeIPs,
+        @JsonMember(lenient = true) String defaultSubnet,
+        @JsonMember(nullIfEmpty = true, required = true) List<Entry> entries,
+        @JsonMember(nullIfEmpty = true, lenient = true) List<Claim> pendingClaims,
+        @JsonMember(nullIfEmpty = true, required = true) List<String> pendingAllocates,
+        @JsonMember(omitEmpty = true) List<String> faults,
+        @JsonMember(omitEmpty = true) List<Clash> clashes,
+        @JsonMember(omitEmpty = true) List<Clash> strays,
+        @JsonMember(omitEmpty = true) List<String> losingRanges,
+        @JsonMember(omitEmpty = true) List<PeerName> declaredGone)
+        implements Capitalized {
+
+    /** The pending election of the first range owners. */
+    public record Paxos(boolean elector, int knownNodes, int quorum) implements Capitalized {}
 
     /**
      * A range of the ring.
      *
      * @param reachable whether its owner is in the mesh
      */
-    public record Entry(String peer, String nickName, long size, boolean reachable) {}
+    public record Entry(
+            @JsonMember(lenient = true) String token,
+            long size,
+            String peer,
+            @JsonMember("Nickname") String nickName,
+            @JsonMember("IsKnownPeer") boolean reachable,
+            @JsonMember(lenient = true) long version)
+            implements Capitalized {}
+
+    /** A waiting request for a specific address. */
+    public record Claim(String ident, @JsonMember("CIDR") ClaimedAddress address) implements Capitalized {}
+
+    /** Weave Net writes this address, unlike the others, as an object. */
+    public record ClaimedAddress(String addr, int prefixLen) implements Capitalized {}
 
     /**
      * A disputed address.
@@ -36,7 +65,12 @@ public record IpamReport(
      * @param identifier its holder on this node
      * @param other the other peer
      */
-    public record Clash(String identifier, Cidr address, String other) {}
+    public record Clash(
+            @JsonMember("Ident") String identifier,
+            @JsonMember("CIDR") Cidr address,
+            @JsonMember(lenient = true) String owner,
+            String other)
+            implements Capitalized {}
 
     /**
      * The allocator's summary.
@@ -44,5 +78,5 @@ public record IpamReport(
      * @param ready whether it can answer a request without waiting
      * @param text for people
      */
-    public record Status(boolean ready, String text) {}
+    public record Status(boolean ready, String text) implements Capitalized {}
 }

@@ -7,7 +7,6 @@ import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -126,14 +125,12 @@ final class LegacyText {
     }
 
     /** These releases say only in each connection's fallback reason that the node has no kernel data path. */
-    static Optional<AgentReport.SleeveOnly> sleeveOnly(List<ConnectionReport> connections) {
+    static Optional<List<SkipReason.Code>> sleeveOnly(List<ConnectionReport> connections) {
         return connections.stream()
-                .flatMap(connection -> connection.fallback().stream())
-                .map(ConnectionReport.Fallback::text)
+                .flatMap(connection -> connection.fallbackText().stream())
                 .filter(text -> text.startsWith("this node has no "))
                 .findFirst()
-                .map(text -> new AgentReport.SleeveOnly(
-                        translate(SKIPPED, text).map(Set::of).orElse(Set.of())));
+                .map(text -> translate(SKIPPED, text).stream().toList());
     }
 
     static boolean isBlackHole(String mtuReason) {

@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.report;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.multicast.group.FloodReason;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +14,27 @@ import java.util.Optional;
  * @param flood why this node asks for all groups; empty also if this version does not know the code
  * @param floodedPeers the other nodes that are sent all groups, for a reason that this version knows
  */
-public record MulticastReport(Optional<String> error, Optional<FloodReason> flood, List<FloodedPeer> floodedPeers) {
+public record MulticastReport(
+        Optional<String> error,
+        @JsonMember(value = "Flooded", code = true) Optional<FloodReason> flood,
+        @JsonMember(inline = true, lenient = true) Counts counts,
+        @JsonMember(required = true) List<FloodedPeer> floodedPeers)
+        implements Capitalized {
+
+    /** The groups and subscribers on this node, the copies of multicast frames so far, and the other nodes. */
+    public record Counts(
+            int groups,
+            int subscribers,
+            long sentPackets,
+            long sentBytes,
+            long suppressedPackets,
+            long suppressedBytes,
+            int peers)
+            implements Capitalized {}
 
     /** A node that is sent all groups. Its nickname is blank if unknown. */
-    public record FloodedPeer(String name, String nickName, FloodReason reason) {}
+    public record FloodedPeer(
+            String name,
+            String nickName,
+            @JsonMember(code = true) FloodReason reason) implements Capitalized {}
 }

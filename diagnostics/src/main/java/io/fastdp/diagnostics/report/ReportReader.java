@@ -2,42 +2,30 @@ package io.fastdp.diagnostics.report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Doubles;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.log.Problem;
-import io.fastdp.base.log.ProblemCode;
-import io.fastdp.controller.bridge.HostResourceNames;
-import io.fastdp.controller.config.Ipv6Range;
-import io.fastdp.controller.device.SkipReason;
-import io.fastdp.controller.forwarding.path.FallbackReason;
-import io.fastdp.controller.forwarding.routing.FailureCause;
-import io.fastdp.direct.path.TunnelReason;
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
-import io.fastdp.mesh.peer.ConnectionFailure;
-import io.fastdp.multicast.group.FloodReason;
-import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.Set;
 
 /**
- * Parses the JSON status report that an agent serves at {@code /report}. It accepts the reports of every fastdp release
- * and of Weave Net. A required key that is missing or has the wrong type is an error. Unknown keys and enum values,
- * which a newer agent may add, are tolerated. Stateless.
+ * Reads an agent's status from its HTTP API. It accepts the reports of every fastdp release and of Weave Net. A
+ * required key that is missing or has the wrong type is an error. Unknown keys and codes, which a newer agent may add,
+ * are tolerated.
  */
-public final class ReportReader {
+public record ReportReader(String address, Pages agent) implements StatusSource {
     /** The path of the report without its large tables. */
     public static final String PATH = "/report?tables=false";
 
     /** The same with the entry of one MAC address, which the caller appends. */
     public static final String PATH_WITH_MAC = PATH + "&mac=";
-
-    private ReportReader() {}
 
     /** The agent's HTTP API. */
     @FunctionalInterface
@@ -63,34 +51,53 @@ public final class ReportReader {
     public static AgentReport parse(String json) throws IOException {
         JsonField root = JsonField.parse(json.getBytes(UTF_8));
         try {
-            boolean hasCodes = root.has("Problems");
-            RouterReport router = router(root.get("Router"), hasCodes);
-            return new AgentReport(
-                    root.get("Version").optional(version -> version.string()),
-                    router,
-                    root.get("IPAM").optional(ReportReader::ipam),
-                    root.get("Host").optional(ReportReader::host),
-                    root.get("IPv6").optional(ReportReader::ipv6),
-                    root.get("DNS").optional(dns -> dns.get("Address").string()).filter(address -> !address.isEmpty()),
-                    hasCodes ? sleeveOnly(root.get("DataPath")) : LegacyText.sleeveOnly(router.connections()),
-                    root.get("Problems").listOrEmpty(ReportReader::problem),
-                    hasCodes,
-                    !root.get("Router")
-                            .get("Encryption")
-                            .optional(JsonField::booleanValue)
-                            .orElse(true),
-                    root.get("DirectRouting").optional(ReportReader::directRouting),
-                    root.get("Multicast").optional(ReportReader::multicast));
+            if (!root.has("Problems")) {
+                return withCodes(root).as(AgentReport.class);
+            }
+            root.get("Router").get("Connections").listOrEmpty().forEach(ReportReader::requireCodes);
+            return root.as(AgentReport.class);
         } catch (IllegalArgumentException e) {
             throw new MalformedException(e);
         }
     }
 
-    /** Adds the problems of an agent that predates codes, which only its text pages show. Returns any other report as it is. */
-    public static AgentReport withProblems(AgentReport report, Pages agent) throws IOException {
-        return report.hasCodes()
-                ? report
-                : report.withProblems(LegacyText.problems(agent.get("/status"), agent.get("/live")));
+    /** Converts the report of an agent that predates codes, by deriving the router's codes from its texts. */
+    private static JsonField withCodes(JsonField root) {
+        JsonField router = root.get("Router");
+        JsonField mtu = router.get("PodMTU");
+        if (!mtu.isMissing()) {
+            boolean isBlackHole = LegacyText.isBlackHole(mtu.get("Reason").string());
+            router = router.with("PodMTU", mtu.with("BlackHole", isBlackHole).value());
+        }
+        if (router.get("Connections").isList()) {
+            router = router.with("Connections", router.get("Connections").list(ReportReader::connectionWithCodes));
+        }
+        return root.with("Router", router.value());
+    }
+
+    private static Object connectionWithCodes(JsonField connection) {
+        ConnectionReport plain = connection.as(ConnectionReport.class);
+        if (plain.isBroken()) {
+            return connection
+                    .with("Failure", LegacyText.failure(plain.info()).name())
+                    .value();
+        }
+        JsonField named = LegacyText.peer(plain.info())
+                .map(peer -> connection.with("Name", peer.name()).with("NickName", peer.nickName()))
+                .orElse(connection);
+        return plain.fallbackText()
+                .map(text -> named.with("Fallback", LegacyText.fallback(text).name()))
+                .orElse(named)
+                .value();
+    }
+
+    /** Checks the keys that a connection needs only in some states. */
+    private static void requireCodes(JsonField connection) {
+        ConnectionReport read = connection.as(ConnectionReport.class);
+        if (read.state() != ConnectionState.CONNECTING) {
+            connection.get(read.isBroken() ? "Failure" : "Name").string();
+        }
+        read.fallbackText().ifPresent(text -> connection.get("Fallback").string());
     }
 
     /** Asks the agent for the state of its allocator; empty if it has none. */
@@ -102,194 +109,50 @@ public final class ReportReader {
             return LegacyText.ipamStatus(agent.get("/status"));
         }
         try {
-            return root.get("IPAMStatus")
-                    .optional(status -> new IpamReport.Status(
-                            status.get("Ready").booleanValue(),
-                            status.get("Text").string()));
+            return root.get("IPAMStatus").optional(status -> status.as(IpamReport.Status.class));
         } catch (JsonFieldException e) {
             throw new MalformedException(e);
         }
     }
 
-    private static HostResourceNames host(JsonField host) {
-        return new HostResourceNames(
-                host.get("Bridge").string(),
-                host.get("Datapath").string(),
-                host.get("DBPrefix").string());
+    @Override
+    public AgentReport report() throws IOException {
+        return parse(agent.get(PATH));
     }
 
-    private static Ipv6Range ipv6(JsonField ipv6) {
-        return new Ipv6Range(
-                IpPrefix.parse(ipv6.get("Range").string()),
-                ipv6.get("Only").booleanValue(),
-                ipv6.get("Masquerade").booleanValue());
+    @Override
+    public Optional<RouterReport.MacOwner> ownerOf(MacAddress mac) throws IOException {
+        return parse(agent.get(PATH_WITH_MAC + mac)).router().ownerOf(mac);
     }
 
-    private static DirectRoutingReport directRouting(JsonField routing) {
-        return new DirectRoutingReport(
-                tunnelReason(routing.get("Unavailable")),
-                routing.get("Error").optional(JsonField::string),
-                routing.get("ProbeAddress").optional(JsonField::string),
-                routing.get("Paths")
-                        .list(path -> new DirectRoutingReport.Path(
-                                path.get("Name").string(),
-                                path.get("IPVersion").intValue() == 6,
-                                path.get("Direct").booleanValue(),
-                                tunnelReason(path.get("Reason")),
-                                path.get("Interface").optional(JsonField::string))));
+    /** An agent that predates codes shows its problems only on its text pages. */
+    @Override
+    public List<Problem> problems(AgentReport report) throws IOException {
+        return report.problems().isPresent()
+                ? report.problems().get()
+                : LegacyText.problems(agent.get("/status"), agent.get("/live"));
     }
 
-    private static MulticastReport multicast(JsonField multicast) {
-        JsonField flooded = multicast.get("Flooded");
-        return new MulticastReport(
-                multicast.get("Error").optional(JsonField::string),
-                flooded.isMissing() ? Optional.empty() : code(flooded, FloodReason.values()),
-                multicast.get("FloodedPeers").list().stream()
-                        .flatMap(peer -> code(peer.get("Reason"), FloodReason.values()).stream()
-                                .map(reason -> new MulticastReport.FloodedPeer(
-                                        peer.get("Name").string(),
-                                        peer.get("NickName").string(),
-                                        reason)))
-                        .toList());
-    }
-
-    private static Optional<TunnelReason> tunnelReason(JsonField field) {
-        return field.isMissing() ? Optional.empty() : code(field, TunnelReason.values());
-    }
-
-    private static Problem problem(JsonField problem) {
-        return new Problem(
-                code(problem.get("Code"), ProblemCode.values()).orElse(ProblemCode.OTHER),
-                problem.get("Text").string(),
-                problem.get("Peer").optional(JsonField::string));
-    }
-
-    private static Optional<AgentReport.SleeveOnly> sleeveOnly(JsonField dataPath) {
-        if (dataPath.isMissing() || !dataPath.get("Type").string().equals("sleeve")) {
-            return Optional.empty();
+    @Override
+    public Map<Counter, Long> counters() throws IOException {
+        Map<Counter, Long> values = new EnumMap<>(Counter.class);
+        for (String line : agent.get("/metrics").lines().toList()) {
+            Double value = Doubles.tryParse(line.substring(line.lastIndexOf(' ') + 1));
+            for (Counter counter : Counter.values()) {
+                if (value != null && line.startsWith(counter.series())) {
+                    values.merge(counter, Math.round(value), Long::sum);
+                }
+            }
         }
-        return Optional.of(new AgentReport.SleeveOnly(dataPath.get("Skipped").list().stream()
-                .flatMap(reason -> code(reason.get("Code"), SkipReason.Code.values()).stream())
-                .collect(Collectors.toUnmodifiableSet())));
+        return values;
     }
 
-    private static RouterReport router(JsonField router, boolean hasCodes) {
-        return new RouterReport(
-                router.get("Name").string(),
-                router.get("NickName").string(),
-                router.get("Port").intValue(),
-                nullableList(router, "Connections", each -> connection(each, hasCodes)),
-                pairs(nullableList(router, "UnicastRoutes", each -> each), "Dest", "Via"),
-                nullableList(router, "MACs", ReportReader::mac),
-                pairs(router.get("HeldPeers").listOrEmpty(), "Name", "Address"),
-                pairs(router.get("LostPeers").listOrEmpty(), "Name", "Host"),
-                router.get("PodMTU").optional(mtu -> podMtu(mtu, hasCodes)));
-    }
-
-    private static RouterReport.MacOwner mac(JsonField mac) {
-        return new RouterReport.MacOwner(
-                mac.get("Mac").string(),
-                mac.get("Name").string(),
-                mac.get("NickName").string());
-    }
-
-    private static RouterReport.PodMtu podMtu(JsonField mtu, boolean hasCodes) {
-        String reason = mtu.get("Reason").string();
-        return new RouterReport.PodMtu(
-                mtu.get("MTU").intValue(),
-                reason,
-                hasCodes ? mtu.get("BlackHole").booleanValue() : LegacyText.isBlackHole(reason));
-    }
-
-    private static ConnectionReport connection(JsonField connection, boolean hasCodes) {
-        // A state that this version does not know is not judged, like a first attempt.
-        ConnectionState state =
-                code(connection.get("State"), ConnectionState.values()).orElse(ConnectionState.CONNECTING);
-        boolean failed = state == ConnectionState.FAILED || state == ConnectionState.RETRYING;
-        boolean live = state == ConnectionState.ESTABLISHED || state == ConnectionState.PENDING;
-        String info = connection.get("Info").string();
-        JsonField attributes = connection.get("Attrs");
-        return new ConnectionReport(
-                connection.get("Address").string(),
-                connection.get("Outbound").booleanValue(),
-                state,
-                info,
-                live ? peer(connection, hasCodes) : Optional.empty(),
-                attributes.get("name").optional(JsonField::string),
-                attributes.get("encrypted").optional(JsonField::booleanValue).orElse(false),
-                attributes.get("reason").optional(reason -> fallback(connection, reason.string(), hasCodes)),
-                failed ? Optional.of(failure(connection, hasCodes)) : Optional.empty(),
-                connection.get("Cause").isMissing()
-                        ? Optional.empty()
-                        : code(connection.get("Cause"), FailureCause.values()));
-    }
-
-    private static Optional<ConnectionReport.Peer> peer(JsonField connection, boolean hasCodes) {
-        return hasCodes
-                ? Optional.of(new ConnectionReport.Peer(
-                        connection.get("Name").string(),
-                        connection.get("NickName").string()))
-                : LegacyText.peer(connection.get("Info").string());
-    }
-
-    private static ConnectionReport.Fallback fallback(JsonField connection, String text, boolean hasCodes) {
-        return new ConnectionReport.Fallback(
-                hasCodes
-                        ? code(connection.get("Fallback"), FallbackReason.Kind.values())
-                        : Optional.of(LegacyText.fallback(text)),
-                text);
-    }
-
-    private static ConnectionFailure failure(JsonField connection, boolean hasCodes) {
-        return hasCodes
-                ? code(connection.get("Failure"), ConnectionFailure.values()).orElse(ConnectionFailure.OTHER)
-                : LegacyText.failure(connection.get("Info").string());
-    }
-
-    private static IpamReport ipam(JsonField ipam) {
-        return new IpamReport(
-                Cidr.parse(ipam.get("Range").string()),
-                nullableList(ipam, "Entries", ReportReader::entry),
-                nullableList(ipam, "PendingAllocates", JsonField::string),
-                ipam.get("Faults").listOrEmpty(JsonField::string),
-                ipam.get("Clashes").listOrEmpty(ReportReader::clash),
-                ipam.get("Strays").listOrEmpty(ReportReader::clash),
-                ipam.get("LosingRanges").listOrEmpty(JsonField::string));
-    }
-
-    private static IpamReport.Entry entry(JsonField entry) {
-        return new IpamReport.Entry(
-                entry.get("Peer").string(),
-                entry.get("Nickname").string(),
-                entry.get("Size").longValue(),
-                entry.get("IsKnownPeer").booleanValue());
-    }
-
-    private static IpamReport.Clash clash(JsonField clash) {
-        return new IpamReport.Clash(
-                clash.get("Ident").string(),
-                Cidr.parse(clash.get("CIDR").string()),
-                clash.get("Other").string());
-    }
-
-    /** Reads a required list that is {@code null} when empty, as Go writes it. */
-    private static <T> List<T> nullableList(JsonField object, String key, Function<JsonField, T> reader) {
-        return object.has(key)
-                ? object.get(key).listOrEmpty(reader)
-                : object.get(key).list(reader);
-    }
-
-    private static Map<String, String> pairs(List<JsonField> objects, String key, String value) {
-        return objects.stream()
-                .collect(Collectors.toUnmodifiableMap(
-                        each -> each.get(key).string(), each -> each.get(value).string(), (first, later) -> first));
-    }
-
-    /** Reads a required code; empty if this version does not know it. */
-    private static <E extends Enum<E>> Optional<E> code(JsonField field, E[] known) {
-        String name = field.string();
-        return Arrays.stream(known)
-                .filter(each -> each.name().equalsIgnoreCase(name))
-                .findFirst();
+    /** The response is not a JSON object if there are no addresses. */
+    @Override
+    public Set<String> addressHolders() throws IOException {
+        String page = agent.get("/ip");
+        return page.startsWith("{")
+                ? AllocatedAddresses.read(page).byIdentifier().keySet()
+                : Set.of();
     }
 }

@@ -1,37 +1,143 @@
 package io.fastdp.diagnostics.report;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.MacAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
- * The section of an agent's status report that describes the mesh of nodes: the agent's identity, its connections, its
- * routes to other nodes (peers) and the MAC addresses that it has learned. Immutable.
+ * The section of an agent's status that describes the mesh of nodes: the agent's identity, its connections, its routes
+ * to other nodes (peers) and the MAC addresses that it knows. Immutable.
  *
- * @param name the agent's peer name
- * @param port the port on which it accepts connections from peers; 0 while the agent is starting
- * @param nextHops the next hop on the route to each peer, by peer name
- * @param macs the peer of each learned MAC address; if the report was requested without its large tables, only the
- *     addresses that the request named
- * @param heldPeers the disconnected peers to which frames are still forwarded for a grace period, each with the {@code
- *     host:port} that the frames go to, or a blank if that is unknown
- * @param lostPeers the last IP address of each peer that used to be directly connected, by peer name
+ * @param peers all known peers, this one included, in the order the pages show them
+ * @param connections this peer's connections and connection attempts
+ * @param terminationCount connections that ended since the start
+ * @param targets addresses given by the operator, as given
+ * @param trustedSubnets networks whose links go in clear text, as {@code a.b.c.d/n}
+ * @param interfaceName the device from which the agent reads frames, such as {@code datapath (via ODP)}
+ * @param podMtu absent before the start
  */
 public record RouterReport(
-        String name,
-        String nickName,
-        int port,
-        List<ConnectionReport> connections,
-        Map<String, String> nextHops,
-        List<MacOwner> macs,
-        Map<String, String> heldPeers,
-        Map<String, String> lostPeers,
-        Optional<PodMtu> podMtu) {
+        @JsonMember(inline = true) Settings settings,
+        @JsonMember(lenient = true) List<PeerReport> peers,
+        @JsonMember(required = true) List<UnicastRoute> unicastRoutes,
+        List<BroadcastRoute> broadcastRoutes,
+        @JsonMember(nullIfEmpty = true, required = true) List<ConnectionReport> connections,
+        @JsonMember(lenient = true) long terminationCount,
+        @JsonMember(nullIfEmpty = true) List<String> targets,
+        @JsonMember(lenient = true) OverlayReport overlayDiagnostics,
+        List<String> trustedSubnets,
+        @JsonMember(value = "Interface", lenient = true) String interfaceName,
+        @JsonMember(lenient = true) CaptureStats captureStats,
 
-    /** The peer on which a MAC address was learned. */
-    public record MacOwner(String mac, String name, String nickName) {}
+        @JsonMember(value = "MACs", nullIfEmpty = true, required = true)
+        List<MacOwner> macs,
+
+        @JsonMember(omitEmpty = true) List<HeldPeer> heldPeers,
+        @JsonMember(omitEmpty = true) List<LostPeer> lostPeers,
+        @JsonMember("PodMTU") Optional<PodMtu> podMtu)
+        implements Capitalized {
+
+    /** A router that has not started. */
+    public static final RouterReport EMPTY = new RouterReport(
+            new Settings(Settings.PROTOCOL, 1, 2, Optional.of(false), true, "00:00:00:00:00:00", "", 0),
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of(),
+            0,
+            List.of(),
+            OverlayReport.NONE,
+            List.of(),
+            "",
+            CaptureStats.NONE,
+            List.of(),
+            List.of(),
+            List.of(),
+            Optional.empty());
+
+    /**
+     * The configuration of this mesh peer.
+     *
+     * @param encryption whether a password is set; empty if the report does not say
+     * @param peerDiscovery whether peers learned from others are connected to
+     * @param port the TCP port of the mesh; 0 while the agent is starting
+     */
+    public record Settings(
+            @JsonMember(lenient = true) String protocol,
+            @JsonMember(lenient = true) int protocolMinVersion,
+            @JsonMember(lenient = true) int protocolMaxVersion,
+            Optional<Boolean> encryption,
+            @JsonMember(lenient = true) boolean peerDiscovery,
+            String name,
+            String nickName,
+            int port)
+            implements Capitalized {
+        public static final String PROTOCOL = "weave";
+    }
+
+    /** The next hop to a peer, by their names. It is all zero for this peer itself. */
+    public record UnicastRoute(String dest, String via) implements Capitalized {}
+
+    /** The peers to which the broadcasts of one source are relayed; none if this peer is a leaf. */
+    public record BroadcastRoute(
+            String source, @JsonMember(nullIfEmpty = true) List<String> via) implements Capitalized {}
+
+    /** The packets that matched no flow since the start, if the node has an openvswitch datapath. */
+    public record CaptureStats(Optional<Long> flowMisses) implements Capitalized {
+        public static final CaptureStats NONE = new CaptureStats(Optional.empty());
+    }
+
+    /**
+     * The peer at which a MAC address is located.
+     *
+     * @param lastSeen the time of its last frame, or {@link AgentReport#NO_TIME} if it has an origin
+     * @param origin empty if the address was learned from its frames, like all addresses in Weave Net
+     */
+    public record MacOwner(
+            String mac,
+            String name,
+            String nickName,
+            @JsonMember(lenient = true) String lastSeen,
+            @JsonMember(code = true) Optional<Origin> origin)
+            implements Capitalized {}
+
+    /** How a MAC address that is not tracked by its frames became known. */
+    public enum Origin {
+        /** It is on our own bridge. */
+        LOCAL,
+        /** Its peer announced it, and withdraws it when it is gone. */
+        ANNOUNCED
+    }
+
+    /**
+     * A peer that has lost its mesh connections, most likely because its agent is down, and to which traffic is still
+     * forwarded for a limited time.
+     *
+     * @param nickName blank if it is not known any more
+     * @param via name of the peer to which frames for it are sent; the peer itself if it was a neighbour
+     * @param address {@code host:port} (UDP) to which frames for it are sent; blank if that is unknown
+     */
+    public record HeldPeer(
+            String name,
+            @JsonMember(lenient = true) String nickName,
+            @JsonMember(lenient = true) String via,
+            String address,
+            @JsonMember(lenient = true) long secondsLeft)
+            implements Capitalized {
+
+        /** The remaining hold time, as {@code 4m12s}. */
+        public String leftText() {
+            return (secondsLeft >= 60 ? secondsLeft / 60 + "m" : "") + secondsLeft % 60 + "s";
+        }
+    }
+
+    /** A former neighbour that is not in the mesh, with its last IP address. */
+    public record LostPeer(String name, String host) implements Capitalized {}
 
     /**
      * The MTU of new containers.
@@ -39,11 +145,52 @@ public record RouterReport(
      * @param reason what limits it, for people
      * @param blackHole whether the limit is a hop that drops larger packets without an ICMP error
      */
-    public record PodMtu(int mtu, String reason, boolean blackHole) {}
+    public record PodMtu(@JsonMember("MTU") int mtu, String reason, boolean blackHole) implements Capitalized {}
+
+    /** Omits the large tables: peers, broadcast routes, the datapath, and all MAC addresses but the given ones. */
+    public RouterReport withoutTables(List<String> keptMacs) {
+        List<MacOwner> kept = keptMacs.isEmpty()
+                ? List.of()
+                : macs.stream().filter(each -> keptMacs.contains(each.mac())).toList();
+        return new RouterReport(
+                settings,
+                List.of(),
+                unicastRoutes,
+                List.of(),
+                connections,
+                terminationCount,
+                targets,
+                OverlayReport.NONE,
+                trustedSubnets,
+                "",
+                CaptureStats.NONE,
+                kept,
+                heldPeers,
+                lostPeers,
+                podMtu);
+    }
+
+    /** The agent's peer name. */
+    public String name() {
+        return settings.name;
+    }
+
+    public String nickName() {
+        return settings.nickName;
+    }
+
+    /** The next hop on the route to each peer, by peer name. */
+    public Map<String, String> nextHops() {
+        return unicastRoutes.stream().collect(Collectors.toMap(UnicastRoute::dest, UnicastRoute::via, (a, b) -> a));
+    }
+
+    public Optional<HeldPeer> heldPeer(String peer) {
+        return heldPeers.stream().filter(each -> each.name().equals(peer)).findFirst();
+    }
 
     /** The mesh port, or the default one while the agent is starting. */
     public int portOrDefault() {
-        return port == 0 ? MeshConfig.DEFAULT_PORT : port;
+        return settings.port == 0 ? MeshConfig.DEFAULT_PORT : settings.port;
     }
 
     public Optional<MacOwner> ownerOf(MacAddress mac) {

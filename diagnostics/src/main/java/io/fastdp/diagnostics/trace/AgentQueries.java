@@ -199,7 +199,9 @@ final class AgentQueries {
         // Without a connection, frames to a held peer still use the fast datapath.
         String address = connection
                 .map(ConnectionReport::address)
-                .orElse(router.heldPeers().getOrDefault(name, ""));
+                .orElse(router.heldPeer(name)
+                        .map(RouterReport.HeldPeer::address)
+                        .orElse(""));
         InetAddress peer = address.isEmpty()
                 ? InetAddress.getByAddress(new byte[4])
                 : InetAddresses.forString(HostAndPort.fromString(address).getHost());

@@ -37,6 +37,6 @@ record MeshHop(
     }
 
     static String overlay(ConnectionReport connection) {
-        return connection.overlay().orElse(connection.fallback().isEmpty() ? TraceContext.PathToPeer.FAST : "");
+        return connection.overlay().orElse(connection.fallbackText().isEmpty() ? TraceContext.PathToPeer.FAST : "");
     }
 }

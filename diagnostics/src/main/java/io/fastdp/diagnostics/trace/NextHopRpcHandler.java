@@ -2,7 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
-import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;
@@ -15,7 +15,7 @@ import java.util.Optional;
  *
  * @param agent the status pages of this node's agent
  */
-public record NextHopRpcHandler(ReportReader.Pages agent)
+public record NextHopRpcHandler(StatusSource agent)
         implements RpcHandler<NextHopRpcHandler.Request, NextHopRpcHandler.Response> {
     public static final RpcKind<Request, Response> KIND =
             RpcKind.of("next-hop", RpcKind.Access.MEMBERS, Request.class, Response.class);
@@ -26,7 +26,6 @@ public record NextHopRpcHandler(ReportReader.Pages agent)
 
     @Override
     public Response handle(PeerName requester, Request request) throws IOException {
-        return new Response(
-                MeshHop.of(ReportReader.parse(agent.get(ReportReader.PATH)).router(), request.peer()));
+        return new Response(MeshHop.of(agent.report().router(), request.peer()));
     }
 }

@@ -8,7 +8,7 @@ import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LocalInterface;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
-import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
@@ -48,7 +48,7 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
     private final int meshPort;
     private final ContainerRuntime docker;
     private final Supplier<Optional<Long>> policyDrops;
-    private final ReportReader.Pages agent;
+    private final StatusSource agent;
 
     /**
      * Creates the handler.
@@ -64,7 +64,7 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
             int meshPort,
             ContainerRuntime docker,
             Supplier<Optional<Long>> policyDrops,
-            ReportReader.Pages agent) {
+            StatusSource agent) {
         this.kernel = kernel;
         this.agent = agent;
         this.policyDrops = policyDrops;
@@ -184,8 +184,7 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
         // If a relay has not responded, the best guess is that the probe comes the way that replies go.
         boolean isGuess = !relay.isEmpty() && !request.relayResponded().orElse(false);
         String sender = relay.isEmpty() || isGuess ? requester.toString() : relay;
-        Optional<MeshHop> back =
-                MeshHop.of(ReportReader.parse(agent.get(ReportReader.PATH)).router(), sender);
+        Optional<MeshHop> back = MeshHop.of(agent.report().router(), sender);
         return new MeshHop(
                 back.map(MeshHop::name).orElse(sender),
                 back.map(MeshHop::nickname).orElse(request.from()),

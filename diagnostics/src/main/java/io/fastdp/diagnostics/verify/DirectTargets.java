@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.verify;
 
 import io.fastdp.diagnostics.report.DirectRoutingReport;
-import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.direct.kernel.DirectRoutingSets;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * @param agent the status pages of this node's agent
  */
-record DirectTargets(NetlinkKernel kernel, ReportReader.Pages agent) {
+record DirectTargets(NetlinkKernel kernel, StatusSource agent) {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -30,7 +30,7 @@ record DirectTargets(NetlinkKernel kernel, ReportReader.Pages agent) {
     }
 
     private Optional<DirectRoutingReport> report() throws IOException {
-        return ReportReader.parse(agent.get(ReportReader.PATH)).directRouting();
+        return agent.report().directRouting();
     }
 
     /**

@@ -5,7 +5,7 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.multicast.GroupView;
-import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.ipam.address.Cidr;
@@ -94,7 +94,7 @@ public final class VerifyRpcHandler implements Closeable {
             AttachmentService network,
             Supplier<List<ExternalTarget>> externalTargets,
             Predicate<PeerName> isInMesh,
-            ReportReader.Pages agent,
+            StatusSource agent,
             PeerName self,
             Function<InetAddress, GroupView> groups) {
         this.kernel = kernel;

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.diagnostics.doctor.AgentSnapshot.State;
+import io.fastdp.diagnostics.report.StatusSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ class AgentCheckTest {
 
     @Test
     void programThatChangesFlowsIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.agentGrown.put("fastdp_foreign_flows_total", 3.0)))
+        assertThat(SimulatedReadings.firstAfter(node -> node.agentGrown.put(StatusSource.Counter.FOREIGN_FLOWS, 3L)))
                 .contains("another program is modifying the datapath's flows");
     }
 
@@ -44,7 +45,7 @@ class AgentCheckTest {
 
     @Test
     void overloadIsNamedFirst() {
-        assertThat(SimulatedReadings.firstAfter(node -> node.agentGrown.put("fastdp_upcalls_lost_total", 100.0)))
+        assertThat(SimulatedReadings.firstAfter(node -> node.agentGrown.put(StatusSource.Counter.UPCALLS_LOST, 100L)))
                 .contains("the agent is overloaded: its upcall queue (frames that match no flow) is overflowing");
     }
 

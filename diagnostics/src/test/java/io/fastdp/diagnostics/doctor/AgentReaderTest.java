@@ -3,9 +3,12 @@ package io.fastdp.diagnostics.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.log.Problem;
+import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.StatusSource;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -15,39 +18,32 @@ class AgentReaderTest {
          "Host":{"Bridge":"b","Datapath":"d","DBPrefix":"/p"}}
         """;
 
-    private static Doctor.Agent agent(String report, Queue<String> metrics) {
-        return new Doctor.Agent() {
-            @Override
-            public String address() {
-                return "here";
-            }
-
-            @Override
-            public String get(String page) {
-                return switch (page) {
-                    case "/metrics" -> metrics.remove();
-                    case "/report?tables=false" -> report;
-                    default -> "   NotReady: no bridge\n    Problem: a: b\n    Version: 1\n";
-                };
-            }
-        };
+    private static StatusSource agent(String report, Queue<String> metrics) {
+        return new ReportReader("here", page -> switch (page) {
+            case "/metrics" -> metrics.remove();
+            case "/report?tables=false" -> report;
+            default -> "   NotReady: no bridge\n    Problem: a: b\n    Version: 1\n";
+        });
     }
 
     @Test
     void problemsAndCounterIncreasesAreRead() {
         AgentReader reader = new AgentReader(
-                agent(
-                        REPORT,
-                        new ArrayDeque<>(
-                                List.of("a{b=\"c d\"} 1.0\ne 5.0\n", "# HELP a\na{b=\"c d\"} 3.0\ne 5.0\nnew 1.0\n"))),
-                new DoctorScan(what -> {}),
-                CpuLoadReader.begin());
+                agent(REPORT, new ArrayDeque<>(List.of("""
+                                fastdp_sleeve_drops_total{reason="queue_full"} 1.0
+                                fastdp_upcalls_lost_total 5.0
+                                """, """
+                                # HELP fastdp_sleeve_drops_total
+                                fastdp_sleeve_drops_total{reason="queue_full"} 3.0
+                                fastdp_upcalls_lost_total 5.0
+                                fastdp_foreign_flows_total 1.0
+                                """))), new DoctorScan(what -> {}), CpuLoadReader.begin());
 
         reader.begin();
         AgentSnapshot pages = reader.end();
 
         assertThat(pages.problems()).extracting(Problem::text).containsExactly("no bridge", "a: b");
-        assertThat(pages.grown()).containsOnlyKeys("a{b=\"c d\"}").containsValue(2.0);
+        assertThat(pages.grown()).isEqualTo(Map.of(StatusSource.Counter.SLEEVE_QUEUE_FULL, 2L));
         assertThat(reader.parts().orElseThrow().dbPrefix()).isEqualTo("/p");
     }
 
@@ -66,17 +62,9 @@ class AgentReaderTest {
     @Test
     void agentThatDoesNotListenIsDown() {
         AgentReader reader = new AgentReader(
-                new Doctor.Agent() {
-                    @Override
-                    public String address() {
-                        return "here";
-                    }
-
-                    @Override
-                    public String get(String page) throws IOException {
-                        throw new IOException("connection refused");
-                    }
-                },
+                new ReportReader("here", page -> {
+                    throw new IOException("connection refused");
+                }),
                 new DoctorScan(what -> {}),
                 CpuLoadReader.begin());
 

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.diagnostics.doctor.AgentSnapshot.State;
+import io.fastdp.diagnostics.report.StatusSource;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -47,8 +48,8 @@ class AlertAdviceTest {
                     "FastdpDirectRoutingBlocked",
                     node -> node.directRouting =
                             DirectRoutingCheckTest.routing(DirectRoutingCheckTest.path(2, 4, "probes_lost"))),
-            Map.entry("FastdpOverloaded", node -> node.agentGrown.put("fastdp_upcalls_lost_total", 9.0)),
-            Map.entry("FastdpForeignFlows", node -> node.agentGrown.put("fastdp_foreign_flows_total", 9.0)),
+            Map.entry("FastdpOverloaded", node -> node.agentGrown.put(StatusSource.Counter.UPCALLS_LOST, 9L)),
+            Map.entry("FastdpForeignFlows", node -> node.agentGrown.put(StatusSource.Counter.FOREIGN_FLOWS, 9L)),
             Map.entry("FastdpAddressesOutOfReach", node -> node.ipam = node.ipam.replace("true", "false")),
             Map.entry(
                     "FastdpPodsWaitForAddresses", node -> node.ipam += ",\"PendingAllocates\":[\"web 10.32.0.0/12\"]"),

@@ -127,7 +127,7 @@ class DirectRoutingCheckTest {
     private void dropProbes(String program, String family) {
         node.directRouting = routing(path(2, 4, "probes_lost"));
         DirectRoutingReport.Path lost = new DirectRoutingReport.Path(
-                "00:00:00:00:00:02", false, false, Optional.of(TunnelReason.PROBES_LOST), Optional.of("eth0"));
+                "00:00:00:00:00:02", 4, false, Optional.of(TunnelReason.PROBES_LOST), Optional.of("eth0"), 0, 0);
         node.directPaths = new NodeReadings.DirectPaths(
                 List.of(),
                 Map.of(

@@ -45,7 +45,7 @@ class DoctorTest {
         node.connections = List.of(SimulatedReadings.connection("pending", "sleeve 00:00:00:00:00:02(node02)", "{}"));
         NodeReadings after = node.readings();
         AgentSnapshot young = new AgentSnapshot(
-                State.RESPONDING, "", before.agent().report(), after.agent().report(), Map.of());
+                State.RESPONDING, "", before.agent().report(), after.agent().report(), List.of(), Map.of());
 
         assertThat(young.stableConnections()).isEmpty();
         assertThat(after.agent().stableConnections()).hasSize(1);
@@ -59,7 +59,7 @@ class DoctorTest {
         node.connections = List.of(SimulatedReadings.connection("retrying", "connection refused", "null"));
         NodeReadings after = node.readings();
         AgentSnapshot old = new AgentSnapshot(
-                State.RESPONDING, "", before.agent().report(), after.agent().report(), Map.of());
+                State.RESPONDING, "", before.agent().report(), after.agent().report(), List.of(), Map.of());
 
         assertThat(old.stableConnections()).hasSize(1);
     }

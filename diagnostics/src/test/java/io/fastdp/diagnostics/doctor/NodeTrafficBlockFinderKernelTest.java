@@ -137,9 +137,9 @@ class NodeTrafficBlockFinderKernelTest {
                         outbound,
                         ConnectionState.CONNECTING,
                         "",
+                        "",
                         Optional.empty(),
                         Optional.empty(),
-                        false,
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty())

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor;
 
+import io.fastdp.base.log.Problem;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.device.BridgeFeature;
 import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
@@ -12,6 +13,7 @@ import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.firewall.InstalledRules;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
@@ -52,7 +54,7 @@ final class SimulatedReadings {
     /** The top-level fields with codes. Blank for an agent of a release without codes, whose status page lists {@link #troubles}. */
     String codes = "";
 
-    Map<String, Double> agentGrown = new HashMap<>();
+    Map<StatusSource.Counter, Long> agentGrown = new HashMap<>();
     Optional<Service> service =
             Optional.of(new Service("active", "running", 0, Optional.empty(), Optional.empty(), List.of()));
     List<Link> links = new ArrayList<>(List.of(
@@ -196,7 +198,7 @@ final class SimulatedReadings {
     NodeReadings readings() {
         Optional<AgentReport> report = Optional.of(report());
         AgentSnapshot pages = state == AgentSnapshot.State.RESPONDING
-                ? new AgentSnapshot(state, "127.0.0.1:6784", report, report, agentGrown)
+                ? new AgentSnapshot(state, "127.0.0.1:6784", report, report, problems(report.get()), agentGrown)
                 : AgentSnapshot.without(state, "127.0.0.1:6784");
         return new NodeReadings(
                 pages,
@@ -237,9 +239,17 @@ final class SimulatedReadings {
                                 codes
                                         + (directRouting.isEmpty() ? "" : ",\"DirectRouting\":" + directRouting)
                                         + (multicast.isEmpty() ? "" : ",\"Multicast\":" + multicast));
+        try {
+            return ReportReader.parse(text);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Problem> problems(AgentReport report) {
         String status = troubles.stream().map(line -> "Problem: " + line + "\n").collect(Collectors.joining());
         try {
-            return ReportReader.withProblems(ReportReader.parse(text), Map.of("/status", status, "/live", live)::get);
+            return new ReportReader("", Map.of("/status", status, "/live", live)::get).problems(report);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -6,6 +6,7 @@ import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
 import java.util.HashMap;
@@ -20,7 +21,7 @@ class TraceRpcHandlerTest {
             6783,
             ContainerRuntime.NONE,
             Optional::empty,
-            page -> "");
+            new ReportReader("", page -> ""));
     private final Map<String, Object> question = new HashMap<>(Map.of(
             "source", "10.32.0.1",
             "destination", "10.32.0.2",

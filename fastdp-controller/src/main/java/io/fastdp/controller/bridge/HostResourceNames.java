@@ -1,5 +1,7 @@
 package io.fastdp.controller.bridge;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.LaunchConfig;
 import java.nio.file.Path;
@@ -11,7 +13,10 @@ import java.nio.file.Path;
  * @param datapath the name of the Open vSwitch datapath, even if the node has none
  * @param dbPrefix the absolute path prefix of the agent's state files
  */
-public record HostResourceNames(String bridge, String datapath, String dbPrefix) {
+public record HostResourceNames(
+        String bridge,
+        String datapath,
+        @JsonMember("DBPrefix") String dbPrefix) implements JsonRecord.Capitalized {
     /** The names that an agent with this configuration uses. */
     public static HostResourceNames of(LaunchConfig config) {
         DatapathOptions names = config.datapath();

@@ -1,5 +1,7 @@
 package io.fastdp.controller.config;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.route.IpPrefix;
@@ -17,7 +19,8 @@ import java.util.Optional;
  * @param only whether containers get only the derived IPv6 address and not the IPv4 address, {@code --ipv6-only}
  * @param masquerade whether packets to and from other networks get the host's address, off by {@code --no-masq6}
  */
-public record Ipv6Range(IpPrefix prefix, boolean only, boolean masquerade) {
+public record Ipv6Range(@JsonMember("Range") IpPrefix prefix, boolean only, boolean masquerade)
+        implements JsonRecord.Capitalized {
 
     /** The longest prefix that leaves room for an IPv4 address. */
     public static final int MAX_PREFIX_LENGTH = 96;

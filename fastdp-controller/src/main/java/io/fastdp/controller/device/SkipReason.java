@@ -1,5 +1,7 @@
 package io.fastdp.controller.device;
 
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -9,7 +11,7 @@ import java.util.stream.Collectors;
  * @param code for programs
  * @param text for the operator
  */
-public record SkipReason(Code code, String text) {
+public record SkipReason(@JsonMember(code = true) Code code, String text) implements JsonRecord.Capitalized {
 
     /** The causes, in the order in which they are checked. */
     public enum Code {

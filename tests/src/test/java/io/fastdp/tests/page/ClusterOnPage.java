@@ -6,22 +6,24 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.http.MetricsSample;
 import io.fastdp.agent.status.AgentStatus;
-import io.fastdp.agent.status.ConnectionLine;
-import io.fastdp.agent.status.ConnectionLine.State;
-import io.fastdp.agent.status.DatapathStatus;
-import io.fastdp.agent.status.HeldPeerStatus;
-import io.fastdp.agent.status.PeerStatus;
-import io.fastdp.agent.status.RouterSettings;
-import io.fastdp.agent.status.RouterStatus;
-import io.fastdp.agent.status.VersionCheck;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.log.Problem;
+import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.NodeFindings;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.OverlayReport;
+import io.fastdp.diagnostics.report.PeerReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
@@ -64,7 +66,7 @@ public final class ClusterOnPage implements StubAgent {
     private ClusterOnPage(List<String> nickNames, boolean snoops) {
         this.nickNames = List.copyOf(nickNames);
         this.snoops = snoops;
-        this.status = snoops ? make().with(snooping()) : make();
+        this.status = make();
     }
 
     /** With so many nodes. */
@@ -140,8 +142,8 @@ public final class ClusterOnPage implements StubAgent {
     }
 
     private AgentStatus make() {
-        List<ConnectionLine> connections = new ArrayList<>();
-        List<PeerStatus> peers = new ArrayList<>();
+        List<ConnectionReport> connections = new ArrayList<>();
+        List<PeerReport> peers = new ArrayList<>();
         for (int node = 1; node <= size(); node++) {
             if (node != AWAY) {
                 peers.add(peer(node));
@@ -151,43 +153,62 @@ public final class ClusterOnPage implements StubAgent {
             }
         }
         if (size() >= AWAY) {
-            connections.add(new ConnectionLine(
+            connections.add(new ConnectionReport(
                     address(AWAY),
                     true,
-                    State.FAILED,
+                    ConnectionState.FAILED,
                     "dial tcp4 :0->" + address(AWAY) + ": connection refused, retry: 2026-01-01 10:00:00 UTC",
-                    Map.of()));
+                    "dial tcp4 :0->" + address(AWAY) + ": connection refused",
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()));
         }
-        RouterStatus router = new RouterStatus(
-                new RouterSettings(name(1), nickName(1), 6783, 1, 2, true, true, List.of(), NetworkRole.PRIMARY),
+        RouterReport router = new RouterReport(
+                new RouterReport.Settings("weave", 1, 2, Optional.of(true), true, name(1), nickName(1), 6783),
                 peers,
                 peers.stream()
-                        .map(peer -> new RouterStatus.UnicastRoute(
+                        .map(peer -> new RouterReport.UnicastRoute(
                                 peer.name(), peer.name().equals(name(CUT_OFF)) ? name(2) : peer.name()))
                         .toList(),
                 List.of(),
                 connections,
                 3,
                 List.of(),
+                OverlayReport.NONE,
+                List.of(),
+                "datapath (via ODP)",
+                RouterReport.CaptureStats.NONE,
+                List.of(),
                 size() < AWAY
                         ? List.of()
-                        : List.of(new HeldPeerStatus(
-                                name(AWAY), nickName(AWAY), name(AWAY), "10.0.0.88:6784", Duration.ofSeconds(200))),
-                Optional.of(new RouterStatus.PodMtu(1410, "underlay of 1500")),
-                Map.of());
-        return new AgentStatus(
-                        "0.1.0",
-                        true,
-                        VersionCheck.DISABLED,
-                        router,
-                        new DatapathStatus(
-                                true, List.of(), false, "datapath (via ODP)", List.of(), List::of, 0, List.of()))
-                .with(new RulesStatus("nftables", ""))
-                .with(allocated())
-                .with(enforced());
+                        : List.of(new HeldPeer(name(AWAY), nickName(AWAY), name(AWAY), "10.0.0.88:6784", 200)),
+                List.of(),
+                Optional.of(new RouterReport.PodMtu(1410, "underlay of 1500", false)));
+        return withRouter(router);
     }
 
-    private ConnectionLine connection(int node) {
+    private AgentStatus withRouter(RouterReport router) {
+        return new AgentStatus(
+                "0.1.0",
+                new HostResourceNames("weave", "datapath", "/weavedb/weave"),
+                new AgentStatus.Health(true, Optional.empty(), List.of(), Optional.empty()),
+                router,
+                new DataPathReport(DataPathReport.Type.OPENVSWITCH, List.of()),
+                new AgentStatus.Host(
+                        NetworkRole.PRIMARY,
+                        Optional.of(allocated()),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.of(new RulesStatus("nftables", ""))),
+                new AgentStatus.Features(
+                        Optional.empty(), snoops ? Optional.of(snooping()) : Optional.empty(), Optional.empty()),
+                Optional.empty(),
+                Optional.of(enforced()));
+    }
+
+    private ConnectionReport connection(int node) {
         String peer = name(node) + "(" + nickName(node) + ")";
         boolean slow = node == SLOW;
         Map<String, Object> attributes = node == BLOCKED
@@ -205,24 +226,36 @@ public final class ClusterOnPage implements StubAgent {
                                         + " smaller than ours?)")
                         : Map.of("name", "fastdp", "mtu", 1410, "encrypted", true);
         String overlay = node == BLOCKED ? "none" : slow ? "sleeve" : "fastdp";
-        return new ConnectionLine(
+        return new ConnectionReport(
                 address(node),
                 true,
-                node == BLOCKED ? State.PENDING : State.ESTABLISHED,
-                ConnectionLine.liveInfo(true, node != BLOCKED, overlay, peer),
-                attributes);
+                node == BLOCKED ? ConnectionState.PENDING : ConnectionState.ESTABLISHED,
+                overlay + " " + peer,
+                overlay + " " + peer,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(JsonField.root(attributes).as(ConnectionReport.Attributes.class)));
     }
 
-    private PeerStatus peer(int node) {
-        List<PeerStatus.Link> links = new ArrayList<>();
+    private PeerReport peer(int node) {
+        List<PeerReport.Link> links = new ArrayList<>();
         for (int other = 1; other <= size(); other++) {
             boolean apart = isPair(node, other, CUT_OFF);
             if (other != node && other != AWAY && !apart) {
                 boolean works = !isPair(node, other, BLOCKED);
-                links.add(new PeerStatus.Link(name(other), nickName(other), address(other), node < other, works));
+                links.add(new PeerReport.Link(name(other), nickName(other), address(other), node < other, works));
             }
         }
-        return new PeerStatus(name(node), nickName(node), node, node, 7, links);
+        return new PeerReport(
+                name(node),
+                nickName(node),
+                new PeerReport.Unsigned(node),
+                node,
+                new PeerReport.Unsigned(7),
+                links,
+                (int) links.stream().filter(PeerReport.Link::established).count());
     }
 
     /** Whether they are the first node and this one. */
@@ -338,7 +371,10 @@ public final class ClusterOnPage implements StubAgent {
                     0,
                     Duration.ofMillis(i * 60L + i * i % 37),
                     after
-                            ? Set.of(address(SLOW) + " sleeve", address(BLOCKED) + " pending", address(AWAY) + " fails")
+                            ? Set.of(
+                                    new Problem.Key(ConnectionState.ESTABLISHED, address(SLOW) + " sleeve"),
+                                    new Problem.Key(ConnectionState.PENDING, address(BLOCKED) + " pending"),
+                                    new Problem.Key(ConnectionState.FAILED, address(AWAY)))
                             : Set.of()));
         }
     }

@@ -2,13 +2,13 @@ package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
-import io.fastdp.agent.cli.client.AllocatedAddresses;
 import io.fastdp.agent.cli.help.ContainerHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
+import io.fastdp.diagnostics.report.AllocatedAddresses;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class DetachCommand extends AttachCommandBase {
     private int withAllocations(boolean named, Step step) throws IOException {
         Reply list = addresses.list();
         if (list.isSuccess()) {
-            return step.run(Optional.of(AllocatedAddresses.read(list)));
+            return step.run(Optional.of(AllocatedAddresses.read(list.body())));
         }
         return named && list.status() == 404 ? step.run(Optional.empty()) : answers.printIpam(list);
     }

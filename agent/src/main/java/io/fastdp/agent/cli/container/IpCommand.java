@@ -2,7 +2,6 @@ package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.AgentTimeoutException;
-import io.fastdp.agent.cli.client.AllocatedAddresses;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.client.ResponseTimeout;
@@ -11,6 +10,7 @@ import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.text.SpellingSuggestion;
+import io.fastdp.diagnostics.report.AllocatedAddresses;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -103,7 +103,7 @@ public final class IpCommand {
         if (json || !reply.isSuccess()) {
             return answers.printIpam(reply);
         }
-        AllocatedAddresses allocations = AllocatedAddresses.read(reply);
+        AllocatedAddresses allocations = AllocatedAddresses.read(reply.body());
         int width = allocations.byIdentifier().keySet().stream()
                 .mapToInt(String::length)
                 .max()

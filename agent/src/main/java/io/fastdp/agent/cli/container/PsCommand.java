@@ -2,7 +2,6 @@ package io.fastdp.agent.cli.container;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
-import io.fastdp.agent.cli.client.AllocatedAddresses;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.container.AttachedInterfaces.Port;
@@ -13,6 +12,7 @@ import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.LocalInterface;
+import io.fastdp.diagnostics.report.AllocatedAddresses;
 import io.fastdp.ipam.AddressAssignments;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class PsCommand {
         if (!off && !list.isSuccess()) {
             return answers.printIpam(list);
         }
-        AllocatedAddresses allocations = off ? new AllocatedAddresses(Map.of()) : AllocatedAddresses.read(list);
+        AllocatedAddresses allocations = off ? new AllocatedAddresses(Map.of()) : AllocatedAddresses.read(list.body());
         int status = off ? answers.ipamDisabled() : Console.OK;
         List<Port> ports = List.of();
         try {

@@ -32,6 +32,7 @@ import io.fastdp.diagnostics.doctor.NodeReadings;
 import io.fastdp.diagnostics.doctor.OpenMesh;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
@@ -184,7 +185,11 @@ public final class DoctorCommand {
         boolean hasAgent = true;
         if (node.isEmpty()) {
             NodeReadings result = new Doctor(
-                            NetlinkKernel.host(), new AgentApi(client, address), hostEnvironment(options), true)
+                            NetlinkKernel.host(),
+                            new ReportReader(
+                                    address.toString(), page -> client.get(page).body()),
+                            hostEnvironment(options),
+                            true)
                     .read(progress());
             Doctor.evaluate(result).forEach(findings::add);
             unseen.addAll(result.unseen());
@@ -264,18 +269,6 @@ public final class DoctorCommand {
             external.add(new RuntimeConfigCheck(Path.of(root)));
         }
         return new Doctor.Environment(defaults, Path.of(root), cni, external);
-    }
-
-    private record AgentApi(AgentClient client, ListenAddress at) implements Doctor.Agent {
-        @Override
-        public String address() {
-            return at.toString();
-        }
-
-        @Override
-        public String get(String page) throws IOException {
-            return client.get(page).body();
-        }
     }
 
     private Consumer<String> progress() {

@@ -1,16 +1,15 @@
 package io.fastdp.agent.cli.install;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.base.json.Json;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.ReportReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -63,9 +62,8 @@ final class AgentStartupWaiter {
 
     private boolean allocatorLacksRing() {
         try {
-            Map<String, Object> ipam =
-                    Json.object(Json.read(page("/report").orElse("{}").getBytes(UTF_8)), "IPAM");
-            return !ipam.isEmpty() && Json.objects(ipam, "Entries").isEmpty();
+            AgentReport report = ReportReader.parse(page("/report").orElse("{}"));
+            return report.ipam().filter(ipam -> ipam.entries().isEmpty()).isPresent();
         } catch (IOException e) {
             return false; // The agent is ready, so a missing hint must not fail the installation.
         }

@@ -48,8 +48,8 @@ public final class SystemdService {
             return false;
         }
         try {
-            Map<String, Object> file = Files.readAttributes(stream, "unix:dev,ino");
-            return journal.equals(file.get("dev") + ":" + file.get("ino"));
+            return journal.equals(
+                    Files.getAttribute(stream, "unix:dev") + ":" + Files.getAttribute(stream, "unix:ino"));
         } catch (IOException e) {
             return false;
         }

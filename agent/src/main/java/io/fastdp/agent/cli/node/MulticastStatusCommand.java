@@ -72,7 +72,7 @@ public final class MulticastStatusCommand {
         console.out()
                 .print(
                         read.has("--json")
-                                ? JsonWriter.goIndented(listing.json()).strip() + "\n"
+                                ? JsonWriter.goIndented(listing).strip() + "\n"
                                 : GroupListingText.of(listing, read.has("--all")));
         directory.docker().failure().ifPresent(why -> console.err().println("fastdp: names may be missing: " + why));
         return Console.OK;
@@ -80,7 +80,7 @@ public final class MulticastStatusCommand {
 
     private static GroupListing parse(Reply reply) throws IOException {
         try {
-            return GroupListing.read(JsonField.parse(reply.body().getBytes(UTF_8)));
+            return JsonField.parse(reply.body().getBytes(UTF_8)).as(GroupListing.class);
         } catch (IllegalArgumentException e) {
             throw new IOException("the agent's list of groups cannot be read: " + e.getMessage(), e);
         }

@@ -140,8 +140,11 @@ class DoctorCommandTest {
                 new FloodedPeer("00:00:00:00:00:02", "node02", FloodReason.NOT_ANNOUNCED),
                 new FloodedPeer("00:00:00:00:00:03", "", FloodReason.QUERIER));
 
-        assertThat(DoctorNote.ofFloodedNodes(
-                        new MulticastReport(Optional.empty(), Optional.of(FloodReason.QUERIER), peers)))
+        assertThat(DoctorNote.ofFloodedNodes(new MulticastReport(
+                        Optional.empty(),
+                        Optional.of(FloodReason.QUERIER),
+                        new MulticastReport.Counts(0, 0, 0, 0, 0, 0, 0),
+                        peers)))
                 .extracting(DoctorNote::what)
                 .satisfiesExactly(
                         what -> assertThat(what)
@@ -151,8 +154,11 @@ class DoctorCommandTest {
 
     @Test
     void aSnoopingFaultOfThisNodeIsNotRepeatedAsANote() {
-        assertThat(DoctorNote.ofFloodedNodes(
-                        new MulticastReport(Optional.empty(), Optional.of(FloodReason.CANNOT_SNOOP), List.of())))
+        assertThat(DoctorNote.ofFloodedNodes(new MulticastReport(
+                        Optional.empty(),
+                        Optional.of(FloodReason.CANNOT_SNOOP),
+                        new MulticastReport.Counts(0, 0, 0, 0, 0, 0, 0),
+                        List.of())))
                 .isEmpty();
     }
 

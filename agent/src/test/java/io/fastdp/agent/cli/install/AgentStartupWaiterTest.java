@@ -54,11 +54,15 @@ class AgentStartupWaiterTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{\"IPAM\":{\"Range\":\"10.32.0.0/12\",\"Entries\":null}} | true",
-                "{\"IPAM\":{\"Range\":\"10.32.0.0/12\",\"Entries\":[{\"Size\":4}]}} | false",
-                "{} | false"
+                "null | true",
+                "[{\"Size\":4,\"Peer\":\"p\",\"Nickname\":\"\",\"IsKnownPeer\":true}] | false",
+                "'' | false"
             })
-    void anAllocatorWithoutARingIsReported(String report, boolean reported) {
+    void anAllocatorWithoutARingIsReported(String entries, boolean reported) {
+        String ipam = ",\"IPAM\":{\"Range\":\"10.32.0.0/12\",\"PendingAllocates\":null,\"Entries\":" + entries + "}";
+        String report = """
+                {"Router":{"Name":"n","NickName":"","Port":6783,"Connections":null,"UnicastRoutes":[],"MACs":null}%s}
+                """.formatted(entries.isEmpty() ? "" : ipam);
         agent.on("GET /report", 200, report).on("GET /status/ipam", 200, "first line\nsecond line\n");
 
         startup().report(ServiceConfig.INITIAL, agent.console().out());

@@ -2,8 +2,10 @@ package io.fastdp.tests.bench.ipam;
 
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.ipam.Allocator;
 import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorConfig;
@@ -80,7 +82,22 @@ final class AddressServer {
 
         @Override
         public AgentStatus status() {
-            return AgentStatus.starting("test").with(host.status());
+            AgentStatus none = AgentStatus.starting("test", new HostResourceNames("", "", ""));
+            return new AgentStatus(
+                    none.version(),
+                    none.parts(),
+                    none.health(),
+                    none.router(),
+                    none.dataPath(),
+                    new AgentStatus.Host(
+                            NetworkRole.PRIMARY,
+                            Optional.of(host.status()),
+                            Optional.empty(),
+                            List.of(),
+                            Optional.empty()),
+                    none.features(),
+                    none.names(),
+                    none.policies());
         }
     }
 }

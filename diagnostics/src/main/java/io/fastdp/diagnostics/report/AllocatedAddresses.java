@@ -1,6 +1,5 @@
-package io.fastdp.agent.cli.client;
+package io.fastdp.diagnostics.report;
 
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.ipam.address.Cidr;
@@ -24,11 +23,11 @@ public record AllocatedAddresses(Map<String, List<Cidr>> byIdentifier) {
      *
      * @throws IOException if the response has another form, with a message for the operator
      */
-    public static AllocatedAddresses read(Reply reply) throws IOException {
+    public static AllocatedAddresses read(String body) throws IOException {
         Map<String, List<Cidr>> all = new TreeMap<>();
         try {
-            JsonField root = JsonField.root(Json.readStrict(reply.body()));
-            if (!root.isObject() && !reply.body().strip().equals("null")) {
+            JsonField root = JsonField.root(Json.readStrict(body));
+            if (!root.isObject() && !body.strip().equals("null")) {
                 throw new IOException("expected an object or null");
             }
             for (JsonField entry : root.get("owned").listOrEmpty()) {

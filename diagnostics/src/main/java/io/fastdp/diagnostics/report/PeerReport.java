@@ -1,0 +1,59 @@
+package io.fastdp.diagnostics.report;
+
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonRecord.Capitalized;
+import java.math.BigInteger;
+import java.util.List;
+
+/**
+ * One peer of the mesh and its connections, as shown by {@code status peers} and the report. Immutable.
+ *
+ * @param name peer name
+ * @param nickName display name
+ * @param uid identifies the peer's current process; an unsigned 64-bit number
+ * @param shortId the peer's 12-bit id, 0 to 4095
+ * @param version the version of the topology information about this peer, an unsigned number that grows with each
+ *     change
+ * @param links its connections; not copied, since the list may be lazy
+ * @param established how many of them are established, known only inside the agent; the readiness probe must not walk
+ *     the lists of all peers
+ */
+public record PeerReport(
+        String name,
+        String nickName,
+        @JsonMember("UID") Unsigned uid,
+        @JsonMember("ShortID") int shortId,
+        Unsigned version,
+
+        @JsonMember(value = "Connections", nullIfEmpty = true)
+        List<Link> links,
+
+        @JsonMember(ignored = true) int established)
+        implements Capitalized {
+
+    /** An unsigned 64-bit number. */
+    public record Unsigned(long bits) implements JsonRecord.Custom {
+        @Override
+        public Object toJson() {
+            return bits >= 0 ? (Object) bits : new BigInteger(Long.toUnsignedString(bits));
+        }
+
+        static Unsigned fromJson(JsonField field) {
+            return new Unsigned(Long.parseUnsignedLong(field.value().toString()));
+        }
+    }
+
+    /**
+     * One connection of a peer.
+     *
+     * @param name name of the peer at the other end
+     * @param nickName its display name
+     * @param address {@code host:port} of the other end
+     * @param outbound whether the described peer opened it
+     * @param established whether its data path works
+     */
+    public record Link(String name, String nickName, String address, boolean outbound, boolean established)
+            implements Capitalized {}
+}
