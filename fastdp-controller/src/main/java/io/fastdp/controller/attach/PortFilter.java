@@ -60,8 +60,8 @@ public final class PortFilter implements AttachedContainers.Listener, Closeable 
     private void write(List<Attachment> all, boolean audits) {
         try {
             table.write(content.apply(all));
-            if (audits) {
-                table.repair();
+            if (audits && table.repair()) {
+                LOG.info("Restored an nftables table for the containers' ports, which another program had changed");
             }
             unsupported = false;
             backsOff = false;
