@@ -69,6 +69,21 @@ class GroupTraceTest {
     }
 
     @Test
+    void jsonHasTheReleasedFormat() {
+        node("b", "b", ONE, true, reached("viewer"));
+
+        assertThat(new GroupTraceFormatter(trace()).json()).isEqualTo("""
+                {"connection":"camera (10.32.0.1) to the group 239.1.1.1","outcome":"arrived",\
+                "summary":"camera (10.32.0.1) to the group 239.1.1.1: arrives at its subscriber",\
+                "group":"239.1.1.1","alwaysFlooded":false,"snooping":true,"steps":[\
+                {"name":"routing table","verdict":"passes","what":"chooses net1, fastdp's interface"},\
+                {"name":"snooping","verdict":"passes","what":"is on, so copies go only towards subscribers"}],\
+                "copies":[{"node":"b","sent":true,"overlay":"fastdp","behind":[],"what":"over VXLAN; 1 subscriber"}],\
+                "subscribers":[{"name":"viewer","verdict":"reached","what":"on b","node":"b","joinedOn":"net1"}],\
+                "omittedSubscribers":0,"unknown":[]}""");
+    }
+
+    @Test
     void routeToAnotherInterfaceIsTheFaultEvenIfTheProbeArrives() {
         node("b", "b", ONE, true, reached("viewer"));
         routedBy = Optional.of("eth0");

@@ -3,10 +3,12 @@ package io.fastdp.diagnostics.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.HostFault;
+import io.fastdp.diagnostics.rpc.RpcFormats;
 import io.fastdp.diagnostics.trace.StepCounters.Counter;
 import io.fastdp.diagnostics.trace.TraceContext.Agent;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
@@ -370,5 +372,12 @@ class PredictedPathTest {
 
         assertThat(new TraceFormatter(trace).text())
                 .contains("To do: this was predicted differently: please report it");
+        JsonField json = RpcFormats.parse(new TraceFormatter(trace).json());
+        assertThat(json.keys())
+                .containsExactly(
+                        "connection", "outcome", "summary", "toDo", "agrees", "foretold", "steps", "sightings");
+        assertThat(json.get("foretold").string()).isLowerCase();
+        assertThat(json.get("steps").list(JsonField::keys))
+                .contains(List.of("name", "on", "there", "back", "verdict", "what"));
     }
 }

@@ -220,7 +220,7 @@ public final class VerifyCommand {
     }
 
     /** One direction between two nodes, in which the probes were routed directly. */
-    private record DirectPath(String from, String to, int ipVersion) implements JsonRecord {}
+    record DirectPath(String from, String to, int ipVersion) implements JsonRecord {}
 
     private static List<String> withDirectRouting(List<Node> started) {
         return started.stream()
@@ -332,7 +332,7 @@ public final class VerifyCommand {
      *
      * @param megabits megabits per second
      */
-    private record Throughput(
+    record Throughput(
             String from, String to, @JsonMember("mbits") long megabits) implements JsonRecord {}
 
     /** Measures a few pairs, one at a time because each test saturates the link. Returns the slowest first. */
