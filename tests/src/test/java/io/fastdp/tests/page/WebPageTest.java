@@ -94,7 +94,6 @@ class WebPageTest {
         browser.emulateScreen(360, 780, true);
         browser.open(cluster.address());
         browser.await(DIAGNOSED);
-        picture("status-page-phone.webp");
 
         assertThat(browser.evaluate("getComputedStyle(document.documentElement).backgroundColor")
                         .asText())
