@@ -6,6 +6,7 @@ import io.fastdp.ipam.AllocatorChange.MetadataChanged;
 import io.fastdp.ipam.AllocatorChange.RingChanged;
 import io.fastdp.ipam.journal.JournalFile;
 import io.fastdp.ipam.journal.JournalWriter;
+import io.fastdp.ipam.journal.MemoryJournalFile;
 import io.fastdp.ipam.journal.RecoveredState;
 import io.fastdp.ipam.journal.SavedAllocations;
 import io.fastdp.ipam.journal.SavedChange;
@@ -78,13 +79,13 @@ final class SimulatedDisk {
         }
 
         JournalFile read() {
-            return JournalFile.of(ByteBuffer.wrap(octets.toByteArray()));
+            return new MemoryJournalFile(ByteBuffer.wrap(octets.toByteArray()));
         }
 
         JournalFile readWithFlippedBit(int bit) {
             byte[] flipped = octets.toByteArray();
             flipped[bit / Byte.SIZE % flipped.length] ^= (byte) (1 << bit % Byte.SIZE);
-            return JournalFile.of(ByteBuffer.wrap(flipped));
+            return new MemoryJournalFile(ByteBuffer.wrap(flipped));
         }
     }
 

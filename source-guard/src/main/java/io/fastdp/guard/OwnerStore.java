@@ -1,15 +1,12 @@
 package io.fastdp.guard;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
-import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.state.SaveFailures;
 import io.fastdp.controller.state.StateFile;
-import io.fastdp.netlink.IoReason;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -30,18 +27,17 @@ final class OwnerStore implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerStore.class);
 
     private final StateFile file;
-    private final OpenProblems problems;
     private final Supplier<SavedOwners> current;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, Threads.named("fastdp-owners"));
     private @Nullable ScheduledFuture<?> pending;
 
     /** Confined to the store's thread. */
-    private boolean failing;
+    private final SaveFailures failures;
 
     OwnerStore(StateFile file, OpenProblems problems, Supplier<SavedOwners> current) {
         this.file = file;
-        this.problems = problems;
+        this.failures = new SaveFailures(file, problems);
         this.current = current;
         thread.setKeepAliveTime(1, TimeUnit.SECONDS);
         thread.allowCoreThreadTimeOut(true);
@@ -49,13 +45,7 @@ final class OwnerStore implements Closeable {
 
     /** Returns what the last agent saved. A damaged file is moved aside. */
     SavedOwners load() {
-        Optional<byte[]> content = file.read();
-        try {
-            return content.isPresent() ? SavedOwners.decode(content.get()) : SavedOwners.NONE;
-        } catch (IOException e) {
-            file.reject(String.valueOf(e.getMessage()));
-            return SavedOwners.NONE;
-        }
+        return file.read(SavedOwners::decode).orElse(SavedOwners.NONE);
     }
 
     /** Saves the state after this delay, or with an earlier write that is pending. */
@@ -72,19 +62,14 @@ final class OwnerStore implements Closeable {
         synchronized (this) {
             pending = null;
         }
-        String path = file.path().toString();
         try {
             file.write(current.get().encode());
-            problems.resolve(path);
-            failing = false;
+            failures.clear();
         } catch (IOException e) {
-            String line = "Cannot write " + path + ": " + IoReason.of(e)
-                    + "; after a restart, the source guard would not know all addresses";
-            problems.report(path, ProblemCode.STATE_NOT_SAVED, line);
-            if (!failing) {
+            String line = failures.add(e, "after a restart, the source guard would not know all addresses");
+            if (failures.count() == 1) {
                 LOG.warn("{}", line);
             }
-            failing = true;
             saveWithin(RETRY);
         }
     }
@@ -98,8 +83,6 @@ final class OwnerStore implements Closeable {
             }
             thread.shutdown();
         }
-        if (!Uninterruptibles.awaitTerminationUninterruptibly(thread, Duration.ofSeconds(1))) {
-            thread.shutdownNow();
-        }
+        Threads.finish(thread, Duration.ofSeconds(1));
     }
 }

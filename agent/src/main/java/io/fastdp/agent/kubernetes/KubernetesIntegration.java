@@ -337,8 +337,10 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             boolean isRestart = ours.getAndSet(adapter) != null;
             ClusterWatch watch = Objects.requireNonNullElseGet(watched.getAndSet(null), () -> new ClusterWatch(api));
             services.watch(watch);
-            Runnable reconciler = newReconciler(watch, self, adapter, isRestart ? Optional.empty() : targets);
-            Runnable expose = expose(agent, adapter, exposed, onNetwork, self.nodeName());
+            Runnable reconciler = new PeerListReconciler(
+                    api, watch, self, adapter, timing, ownAddresses, isRestart ? Optional.empty() : targets);
+            Runnable expose = new BridgeAddressTask(
+                    agent, adapter, exposed, onNetwork, Optional.of(api), self.nodeName(), timing);
             return startThreads(reconciler, expose, watch);
         }
 
@@ -360,16 +362,6 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         return agent == null
                 ? List.of()
                 : Problem.all(ProblemCode.NODE_ADDRESS_UNUSABLE, agent.describeUnusable(router.peers()));
-    }
-
-    private PeerListReconciler newReconciler(
-            ClusterWatch watch, ListedPeer self, LocalAgentAdapter agent, Optional<List<String>> targets) {
-        return new PeerListReconciler(api, watch, self, agent, timing, ownAddresses, targets);
-    }
-
-    private BridgeAddressTask expose(
-            AgentControl agent, LocalAgentAdapter adapter, List<String> exposed, Step onNetwork, String node) {
-        return new BridgeAddressTask(agent, adapter, exposed, onNetwork, Optional.of(api), node, timing);
     }
 
     /** Starts both tasks; the result stops them and the watch. */

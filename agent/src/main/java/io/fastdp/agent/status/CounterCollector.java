@@ -8,6 +8,7 @@ import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.controller.kernel.ProgrammerCounters;
+import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.loop.EndpointMoveCounter;
 import io.fastdp.controller.loop.EventQueue;
 import io.fastdp.sleeve.forwarder.SleeveCounters;
@@ -40,21 +41,23 @@ public record CounterCollector(
                 new AgentCounters.Upcalls(
                         upcalls.received(),
                         upcalls.misses(),
-                        queue.droppedFrames() + programmed.droppedFrames(),
+                        queue.droppedFrames() + programmed.get(Count.DROPPED_FRAMES),
                         upcalls.malformed(),
                         now.learning().reactiveFlows().refused(),
                         now.learning().unknownSenders().frames()),
                 new AgentCounters.Flows(
-                        programmed.wanted(),
-                        programmed.installed(),
-                        programmed.programmed(),
-                        programmed.deleted(),
-                        programmed.failed(),
-                        programmed.repaired(),
-                        programmed.foreign(),
+                        programmed.get(Count.WANTED),
+                        programmed.get(Count.INSTALLED),
+                        programmed.get(Count.PROGRAMMED),
+                        programmed.get(Count.DELETED),
+                        programmed.get(Count.FAILED),
+                        programmed.get(Count.REPAIRED),
+                        programmed.get(Count.FOREIGN),
                         programmed.spent()),
                 new AgentCounters.Tunnels(
-                        programmed.tunnelsWanted(), programmed.tunnelsWorking(), programmed.refusedPackets()),
+                        programmed.get(Count.TUNNELS_WANTED),
+                        programmed.get(Count.TUNNELS_WORKING),
+                        programmed.refusedPackets()),
                 new AgentCounters.Endpoints(local, remote, moves.moves()),
                 keyRenewals.getAsLong(),
                 sleeve.map(thread -> counters(thread.counters(), now.links())).orElse(AgentCounters.Sleeve.ZERO),

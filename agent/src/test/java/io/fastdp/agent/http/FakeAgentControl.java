@@ -5,6 +5,7 @@ import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.ipam.service.AddressControl;
@@ -46,7 +47,8 @@ final class FakeAgentControl implements AgentControl {
 
     @Override
     public Optional<AttachmentService> attachments() {
-        return Optional.of(new AttachmentService("weave", bridge, addresses, Optional.empty(), later -> {}));
+        return Optional.of(
+                new AttachmentService("weave", bridge, addresses, Optional.empty(), later -> {}, NetworkRole.PRIMARY));
     }
 
     @Override

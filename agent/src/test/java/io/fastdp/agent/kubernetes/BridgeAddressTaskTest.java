@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
@@ -134,8 +135,8 @@ class BridgeAddressTaskTest {
 
     /** Supports only the methods that are called. */
     private AgentControl agent() {
-        AttachmentService attachments =
-                new AttachmentService("weave", bridge, Optional.of(new Allocator()), Optional.empty(), later -> {});
+        AttachmentService attachments = new AttachmentService(
+                "weave", bridge, Optional.of(new Allocator()), Optional.empty(), later -> {}, NetworkRole.PRIMARY);
         return (AgentControl) Proxy.newProxyInstance(
                 AgentControl.class.getClassLoader(),
                 new Class<?>[] {AgentControl.class},

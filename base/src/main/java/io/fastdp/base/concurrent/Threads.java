@@ -1,12 +1,13 @@
 package io.fastdp.base.concurrent;
 
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Creates the agent's named threads and thread pools. All are daemon threads. ARCHITECTURE.md lists them by name. */
+/** Creates the agent's named threads and thread pools. All are daemon threads. */
 public final class Threads {
     private static final int IDLE_SECONDS = 5;
 
@@ -24,6 +25,18 @@ public final class Threads {
         Thread thread = of(name, task);
         thread.start();
         return thread;
+    }
+
+    /** Lets an executor run its remaining tasks, and interrupts it after the timeout. */
+    public static void finish(ExecutorService executor, Duration timeout) {
+        executor.shutdown();
+        try {
+            if (!executor.awaitTermination(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                executor.shutdownNow();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Returns a factory whose threads all have the given name. */

@@ -1,6 +1,7 @@
 package io.fastdp.controller.attach;
 
 import com.google.common.collect.Sets;
+import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.PortAlias.Word;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.DeviceNames;
@@ -10,7 +11,6 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.Set;
@@ -163,12 +163,6 @@ public record Attachment(
         if ((mac.toLong() & MAC_PREFIX_MASK) != MAC_PREFIX) {
             return Optional.empty();
         }
-        byte[] bytes =
-                ByteBuffer.allocate(Integer.BYTES).putInt((int) mac.toLong()).array();
-        try {
-            return Optional.of(InetAddress.getByAddress(bytes));
-        } catch (UnknownHostException e) {
-            throw new AssertionError("four bytes are an address", e);
-        }
+        return Optional.of(InetAddresses.fromInteger((int) mac.toLong()));
     }
 }

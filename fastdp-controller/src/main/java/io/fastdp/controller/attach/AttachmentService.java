@@ -96,16 +96,6 @@ public final class AttachmentService {
                 config.role());
     }
 
-    /** Creates the service of a primary network. */
-    public AttachmentService(
-            String bridge,
-            BridgePorts ports,
-            Optional<AddressControl> allocator,
-            Optional<Ipv6Range> ipv6,
-            Executor later) {
-        this(bridge, ports, allocator, ipv6, later, NetworkRole.PRIMARY);
-    }
-
     /**
      * The identifier that reserves an address, so that no container gets it. Any host may still {@linkplain #expose
      * expose} it.

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * @param ipam address allocation
  * @param names the DNS server; absent if it is disabled
  * @param docker the Docker integration; absent if it is disabled
- * @param log logging
+ * @param logLevel lowest level printed, {@code --log-level}
  * @param given the options that were set, by flag name, with secrets replaced by {@code <redacted>}
  * @param withoutEffect options that were set and are accepted, but have no effect
  */
@@ -33,7 +33,7 @@ public record LaunchConfig(
         Ipam ipam,
         Optional<DnsOptions> names,
         Optional<DockerOptions> docker,
-        Log log,
+        LogLevel logLevel,
         SortedMap<String, String> given,
         List<String> withoutEffect) {
 
@@ -48,17 +48,24 @@ public record LaunchConfig(
         return datapath.role();
     }
 
+    /** The same configuration with this peer name. */
+    public LaunchConfig withPeerName(String name) {
+        Identity named = new Identity(
+                Optional.of(name), identity.nickName(), identity.dbPrefix(), identity.hostRoot(), identity.procPath());
+        return new LaunchConfig(named, mesh, datapath, listeners, ipam, names, docker, logLevel, given, withoutEffect);
+    }
+
     /** The same configuration with further peers to connect to. */
     public LaunchConfig withMorePeers(List<String> peers) {
         MeshOptions connected = mesh.with(mesh.targets().withMore(peers));
         return new LaunchConfig(
-                identity, connected, datapath, listeners, ipam, names, docker, log, given, withoutEffect);
+                identity, connected, datapath, listeners, ipam, names, docker, logLevel, given, withoutEffect);
     }
 
     /** The same configuration with different firewall hooks for a network policy controller. */
     public LaunchConfig with(ExternalPolicyMode hooks) {
         return new LaunchConfig(
-                identity, mesh, datapath.with(hooks), listeners, ipam, names, docker, log, given, withoutEffect);
+                identity, mesh, datapath.with(hooks), listeners, ipam, names, docker, logLevel, given, withoutEffect);
     }
 
     /** The line printed once at start: {@code Command line options: map[name:value …]}, without secrets. */
@@ -107,8 +114,6 @@ public record LaunchConfig(
             Optional<ListenAddress> status,
             Optional<ListenAddress> metrics,
             Optional<Path> cni) {
-        /** No listeners. */
-        public static final Listeners NONE = new Listeners(Optional.empty(), Optional.empty(), Optional.empty());
 
         /** HTTP only. */
         public Listeners(
@@ -116,12 +121,4 @@ public record LaunchConfig(
             this(control, status, metrics, Optional.empty());
         }
     }
-
-    /**
-     * Logging options. Immutable.
-     *
-     * @param level lowest level printed, {@code --log-level}
-     * @param packets log each packet, {@code --pkt-debug}
-     */
-    public record Log(LogLevel level, boolean packets) {}
 }

@@ -1,7 +1,5 @@
 package io.fastdp.controller.config;
 
-import java.nio.charset.StandardCharsets;
-
 /** Wraps a password so that it is redacted in logs and other output. Immutable. */
 public final class Secret {
     /** Printed in place of the password. */
@@ -21,11 +19,6 @@ public final class Secret {
     /** The secret as text; the caller must not log it. */
     public String reveal() {
         return text;
-    }
-
-    /** The secret as UTF-8; the caller may wipe the array. */
-    public byte[] bytes() {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     @Override

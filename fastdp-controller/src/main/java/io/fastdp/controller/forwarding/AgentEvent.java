@@ -22,8 +22,6 @@ import java.net.InetAddress;
  * missed the flow table. Immutable; any thread may post one.
  */
 public sealed interface AgentEvent {
-    /** Calls the handler's method for this case. */
-    <R> R handleBy(Handler<R> handler);
 
     /** A message of a connection's other end, which may send any number of them. */
     sealed interface PeerMessage extends AgentEvent {
@@ -31,173 +29,30 @@ public sealed interface AgentEvent {
         long connection();
     }
 
-    /** One method for each event, so that a new event does not compile until it is handled. */
-    interface Handler<R> {
-        /** The mesh changed. */
-        R onMeshChanged(MeshChanged event);
-
-        /** The mesh is about to add a connection. */
-        R onConnectionPrepared(ConnectionPrepared event);
-
-        /** A connection was added to the mesh. */
-        R onConnectionConfirmed(ConnectionConfirmed event);
-
-        /** The other end has received our heartbeats. */
-        R onHeartbeatAcknowledged(HeartbeatAcknowledged event);
-
-        /** The other end asks how many heartbeats have arrived here. */
-        R onHeartbeatCountRequested(HeartbeatCountRequested event);
-
-        /** The other end reports how many heartbeats it has received. */
-        R onHeartbeatCountReported(HeartbeatCountReported event);
-
-        /** The kernel reports the MTU of a path. */
-        R onPathMeasured(PathMeasured event);
-
-        /** The fast datapath of a connection cannot be used. */
-        R onFastdpFailed(FastdpFailed event);
-
-        /** Sleeve can carry frames. */
-        R onSleeveEstablished(SleeveEstablished event);
-
-        /** Sleeve cannot be used on a connection. */
-        R onSleeveFailed(SleeveFailed event);
-
-        /** The other end does not answer packets of sleeve. */
-        R onSleeveUnanswered(SleeveUnanswered event);
-
-        /** Sleeve has verified its MTU. */
-        R onSleeveVerified(SleeveVerified event);
-
-        /** A frame that arrived over sleeve shows its sender's location. */
-        R onFrameLearned(FrameLearned event);
-
-        /** A heartbeat arrived on a VXLAN device. */
-        R onHeartbeatArrived(HeartbeatArrived event);
-
-        /** A frame that arrived over sleeve continues in the kernel. */
-        R onFrameRelayed(FrameRelayed event);
-
-        /** The other end of an encrypted connection sent its key. */
-        R onKeyAgreed(KeyAgreed event);
-
-        /** The kernel has installed keys. */
-        R onAssociationsInstalled(AssociationsInstalled event);
-
-        /** A new key for frames from the other end was generated. */
-        R onKeyGenerated(KeyGenerated event);
-
-        /** The kernel reports how much keys have carried. */
-        R onAssociationsUsed(AssociationsUsed event);
-
-        /** The kernel cannot encrypt. */
-        R onEncryptionRefused(EncryptionRefused event);
-
-        /** A connection ended. */
-        R onConnectionStopped(ConnectionStopped event);
-
-        /** A frame matched no flow. */
-        R onFrameMissed(FrameMissed event);
-
-        /** Endpoints of a peer changed. */
-        R onEndpointsChanged(EndpointsChanged event);
-
-        /** The bridge's complete list of addresses. */
-        R onLocalsListed(LocalsListed event);
-
-        /** MAC addresses are on our bridge. */
-        R onLocalSeen(LocalSeen event);
-
-        /** The bridge has lost a local MAC address. */
-        R onLocalUnseen(LocalUnseen event);
-
-        /** The bridge's own addresses. */
-        R onBridgeAddressed(BridgeAddressed event);
-
-        /** The complete list of attached interfaces. */
-        R onAttachedListed(AttachedListed event);
-
-        /** The vports of containers. */
-        R onVportsListed(VportsListed event);
-
-        /** A VXLAN vport exists. */
-        R onVxlanVportOpened(VxlanVportOpened event);
-
-        /** The vport to the bridge exists. */
-        R onBridgeVportOpened(BridgeVportOpened event);
-
-        /** The vport to the sleeve thread exists. */
-        R onSleeveVportOpened(SleeveVportOpened event);
-
-        /** Another program removed a vport. */
-        R onVportLost(VportLost event);
-
-        /** Flows were used. */
-        R onFlowsUsed(FlowsUsed event);
-
-        /** Time passed. */
-        R onTick(Tick event);
-    }
-
     /** Topology, routes or short ids changed. */
-    record MeshChanged(MeshView view) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onMeshChanged(this);
-        }
-    }
+    record MeshChanged(MeshView view) implements AgentEvent {}
 
     /** The mesh asks for an overlay on a connection that it is about to add. */
-    record ConnectionPrepared(NeighbourConnection neighbour) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onConnectionPrepared(this);
-        }
-    }
+    record ConnectionPrepared(NeighbourConnection neighbour) implements AgentEvent {}
 
     /** The connection was added: heartbeats may begin. */
-    record ConnectionConfirmed(long connection) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onConnectionConfirmed(this);
-        }
-    }
+    record ConnectionConfirmed(long connection) implements AgentEvent {}
 
     /** The other end has received a heartbeat of ours. */
-    record HeartbeatAcknowledged(long connection) implements PeerMessage {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onHeartbeatAcknowledged(this);
-        }
-    }
+    record HeartbeatAcknowledged(long connection) implements PeerMessage {}
 
     /** The other end has sent a heartbeat, and asks how many have arrived since its last request. */
-    record HeartbeatCountRequested(long connection) implements PeerMessage {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onHeartbeatCountRequested(this);
-        }
-    }
+    record HeartbeatCountRequested(long connection) implements PeerMessage {}
 
     /** The other end reports how many heartbeats it has received since our last request. */
-    record HeartbeatCountReported(long connection, int count) implements PeerMessage {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onHeartbeatCountReported(this);
-        }
-    }
+    record HeartbeatCountReported(long connection, int count) implements PeerMessage {}
 
     /**
      * The kernel reports the largest frame of a container that fits on the path to a neighbour.
      *
      * @param fits octets without Ethernet header
      */
-    record PathMeasured(long connection, int fits) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onPathMeasured(this);
-        }
-    }
+    record PathMeasured(long connection, int fits) implements AgentEvent {}
 
     /** The fast datapath of a connection has failed permanently. */
     record FastdpFailed(long connection, FallbackReason reason) implements PeerMessage {
@@ -206,52 +61,22 @@ public sealed interface AgentEvent {
         public FastdpFailed(long connection, String reason) {
             this(connection, new FallbackReason(FallbackReason.Kind.ENCRYPTION, reason));
         }
-
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onFastdpFailed(this);
-        }
     }
 
     /** The other end has received our heartbeats over sleeve. */
-    record SleeveEstablished(long connection) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onSleeveEstablished(this);
-        }
-    }
+    record SleeveEstablished(long connection) implements AgentEvent {}
 
     /** Sleeve has failed permanently on a connection. */
-    record SleeveFailed(long connection, String reason) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onSleeveFailed(this);
-        }
-    }
+    record SleeveFailed(long connection, String reason) implements AgentEvent {}
 
     /** Packets of sleeve have not been answered for seconds: the path is broken, or the other agent busy. */
-    record SleeveUnanswered(long connection) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onSleeveUnanswered(this);
-        }
-    }
+    record SleeveUnanswered(long connection) implements AgentEvent {}
 
     /** Frames of this size, without their Ethernet header, pass over sleeve. */
-    record SleeveVerified(long connection, int mtu) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onSleeveVerified(this);
-        }
-    }
+    record SleeveVerified(long connection, int mtu) implements AgentEvent {}
 
     /** A frame that arrived over sleeve shows where its sender is. */
-    record FrameLearned(MacAddress mac, PeerName at) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onFrameLearned(this);
-        }
-    }
+    record FrameLearned(MacAddress mac, PeerName at) implements AgentEvent {}
 
     /**
      * A frame that arrived over sleeve continues in the kernel.
@@ -261,84 +86,34 @@ public sealed interface AgentEvent {
      * source
      * @param frame the frame, as if it had arrived on the vport of the sleeve thread
      */
-    record FrameRelayed(PeerName source, PeerName destination, MissedFrame frame) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onFrameRelayed(this);
-        }
-    }
+    record FrameRelayed(PeerName source, PeerName destination, MissedFrame frame) implements AgentEvent {}
 
     /** A heartbeat arrived on one of the VXLAN devices. Only the connection UID in it identifies its sender. */
-    record HeartbeatArrived(Octets frame) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onHeartbeatArrived(this);
-        }
-    }
+    record HeartbeatArrived(Octets frame) implements AgentEvent {}
 
     /** The other end sent the key for frames to it. */
-    record KeyAgreed(long connection, EspKey theirs) implements PeerMessage {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onKeyAgreed(this);
-        }
-    }
+    record KeyAgreed(long connection, EspKey theirs) implements PeerMessage {}
 
     /** The wanted associations that the kernel has; replaces the previous list. */
-    record AssociationsInstalled(ImmutableSet<Association> associations) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onAssociationsInstalled(this);
-        }
-    }
+    record AssociationsInstalled(ImmutableSet<Association> associations) implements AgentEvent {}
 
     /** A new key for frames from the other end, as requested by {@link Effect.RenewKey}. */
-    record KeyGenerated(long connection, OfferedKey ours) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onKeyGenerated(this);
-        }
-    }
+    record KeyGenerated(long connection, OfferedKey ours) implements AgentEvent {}
 
     /** How much each association has carried since it was installed. */
-    record AssociationsUsed(ImmutableMap<Association, InstalledAssociation> used) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onAssociationsUsed(this);
-        }
-    }
+    record AssociationsUsed(ImmutableMap<Association, InstalledAssociation> used) implements AgentEvent {}
 
     /** The kernel refused to encrypt the path to a host. The reason is shown to people. */
-    record EncryptionRefused(InetAddress remote, String reason) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onEncryptionRefused(this);
-        }
-    }
+    record EncryptionRefused(InetAddress remote, String reason) implements AgentEvent {}
 
     /** The mesh connection ended. */
-    record ConnectionStopped(long connection, CloseReason reason) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onConnectionStopped(this);
-        }
-    }
+    record ConnectionStopped(long connection, CloseReason reason) implements AgentEvent {}
 
     /** The kernel passed up a frame that matched no flow, or the heartbeat flow. */
-    record FrameMissed(MissedFrame frame) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onFrameMissed(this);
-        }
-    }
+    record FrameMissed(MissedFrame frame) implements AgentEvent {}
 
     /** A peer announced or withdrew endpoints. Only the newest claims matter. */
-    record EndpointsChanged(EndpointClaims claims) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onEndpointsChanged(this);
-        }
-    }
+    record EndpointsChanged(EndpointClaims claims) implements AgentEvent {}
 
     /**
      * The bridge's complete list of addresses; replaces the previous one.
@@ -348,12 +123,7 @@ public sealed interface AgentEvent {
      * @param addresses the bridge's own IP addresses
      */
     record LocalsListed(ImmutableSet<MacAddress> macs, MacAddress bridge, ImmutableSet<InetAddress> addresses)
-            implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onLocalsListed(this);
-        }
-    }
+            implements AgentEvent {}
 
     /** The bridge saw MAC addresses on local ports. */
     record LocalSeen(ImmutableSet<MacAddress> macs) implements AgentEvent {
@@ -361,36 +131,16 @@ public sealed interface AgentEvent {
         public LocalSeen(MacAddress mac) {
             this(ImmutableSet.of(mac));
         }
-
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onLocalSeen(this);
-        }
     }
 
     /** The bridge has removed a MAC address from a local port. */
-    record LocalUnseen(MacAddress mac) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onLocalUnseen(this);
-        }
-    }
+    record LocalUnseen(MacAddress mac) implements AgentEvent {}
 
     /** The bridge's own IP addresses changed; all of them. */
-    record BridgeAddressed(ImmutableSet<InetAddress> addresses) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onBridgeAddressed(this);
-        }
-    }
+    record BridgeAddressed(ImmutableSet<InetAddress> addresses) implements AgentEvent {}
 
     /** The complete list of attached interfaces with their addresses; replaces the previous one. */
-    record AttachedListed(ImmutableMap<MacAddress, ImmutableSet<InetAddress>> attached) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onAttachedListed(this);
-        }
-    }
+    record AttachedListed(ImmutableMap<MacAddress, ImmutableSet<InetAddress>> attached) implements AgentEvent {}
 
     /**
      * The complete list of vports with containers or this host behind them, where the datapath is the bridge.
@@ -398,44 +148,19 @@ public sealed interface AgentEvent {
      * @param stations addresses whose vport is known; others may exist
      */
     record VportsListed(ImmutableSet<VportNumber> vports, ImmutableMap<MacAddress, VportNumber> stations)
-            implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onVportsListed(this);
-        }
-    }
+            implements AgentEvent {}
 
     /** A VXLAN vport exists. */
-    record VxlanVportOpened(int udpPort, VportNumber number) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onVxlanVportOpened(this);
-        }
-    }
+    record VxlanVportOpened(int udpPort, VportNumber number) implements AgentEvent {}
 
     /** The vport to the bridge was created again. */
-    record BridgeVportOpened(VportNumber number) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onBridgeVportOpened(this);
-        }
-    }
+    record BridgeVportOpened(VportNumber number) implements AgentEvent {}
 
     /** The vport to the sleeve thread was created again. */
-    record SleeveVportOpened(VportNumber number) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onSleeveVportOpened(this);
-        }
-    }
+    record SleeveVportOpened(VportNumber number) implements AgentEvent {}
 
     /** Another program removed a vport. */
-    record VportLost(VportNumber number) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onVportLost(this);
-        }
-    }
+    record VportLost(VportNumber number) implements AgentEvent {}
 
     /**
      * Flows have lately forwarded frames.
@@ -443,18 +168,9 @@ public sealed interface AgentEvent {
      * @param addresses the source addresses that they match
      * @param destinations the neighbours to which they send, unless they send a copy to several
      */
-    record FlowsUsed(ImmutableSet<MacAddress> addresses, ImmutableSet<InetAddress> destinations) implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onFlowsUsed(this);
-        }
-    }
+    record FlowsUsed(ImmutableSet<MacAddress> addresses, ImmutableSet<InetAddress> destinations)
+            implements AgentEvent {}
 
     /** Nothing but the passing of time. */
-    record Tick() implements AgentEvent {
-        @Override
-        public <R> R handleBy(Handler<R> handler) {
-            return handler.onTick(this);
-        }
-    }
+    record Tick() implements AgentEvent {}
 }

@@ -14,56 +14,6 @@ import java.util.List;
  * line. Immutable. The kernel's flows are not effects but are derived from the state: see {@link FlowPlanner}.
  */
 public sealed interface Effect {
-    /** Calls the handler's method for this case. */
-    void runBy(Handler handler);
-
-    /** One method for each effect. */
-    interface Handler {
-        /** Sends one frame through the datapath. */
-        void sendFrame(SendFrame effect);
-
-        /** Sends a heartbeat of a connection. */
-        void sendHeartbeat(SendHeartbeat effect);
-
-        /** Acknowledges the first heartbeat over the mesh connection. */
-        void acknowledge(Acknowledge effect);
-
-        /** Tells the other end how many heartbeats have arrived. */
-        void reportHeartbeats(ReportHeartbeats effect);
-
-        /** Tells the mesh that a connection can carry frames. */
-        void establish(Establish effect);
-
-        /** Sends our key to the other end of an encrypted connection. */
-        void offerKey(OfferKey effect);
-
-        /** Generates a new key for frames from the other end. */
-        void renewKey(RenewKey effect);
-
-        /** Tells the mesh that a connection cannot carry frames. */
-        void fail(Fail effect);
-
-        /** Creates a VXLAN vport for another UDP port. */
-        void openVxlanPort(OpenVxlanPort effect);
-
-        /** Removes the VXLAN vport of a UDP port. */
-        void closeVxlanPort(CloseVxlanPort effect);
-
-        /** Creates the vport to the bridge again. */
-        void openBridgePort(OpenBridgePort effect);
-
-        /** Creates the vport to the sleeve thread again. */
-        void openSleevePort(OpenSleevePort effect);
-
-        /** Announces our endpoints to the other peers. */
-        void announce(Announce effect);
-
-        /** Logs the MTU that sleeve has verified. */
-        void logMtu(LogMtu effect);
-
-        /** Logs one line. */
-        void log(Log effect);
-    }
 
     /**
      * Sends one frame through the datapath.
@@ -71,12 +21,7 @@ public sealed interface Effect {
      * @param frame the whole frame
      * @param actions what the datapath does with it; not empty
      */
-    record SendFrame(MissedFrame frame, List<Action> actions) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.sendFrame(this);
-        }
-    }
+    record SendFrame(MissedFrame frame, List<Action> actions) implements Effect {}
 
     /**
      * Sends a heartbeat, or several of different sizes.
@@ -85,24 +30,15 @@ public sealed interface Effect {
      * @param actions encapsulation and output
      * @param requestsCount whether to ask how many have arrived; Weave Net would log the unknown message
      */
-    record SendHeartbeat(NeighbourConnection neighbour, List<Action> actions, boolean requestsCount) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.sendHeartbeat(this);
-        }
-    }
+    record SendHeartbeat(NeighbourConnection neighbour, List<Action> actions, boolean requestsCount)
+            implements Effect {}
 
     /**
      * Sends the control message that acknowledges heartbeats.
      *
      * @param connection our handle of the connection
      */
-    record Acknowledge(long connection) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.acknowledge(this);
-        }
-    }
+    record Acknowledge(long connection) implements Effect {}
 
     /**
      * Tells the other end how many heartbeats have arrived since its last request.
@@ -110,12 +46,7 @@ public sealed interface Effect {
      * @param connection our handle of the connection
      * @param count 0 to 255
      */
-    record ReportHeartbeats(long connection, int count) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.reportHeartbeats(this);
-        }
-    }
+    record ReportHeartbeats(long connection, int count) implements Effect {}
 
     /**
      * Reports a connection as established.
@@ -123,12 +54,7 @@ public sealed interface Effect {
      * @param connection our handle of the connection
      * @param peer the other end
      */
-    record Establish(long connection, PeerId peer) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.establish(this);
-        }
-    }
+    record Establish(long connection, PeerId peer) implements Effect {}
 
     /**
      * Sends the control message from which the other end derives our key.
@@ -136,24 +62,14 @@ public sealed interface Effect {
      * @param connection our handle of the connection
      * @param offer nonce and SPI
      */
-    record OfferKey(long connection, Octets offer) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.offerKey(this);
-        }
-    }
+    record OfferKey(long connection, Octets offer) implements Effect {}
 
     /**
      * Requests a new key, which arrives as {@link AgentEvent.KeyGenerated}.
      *
      * @param connection our handle of the connection
      */
-    record RenewKey(long connection) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.renewKey(this);
-        }
-    }
+    record RenewKey(long connection) implements Effect {}
 
     /**
      * Ends a connection that cannot carry frames.
@@ -161,64 +77,34 @@ public sealed interface Effect {
      * @param connection our handle of the connection
      * @param reason shown to people
      */
-    record Fail(long connection, String reason) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.fail(this);
-        }
-    }
+    record Fail(long connection, String reason) implements Effect {}
 
     /**
      * Requests a VXLAN vport; it is reported as an event.
      *
      * @param udpPort its UDP port
      */
-    record OpenVxlanPort(int udpPort) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.openVxlanPort(this);
-        }
-    }
+    record OpenVxlanPort(int udpPort) implements Effect {}
 
     /** Creates the vport to the bridge again, after another program removed it. */
-    record OpenBridgePort() implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.openBridgePort(this);
-        }
-    }
+    record OpenBridgePort() implements Effect {}
 
     /**
      * Removes the VXLAN vport of a UDP port that no neighbour uses.
      *
      * @param udpPort of the vport
      */
-    record CloseVxlanPort(int udpPort) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.closeVxlanPort(this);
-        }
-    }
+    record CloseVxlanPort(int udpPort) implements Effect {}
 
     /** Creates the vport to the sleeve thread again, after another program removed it. */
-    record OpenSleevePort() implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.openSleevePort(this);
-        }
-    }
+    record OpenSleevePort() implements Effect {}
 
     /**
      * Announces these endpoints in place of our earlier ones.
      *
      * @param local our endpoints
      */
-    record Announce(ImmutableMap<MacAddress, LocalEndpoint> local) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.announce(this);
-        }
-    }
+    record Announce(ImmutableMap<MacAddress, LocalEndpoint> local) implements Effect {}
 
     /**
      * Logs the MTU that sleeve has verified, under the connection's name.
@@ -226,12 +112,7 @@ public sealed interface Effect {
      * @param connection our handle of the connection
      * @param mtu the largest frame, without Ethernet header
      */
-    record LogMtu(long connection, int mtu) implements Effect {
-        @Override
-        public void runBy(Handler handler) {
-            handler.logMtu(this);
-        }
-    }
+    record LogMtu(long connection, int mtu) implements Effect {}
 
     /**
      * Logs a line.
@@ -250,11 +131,6 @@ public sealed interface Effect {
             WARN,
             /** An operator must act. */
             ERROR
-        }
-
-        @Override
-        public void runBy(Handler handler) {
-            handler.log(this);
         }
     }
 }

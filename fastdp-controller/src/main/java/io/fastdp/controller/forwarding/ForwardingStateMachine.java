@@ -2,6 +2,7 @@ package io.fastdp.controller.forwarding;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.Effect.Log.Level;
@@ -25,6 +26,7 @@ import io.fastdp.odp.Action;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -39,7 +41,64 @@ import java.util.stream.Stream;
  * FlowMissHandler} handles single missed frames.
  */
 public final class ForwardingStateMachine {
-    private ForwardingStateMachine() {}
+    private static final ImmutableMap<Class<?>, Case<AgentEvent>> CASES = SealedCases.of(
+            AgentEvent.class,
+            List.of(
+                    on(AgentEvent.MeshChanged.class, ForwardingStateMachine::onMeshChanged),
+                    on(AgentEvent.ConnectionPrepared.class, ForwardingStateMachine::onConnectionPrepared),
+                    on(AgentEvent.ConnectionConfirmed.class, ForwardingStateMachine::onConnectionConfirmed),
+                    on(AgentEvent.KeyAgreed.class, ForwardingStateMachine::onKeyAgreed),
+                    on(AgentEvent.KeyGenerated.class, ForwardingStateMachine::onKeyGenerated),
+                    on(AgentEvent.AssociationsUsed.class, (it, event) -> RekeyPolicy.used(it.state, event, it.now)),
+                    on(AgentEvent.AssociationsInstalled.class, ForwardingStateMachine::onAssociationsInstalled),
+                    on(AgentEvent.EncryptionRefused.class, ForwardingStateMachine::onEncryptionRefused),
+                    on(AgentEvent.FastdpFailed.class, ForwardingStateMachine::onFastdpFailed),
+                    on(AgentEvent.SleeveEstablished.class, ForwardingStateMachine::onSleeveEstablished),
+                    on(AgentEvent.SleeveFailed.class, ForwardingStateMachine::onSleeveFailed),
+                    on(AgentEvent.SleeveUnanswered.class, ForwardingStateMachine::onSleeveUnanswered),
+                    on(AgentEvent.SleeveVerified.class, ForwardingStateMachine::onSleeveVerified),
+                    on(AgentEvent.FrameLearned.class, ForwardingStateMachine::onFrameLearned),
+                    on(AgentEvent.FrameRelayed.class, ForwardingStateMachine::onFrameRelayed),
+                    on(AgentEvent.HeartbeatArrived.class, ForwardingStateMachine::onHeartbeatArrived),
+                    on(AgentEvent.HeartbeatCountRequested.class, ForwardingStateMachine::onHeartbeatCountRequested),
+                    on(AgentEvent.HeartbeatCountReported.class, ForwardingStateMachine::onHeartbeatCountReported),
+                    on(AgentEvent.PathMeasured.class, ForwardingStateMachine::onPathMeasured),
+                    on(AgentEvent.HeartbeatAcknowledged.class, ForwardingStateMachine::onHeartbeatAcknowledged),
+                    on(AgentEvent.ConnectionStopped.class, ForwardingStateMachine::onConnectionStopped),
+                    on(AgentEvent.FrameMissed.class, ForwardingStateMachine::onFrameMissed),
+                    on(AgentEvent.EndpointsChanged.class, ForwardingStateMachine::onEndpointsChanged),
+                    on(
+                            AgentEvent.LocalsListed.class,
+                            (it, event) -> LocalEndpointHandler.listed(it.state, event, it.now)),
+                    on(AgentEvent.LocalSeen.class, ForwardingStateMachine::onLocalSeen),
+                    on(AgentEvent.LocalUnseen.class, ForwardingStateMachine::onLocalUnseen),
+                    on(AgentEvent.BridgeAddressed.class, ForwardingStateMachine::onBridgeAddressed),
+                    on(AgentEvent.AttachedListed.class, ForwardingStateMachine::onAttachedListed),
+                    on(
+                            AgentEvent.VportsListed.class,
+                            (it, event) -> LocalEndpointHandler.listed(it.state, event, it.now)),
+                    on(AgentEvent.VxlanVportOpened.class, ForwardingStateMachine::onVxlanVportOpened),
+                    on(AgentEvent.BridgeVportOpened.class, ForwardingStateMachine::onBridgeVportOpened),
+                    on(AgentEvent.SleeveVportOpened.class, ForwardingStateMachine::onSleeveVportOpened),
+                    on(AgentEvent.VportLost.class, ForwardingStateMachine::onVportLost),
+                    on(AgentEvent.FlowsUsed.class, ForwardingStateMachine::onFlowsUsed),
+                    on(AgentEvent.Tick.class, ForwardingStateMachine::onTick)));
+
+    private final ForwardingState state;
+    private final Duration now;
+
+    private interface Case<E> {
+        Transition apply(ForwardingStateMachine machine, E event);
+    }
+
+    private ForwardingStateMachine(ForwardingState state, Duration now) {
+        this.state = state;
+        this.now = now;
+    }
+
+    private static <E> Map.Entry<Class<?>, Case<AgentEvent>> on(Class<E> type, Case<E> handler) {
+        return Map.entry(type, (machine, event) -> handler.apply(machine, type.cast(event)));
+    }
 
     /**
      * Handles one event.
@@ -47,48 +106,9 @@ public final class ForwardingStateMachine {
      * @param now time since the agent started, from a monotonic clock
      */
     public static Transition decide(ForwardingState state, AgentEvent event, Duration now) {
-        Transition step = event.handleBy(new Cases(state, now));
-        return withChoices(state.links(), step);
-    }
-
-    /** Reports the overlays that were chosen to the mesh and the log. */
-    private static Transition withChoices(NeighbourPaths before, Transition step) {
-        List<Effect> effects = new ArrayList<>(step.effects());
-        NeighbourPaths links = step.next().links();
-        for (NeighbourConnection after : links.changedSince(before)) {
-            Optional<NeighbourConnection> old = before.connection(after.connection());
-            Carrier is = links.carrier(after);
-            Optional<FallbackReason> fallback = links.whyNotFastdp(after);
-            boolean changed = is != old.map(before::carrier).orElse(Carrier.NONE);
-            if (is != Carrier.NONE && (changed || isKnownNow(old.flatMap(before::whyNotFastdp), fallback))) {
-                String why = fallback.map(it -> " (" + it.text() + ")").orElse("");
-                effects.add(
-                        new Effect.Log(Level.INFO, "overlay_switch ->[" + after.peer() + "] using " + is.text() + why));
-            }
-            boolean wasUp =
-                    old.filter(neighbour -> neighbour.carrier() != Carrier.NONE).isPresent();
-            if (after.carrier() != Carrier.NONE && !wasUp) {
-                effects.add(new Effect.Establish(after.connection(), after.peer()));
-            }
-            if (after.hasNoUsableOverlay()
-                    && !old.filter(NeighbourConnection::hasNoUsableOverlay).isPresent()) {
-                effects.add(new Effect.Fail(
-                        after.connection(),
-                        "no working forwarders (fastdp: "
-                                + after.whyNotFastdp().map(FallbackReason::text).orElse("") + "; sleeve: "
-                                + after.sleeve().reason() + ")"));
-            }
-        }
-        return new Transition(step.next(), effects);
-    }
-
-    /**
-     * Whether the fast datapath was merely unverified before, and now has a specific fallback reason that an operator
-     * may fix.
-     */
-    private static boolean isKnownNow(Optional<FallbackReason> before, Optional<FallbackReason> now) {
-        return before.filter(it -> it.kind() == FallbackReason.Kind.UNPROVED).isPresent()
-                && now.filter(it -> it.kind() != FallbackReason.Kind.UNPROVED).isPresent();
+        Transition step =
+                requireNonNull(CASES.get(event.getClass())).apply(new ForwardingStateMachine(state, now), event);
+        return OverlayChoiceReporter.withChoices(state.links(), step);
     }
 
     /** When the next {@link AgentEvent.Tick} is needed if no other event comes first. */
@@ -98,400 +118,338 @@ public final class ForwardingStateMachine {
                 .min(Duration::compareTo);
     }
 
-    private static final class Cases implements AgentEvent.Handler<Transition> {
-        private final ForwardingState state;
-        private final Duration now;
+    private Transition onMeshChanged(AgentEvent.MeshChanged event) {
+        RoutingTable effective = state.routingTable();
+        RoutingTable live = RoutingTableBuilder.of(event.view(), state.live().self());
+        List<PeerEntry> lost = effective.peers().values().stream()
+                .filter(entry -> live.peer(entry.name()).isEmpty())
+                .filter(entry -> !state.held().byName().containsKey(entry.name()))
+                .filter(entry -> !state.endpoints().departed().contains(entry.name()))
+                .toList();
+        ForwardingState next = state.withMesh(
+                        state.mesh().withLive(live, event.view().routes().hasOneSidedConnection(), now))
+                .withHeld(state.held().hold(effective, state.mesh().settled(now), lost, now, Duration.ZERO))
+                .withLearning(state.learning().withoutDetours());
+        return Transition.to(settle(next));
+    }
 
-        Cases(ForwardingState state, Duration now) {
-            this.state = state;
-            this.now = now;
-        }
+    private Transition onConnectionPrepared(AgentEvent.ConnectionPrepared event) {
+        return VxlanPortPolicy.prepared(state, event.neighbour(), now);
+    }
 
-        @Override
-        public Transition onMeshChanged(AgentEvent.MeshChanged event) {
-            RoutingTable effective = state.routingTable();
-            RoutingTable live =
-                    RoutingTableBuilder.of(event.view(), state.live().self());
-            List<PeerEntry> lost = effective.peers().values().stream()
-                    .filter(entry -> live.peer(entry.name()).isEmpty())
-                    .filter(entry -> !state.held().byName().containsKey(entry.name()))
-                    .filter(entry -> !state.endpoints().departed().contains(entry.name()))
-                    .toList();
-            ForwardingState next = state.withMesh(
-                            state.mesh().withLive(live, event.view().routes().hasOneSidedConnection(), now))
-                    .withHeld(state.held().hold(effective, state.mesh().settled(now), lost, now, Duration.ZERO))
-                    .withLearning(state.learning().withoutDetours());
-            return Transition.to(settle(next));
-        }
+    private Transition onConnectionConfirmed(AgentEvent.ConnectionConfirmed event) {
+        return onConnection(event.connection(), neighbour -> {
+            NeighbourConnection confirmed = neighbour.confirm(now);
+            return HeartbeatMonitor.due(settle(with(confirmed)), now).after(keys(neighbour, confirmed));
+        });
+    }
 
-        @Override
-        public Transition onConnectionPrepared(AgentEvent.ConnectionPrepared event) {
-            return VxlanPortPolicy.prepared(state, event.neighbour(), now);
-        }
+    /** Sends our key to the other end once the kernel can decrypt with it and the mesh carries messages. */
+    private static List<Effect> keys(NeighbourConnection before, NeighbourConnection after) {
+        return after.keyDue(before)
+                .<List<Effect>>map(key -> List.of(new Effect.OfferKey(after.connection(), key.offer())))
+                .orElse(List.of());
+    }
 
-        @Override
-        public Transition onConnectionConfirmed(AgentEvent.ConnectionConfirmed event) {
-            return onConnection(event.connection(), neighbour -> {
-                NeighbourConnection confirmed = neighbour.confirm(now);
-                return HeartbeatMonitor.due(settle(with(confirmed)), now).after(keys(neighbour, confirmed));
-            });
-        }
+    private Transition onKeyAgreed(AgentEvent.KeyAgreed event) {
+        return onEncryption(event.connection(), encryption -> encryption.agreed(event.theirs()));
+    }
 
-        /** Sends our key to the other end once the kernel can decrypt with it and the mesh carries messages. */
-        private static List<Effect> keys(NeighbourConnection before, NeighbourConnection after) {
-            return after.keyDue(before)
-                    .<List<Effect>>map(key -> List.of(new Effect.OfferKey(after.connection(), key.offer())))
-                    .orElse(List.of());
-        }
+    private Transition onKeyGenerated(AgentEvent.KeyGenerated event) {
+        return onEncryption(event.connection(), encryption -> encryption.renewed(event.ours()));
+    }
 
-        @Override
-        public Transition onKeyAgreed(AgentEvent.KeyAgreed event) {
-            return onEncryption(event.connection(), encryption -> encryption.agreed(event.theirs()));
-        }
+    private Transition onEncryption(long connection, UnaryOperator<ConnectionEncryption> change) {
+        return onConnection(
+                connection,
+                neighbour -> neighbour
+                        .encryption()
+                        .map(encryption -> Transition.to(with(neighbour.encrypted(change.apply(encryption)))))
+                        .orElseGet(() -> Transition.to(state)));
+    }
 
-        @Override
-        public Transition onKeyGenerated(AgentEvent.KeyGenerated event) {
-            return onEncryption(event.connection(), encryption -> encryption.renewed(event.ours()));
-        }
-
-        private Transition onEncryption(long connection, UnaryOperator<ConnectionEncryption> change) {
-            return onConnection(
-                    connection,
-                    neighbour -> neighbour
-                            .encryption()
-                            .map(encryption -> Transition.to(with(neighbour.encrypted(change.apply(encryption)))))
-                            .orElseGet(() -> Transition.to(state)));
-        }
-
-        @Override
-        public Transition onAssociationsUsed(AgentEvent.AssociationsUsed event) {
-            return RekeyPolicy.used(state, event, now);
-        }
-
-        @Override
-        public Transition onAssociationsInstalled(AgentEvent.AssociationsInstalled event) {
-            ForwardingState next = state;
-            List<Effect> effects = new ArrayList<>();
-            for (NeighbourConnection neighbour : state.links().connections().values()) {
-                if (neighbour.encryption().isPresent()) {
-                    ConnectionEncryption encryption = neighbour.encryption().get();
-                    NeighbourConnection after =
-                            neighbour.encrypted(encryption.installed(neighbour.link(), event.associations(), now));
-                    effects.addAll(keys(neighbour, after));
-                    next = next.withLinks(next.links().with(after));
-                }
+    private Transition onAssociationsInstalled(AgentEvent.AssociationsInstalled event) {
+        ForwardingState next = state;
+        List<Effect> effects = new ArrayList<>();
+        for (NeighbourConnection neighbour : state.links().connections().values()) {
+            if (neighbour.encryption().isPresent()) {
+                ConnectionEncryption encryption = neighbour.encryption().get();
+                NeighbourConnection after =
+                        neighbour.encrypted(encryption.installed(neighbour.link(), event.associations(), now));
+                effects.addAll(keys(neighbour, after));
+                next = next.withLinks(next.links().with(after));
             }
-            return HeartbeatMonitor.due(next, now).after(effects);
         }
+        return HeartbeatMonitor.due(next, now).after(effects);
+    }
 
-        @Override
-        public Transition onEncryptionRefused(AgentEvent.EncryptionRefused event) {
-            Transition step = Transition.to(settle(state.withLinks(state.links().withoutKeys(event.remote()))));
-            for (NeighbourConnection neighbour : state.links().connections().values()) {
-                if (neighbour.encryption().isPresent()
-                        && neighbour.link().remote().equals(event.remote())) {
-                    step = excluded(step.next(), neighbour, event.reason()).after(step.effects());
-                }
+    private Transition onEncryptionRefused(AgentEvent.EncryptionRefused event) {
+        Transition step = Transition.to(settle(state.withLinks(state.links().withoutKeys(event.remote()))));
+        for (NeighbourConnection neighbour : state.links().connections().values()) {
+            if (neighbour.encryption().isPresent() && neighbour.link().remote().equals(event.remote())) {
+                step = excluded(step.next(), neighbour, event.reason()).after(step.effects());
             }
-            return step;
         }
+        return step;
+    }
 
-        @Override
-        public Transition onFastdpFailed(AgentEvent.FastdpFailed event) {
-            return onConnection(event.connection(), neighbour -> excluded(state, neighbour, event.reason()));
-        }
+    private Transition onFastdpFailed(AgentEvent.FastdpFailed event) {
+        return onConnection(event.connection(), neighbour -> excluded(state, neighbour, event.reason()));
+    }
 
-        /** Excludes the fast datapath, since its encryption has failed. */
-        private Transition excluded(ForwardingState from, NeighbourConnection neighbour, String reason) {
-            return excluded(from, neighbour, new FallbackReason(FallbackReason.Kind.ENCRYPTION, reason));
-        }
+    /** Excludes the fast datapath, since its encryption has failed. */
+    private Transition excluded(ForwardingState from, NeighbourConnection neighbour, String reason) {
+        return excluded(from, neighbour, new FallbackReason(FallbackReason.Kind.ENCRYPTION, reason));
+    }
 
-        private Transition excluded(ForwardingState from, NeighbourConnection neighbour, FallbackReason fallback) {
-            if (neighbour.excluded().isPresent()) {
-                return Transition.to(from);
-            }
-            String line = "overlay_switch ->[" + neighbour.peer() + "] fastdp " + fallback.text();
-            return new Transition(
-                    settle(from.withLinks(from.links().with(neighbour.excluding(fallback)))),
-                    List.of(new Effect.Log(Level.INFO, line)));
+    private Transition excluded(ForwardingState from, NeighbourConnection neighbour, FallbackReason fallback) {
+        if (neighbour.excluded().isPresent()) {
+            return Transition.to(from);
         }
+        String line = "overlay_switch ->[" + neighbour.peer() + "] fastdp " + fallback.text();
+        return new Transition(
+                settle(from.withLinks(from.links().with(neighbour.excluding(fallback)))),
+                List.of(new Effect.Log(Level.INFO, line)));
+    }
 
-        @Override
-        public Transition onSleeveEstablished(AgentEvent.SleeveEstablished event) {
-            return onSleeve(event.connection(), SleeveState::establish);
-        }
+    private Transition onSleeveEstablished(AgentEvent.SleeveEstablished event) {
+        return onSleeve(event.connection(), SleeveState::establish);
+    }
 
-        @Override
-        public Transition onSleeveFailed(AgentEvent.SleeveFailed event) {
-            return onConnection(event.connection(), neighbour -> withoutSleeve(neighbour, event.reason()));
-        }
+    private Transition onSleeveFailed(AgentEvent.SleeveFailed event) {
+        return onConnection(event.connection(), neighbour -> withoutSleeve(neighbour, event.reason()));
+    }
 
-        private Transition withoutSleeve(NeighbourConnection neighbour, String reason) {
-            return new Transition(
-                    settle(with(neighbour.with(neighbour.sleeve().fail(reason)))),
-                    List.of(new Effect.Log(
-                            Level.INFO, "overlay_switch ->[" + neighbour.peer() + "] sleeve " + reason)));
-        }
+    private Transition withoutSleeve(NeighbourConnection neighbour, String reason) {
+        return new Transition(
+                settle(with(neighbour.with(neighbour.sleeve().fail(reason)))),
+                List.of(new Effect.Log(Level.INFO, "overlay_switch ->[" + neighbour.peer() + "] sleeve " + reason)));
+    }
 
-        /** The path is broken only if the other agent is alive, as its answers about VXLAN heartbeats show. */
-        @Override
-        public Transition onSleeveUnanswered(AgentEvent.SleeveUnanswered event) {
-            return onConnection(
-                    event.connection(),
-                    neighbour -> neighbour.heartbeats().isDenied(now)
-                            ? withoutSleeve(neighbour, "the peer no longer receives our packets (UDP blocked?)")
-                            : Transition.to(state));
-        }
+    /** The path is broken only if the other agent is alive, as its answers about VXLAN heartbeats show. */
+    private Transition onSleeveUnanswered(AgentEvent.SleeveUnanswered event) {
+        return onConnection(
+                event.connection(),
+                neighbour -> neighbour.heartbeats().isDenied(now)
+                        ? withoutSleeve(neighbour, "the peer no longer receives our packets (UDP blocked?)")
+                        : Transition.to(state));
+    }
 
-        @Override
-        public Transition onSleeveVerified(AgentEvent.SleeveVerified event) {
-            return onSleeve(event.connection(), sleeve -> sleeve.verified(event.mtu()))
-                    .after(List.of(new Effect.LogMtu(event.connection(), event.mtu())));
-        }
+    private Transition onSleeveVerified(AgentEvent.SleeveVerified event) {
+        return onSleeve(event.connection(), sleeve -> sleeve.verified(event.mtu()))
+                .after(List.of(new Effect.LogMtu(event.connection(), event.mtu())));
+    }
 
-        private Transition onSleeve(long connection, UnaryOperator<SleeveState> change) {
-            return onConnection(
-                    connection, neighbour -> Transition.to(with(neighbour.with(change.apply(neighbour.sleeve())))));
-        }
+    private Transition onSleeve(long connection, UnaryOperator<SleeveState> change) {
+        return onConnection(
+                connection, neighbour -> Transition.to(with(neighbour.with(change.apply(neighbour.sleeve())))));
+    }
 
-        @Override
-        public Transition onFrameLearned(AgentEvent.FrameLearned event) {
-            return state.endpoints().announcing().contains(event.at())
-                    ? Transition.to(state)
-                    : FlowMissHandler.learn(state, event.mac(), event.at(), now);
-        }
+    private Transition onFrameLearned(AgentEvent.FrameLearned event) {
+        return state.endpoints().announcing().contains(event.at())
+                ? Transition.to(state)
+                : FlowMissHandler.learn(state, event.mac(), event.at(), now);
+    }
 
-        @Override
-        public Transition onFrameRelayed(AgentEvent.FrameRelayed event) {
-            ActionBuilder builder = new ActionBuilder(state);
-            List<Action> actions = event.destination().equals(state.self())
-                    ? state.routingTable()
-                            .peer(event.source())
-                            .map(entry -> builder.broadcastInKernel(event.source(), entry.broadcastTo()))
-                            .orElse(List.of())
-                    : builder.nextHopTowards(event.destination())
-                            .flatMap(NextHop::inKernel)
-                            .map(link -> builder.tunnel(event.source(), event.destination(), link))
-                            .orElse(List.of());
-            return actions.isEmpty()
-                    ? Transition.to(state)
-                    : new Transition(state, List.of(new Effect.SendFrame(event.frame(), actions)));
-        }
+    private Transition onFrameRelayed(AgentEvent.FrameRelayed event) {
+        ActionBuilder builder = new ActionBuilder(state);
+        List<Action> actions = event.destination().equals(state.self())
+                ? state.routingTable()
+                        .peer(event.source())
+                        .map(entry -> builder.broadcastInKernel(event.source(), entry.broadcastTo()))
+                        .orElse(List.of())
+                : builder.nextHopTowards(event.destination())
+                        .flatMap(NextHop::inKernel)
+                        .map(link -> builder.tunnel(event.source(), event.destination(), link))
+                        .orElse(List.of());
+        return actions.isEmpty()
+                ? Transition.to(state)
+                : new Transition(state, List.of(new Effect.SendFrame(event.frame(), actions)));
+    }
 
-        @Override
-        public Transition onHeartbeatArrived(AgentEvent.HeartbeatArrived event) {
-            return HeartbeatMonitor.sender(state, event.frame().toArray())
-                    .map(neighbour -> HeartbeatMonitor.received(
-                            state, neighbour, neighbour.link().remote(), now))
-                    .orElseGet(() -> Transition.to(state));
-        }
+    private Transition onHeartbeatArrived(AgentEvent.HeartbeatArrived event) {
+        return HeartbeatMonitor.sender(state, event.frame().toArray())
+                .map(neighbour -> HeartbeatMonitor.received(
+                        state, neighbour, neighbour.link().remote(), now))
+                .orElseGet(() -> Transition.to(state));
+    }
 
-        @Override
-        public Transition onHeartbeatCountRequested(AgentEvent.HeartbeatCountRequested event) {
-            return onConnection(
-                    event.connection(),
-                    neighbour -> new Transition(
-                            with(neighbour.reported()),
-                            List.of(new Effect.ReportHeartbeats(
-                                    neighbour.connection(),
-                                    neighbour.heartbeats().unanswered()))));
-        }
+    private Transition onHeartbeatCountRequested(AgentEvent.HeartbeatCountRequested event) {
+        return onConnection(
+                event.connection(),
+                neighbour -> new Transition(
+                        with(neighbour.reported()),
+                        List.of(new Effect.ReportHeartbeats(
+                                neighbour.connection(), neighbour.heartbeats().unanswered()))));
+    }
 
-        @Override
-        public Transition onHeartbeatCountReported(AgentEvent.HeartbeatCountReported event) {
-            return onConnection(
-                    event.connection(), neighbour -> Transition.to(with(neighbour.answered(event.count(), now))));
-        }
+    private Transition onHeartbeatCountReported(AgentEvent.HeartbeatCountReported event) {
+        return onConnection(
+                event.connection(), neighbour -> Transition.to(with(neighbour.answered(event.count(), now))));
+    }
 
-        @Override
-        public Transition onPathMeasured(AgentEvent.PathMeasured event) {
-            return onConnection(event.connection(), neighbour -> Transition.to(with(neighbour.measured(event.fits()))));
-        }
+    private Transition onPathMeasured(AgentEvent.PathMeasured event) {
+        return onConnection(event.connection(), neighbour -> Transition.to(with(neighbour.measured(event.fits()))));
+    }
 
-        @Override
-        public Transition onHeartbeatAcknowledged(AgentEvent.HeartbeatAcknowledged event) {
-            return onConnection(
-                    event.connection(),
-                    neighbour -> neighbour.established()
-                            ? Transition.to(state)
-                            : Transition.to(with(neighbour.acknowledged(now))));
-        }
+    private Transition onHeartbeatAcknowledged(AgentEvent.HeartbeatAcknowledged event) {
+        return onConnection(
+                event.connection(),
+                neighbour -> neighbour.established()
+                        ? Transition.to(state)
+                        : Transition.to(with(neighbour.acknowledged(now))));
+    }
 
-        @Override
-        public Transition onConnectionStopped(AgentEvent.ConnectionStopped event) {
-            return onConnection(
-                    event.connection(), neighbour -> Transition.to(settle(stopped(neighbour, event.reason()))));
-        }
+    private Transition onConnectionStopped(AgentEvent.ConnectionStopped event) {
+        return onConnection(event.connection(), neighbour -> Transition.to(settle(stopped(neighbour, event.reason()))));
+    }
 
-        private ForwardingState stopped(NeighbourConnection neighbour, CloseReason reason) {
-            NeighbourPaths rest = state.links().without(neighbour, now);
-            PeerName peer = neighbour.link().peer();
-            boolean kernelForwards = reason == CloseReason.REMOTE_CLOSED || reason == CloseReason.DUPLICATE;
-            if (!(kernelForwards || reason == CloseReason.TIMEOUT)
-                    || state.endpoints().departed().contains(peer)
-                    || neighbour.carrier() != Carrier.FASTDP
-                    || rest.isEstablished(peer)) {
-                return state.withLinks(rest);
-            }
-            RoutingTable effective = state.routingTable();
-            List<PeerEntry> behind = effective.peers().values().stream()
-                    .filter(entry -> entry.nextHop().equals(peer))
-                    .filter(entry -> !state.endpoints().departed().contains(entry.name()))
-                    .toList();
-            return state.withLinks(rest.keeping(new NeighbourPaths.Kept(
-                            neighbour.link(), neighbour.encryption().isPresent())))
-                    // The node that timed out may be dead, so any detour is preferred.
-                    .withHeld(state.held()
-                            .hold(
-                                    effective,
-                                    state.mesh().settled(now),
-                                    behind,
-                                    now,
-                                    kernelForwards ? HeldPeers.PREFER : Duration.ZERO));
+    private ForwardingState stopped(NeighbourConnection neighbour, CloseReason reason) {
+        NeighbourPaths rest = state.links().without(neighbour, now);
+        PeerName peer = neighbour.link().peer();
+        boolean kernelForwards = reason == CloseReason.REMOTE_CLOSED || reason == CloseReason.DUPLICATE;
+        if (!(kernelForwards || reason == CloseReason.TIMEOUT)
+                || state.endpoints().departed().contains(peer)
+                || neighbour.carrier() != Carrier.FASTDP
+                || rest.isEstablished(peer)) {
+            return state.withLinks(rest);
         }
+        RoutingTable effective = state.routingTable();
+        List<PeerEntry> behind = effective.peers().values().stream()
+                .filter(entry -> entry.nextHop().equals(peer))
+                .filter(entry -> !state.endpoints().departed().contains(entry.name()))
+                .toList();
+        return state.withLinks(rest.keeping(new NeighbourPaths.Kept(
+                        neighbour.link(), neighbour.encryption().isPresent())))
+                // The node that timed out may be dead, so any detour is preferred.
+                .withHeld(state.held()
+                        .hold(
+                                effective,
+                                state.mesh().settled(now),
+                                behind,
+                                now,
+                                kernelForwards ? HeldPeers.PREFER : Duration.ZERO));
+    }
 
-        @Override
-        public Transition onFrameMissed(AgentEvent.FrameMissed event) {
-            return FlowMissHandler.decide(state, event.frame(), now);
-        }
+    private Transition onFrameMissed(AgentEvent.FrameMissed event) {
+        return FlowMissHandler.decide(state, event.frame(), now);
+    }
 
-        @Override
-        public Transition onEndpointsChanged(AgentEvent.EndpointsChanged event) {
-            EndpointTable claimed = state.endpoints().withRemote(event.claims(), state.self());
-            Set<MacAddress> moved = claimed.local().keySet().stream()
-                    .filter(mac -> claimed.remote().containsKey(mac) && !isBridge(mac))
-                    .collect(ImmutableSet.toImmutableSet());
-            List<Effect> effects = new ArrayList<>();
-            for (MacAddress mac : moved) {
-                String to = requireNonNull(claimed.remote().get(mac)).peer().toString();
-                effects.add(new Effect.Log(Level.INFO, "MAC " + mac + " moved from here to " + to));
-            }
-            EndpointTable endpoints = claimed.yielding(moved);
-            if (!moved.isEmpty()) {
-                effects.add(new Effect.Announce(endpoints.local()));
-            }
-            Set<PeerName> departed = endpoints.departed();
-            Set<PeerName> announcing =
-                    Sets.difference(endpoints.announcing(), state.endpoints().announcing());
-            ForwardingState next = state.withEndpoints(endpoints)
-                    .withLinks(HeartbeatMonitor.answering(state.links(), announcing, now))
-                    .withHeld(state.held()
-                            .without(peer -> departed.contains(peer.entry().name())))
-                    .withLearning(state.learning()
-                            .withMacs(state.learning()
-                                    .macs()
-                                    .only(mac -> !claimed.isClaimed(mac, state.self()), peer -> true))
-                            .withStations(state.learning().stations().without(moved)));
-            return new Transition(settle(next), effects);
+    private Transition onEndpointsChanged(AgentEvent.EndpointsChanged event) {
+        EndpointTable claimed = state.endpoints().withRemote(event.claims(), state.self());
+        Set<MacAddress> moved = claimed.local().keySet().stream()
+                .filter(mac -> claimed.remote().containsKey(mac) && !isBridge(mac))
+                .collect(ImmutableSet.toImmutableSet());
+        List<Effect> effects = new ArrayList<>();
+        for (MacAddress mac : moved) {
+            String to = requireNonNull(claimed.remote().get(mac)).peer().toString();
+            effects.add(new Effect.Log(Level.INFO, "MAC " + mac + " moved from here to " + to));
         }
+        EndpointTable endpoints = claimed.yielding(moved);
+        if (!moved.isEmpty()) {
+            effects.add(new Effect.Announce(endpoints.local()));
+        }
+        Set<PeerName> departed = endpoints.departed();
+        Set<PeerName> announcing =
+                Sets.difference(endpoints.announcing(), state.endpoints().announcing());
+        ForwardingState next = state.withEndpoints(endpoints)
+                .withLinks(HeartbeatMonitor.answering(state.links(), announcing, now))
+                .withHeld(state.held()
+                        .without(peer -> departed.contains(peer.entry().name())))
+                .withLearning(state.learning()
+                        .withMacs(state.learning()
+                                .macs()
+                                .only(mac -> !claimed.isClaimed(mac, state.self()), peer -> true))
+                        .withStations(state.learning().stations().without(moved)));
+        return new Transition(settle(next), effects);
+    }
 
-        /** The bridge's own address stays here even if another peer claims it. */
-        private boolean isBridge(MacAddress mac) {
-            LocalEndpoint local = state.endpoints().local().get(mac);
-            return local != null && local.origin() == LocalEndpoint.Origin.BRIDGE;
-        }
+    /** The bridge's own address stays here even if another peer claims it. */
+    private boolean isBridge(MacAddress mac) {
+        LocalEndpoint local = state.endpoints().local().get(mac);
+        return local != null && local.origin() == LocalEndpoint.Origin.BRIDGE;
+    }
 
-        @Override
-        public Transition onLocalsListed(AgentEvent.LocalsListed event) {
-            return LocalEndpointHandler.listed(state, event, now);
-        }
+    private Transition onLocalSeen(AgentEvent.LocalSeen event) {
+        return LocalEndpointHandler.changed(state, state.endpoints().seen(event.macs()));
+    }
 
-        @Override
-        public Transition onLocalSeen(AgentEvent.LocalSeen event) {
-            return LocalEndpointHandler.changed(state, state.endpoints().seen(event.macs()));
-        }
+    private Transition onLocalUnseen(AgentEvent.LocalUnseen event) {
+        return LocalEndpointHandler.changed(state, state.endpoints().unseen(event.mac()));
+    }
 
-        @Override
-        public Transition onLocalUnseen(AgentEvent.LocalUnseen event) {
-            return LocalEndpointHandler.changed(state, state.endpoints().unseen(event.mac()));
-        }
+    private Transition onBridgeAddressed(AgentEvent.BridgeAddressed event) {
+        return LocalEndpointHandler.changed(state, state.endpoints().bridgeAddressed(event.addresses()));
+    }
 
-        @Override
-        public Transition onBridgeAddressed(AgentEvent.BridgeAddressed event) {
-            return LocalEndpointHandler.changed(state, state.endpoints().bridgeAddressed(event.addresses()));
-        }
+    private Transition onAttachedListed(AgentEvent.AttachedListed event) {
+        return LocalEndpointHandler.changed(state, state.endpoints().attached(event.attached()));
+    }
 
-        @Override
-        public Transition onAttachedListed(AgentEvent.AttachedListed event) {
-            return LocalEndpointHandler.changed(state, state.endpoints().attached(event.attached()));
-        }
+    private Transition onVxlanVportOpened(AgentEvent.VxlanVportOpened event) {
+        return Transition.to(state.withPorts(state.ports().withVxlan(event.udpPort(), event.number())));
+    }
 
-        @Override
-        public Transition onVportsListed(AgentEvent.VportsListed event) {
-            return LocalEndpointHandler.listed(state, event, now);
-        }
+    private Transition onBridgeVportOpened(AgentEvent.BridgeVportOpened event) {
+        return Transition.to(state.withPorts(state.ports().withAccess(new ContainerPorts.Bridged(event.number()))));
+    }
 
-        @Override
-        public Transition onVxlanVportOpened(AgentEvent.VxlanVportOpened event) {
-            return Transition.to(state.withPorts(state.ports().withVxlan(event.udpPort(), event.number())));
-        }
+    private Transition onSleeveVportOpened(AgentEvent.SleeveVportOpened event) {
+        return Transition.to(state.withPorts(state.ports().withSleeve(event.number())));
+    }
 
-        @Override
-        public Transition onBridgeVportOpened(AgentEvent.BridgeVportOpened event) {
-            return Transition.to(state.withPorts(state.ports().withAccess(new ContainerPorts.Bridged(event.number()))));
+    /** Keeps the vport's number: the kernel reuses the lowest free one, so existing flows become valid again. */
+    private Transition onVportLost(AgentEvent.VportLost event) {
+        if (state.ports().access().equals(new ContainerPorts.Bridged(event.number()))) {
+            return new Transition(state, List.of(new Effect.OpenBridgePort()));
         }
+        if (event.number().equals(state.ports().sleeve())) {
+            return new Transition(state, List.of(new Effect.OpenSleevePort()));
+        }
+        List<Effect> effects = state.ports().vxlan().entrySet().stream()
+                .filter(port -> port.getValue().equals(event.number()))
+                .<Effect>map(port -> new Effect.OpenVxlanPort(port.getKey()))
+                .toList();
+        return new Transition(state, effects);
+    }
 
-        @Override
-        public Transition onSleeveVportOpened(AgentEvent.SleeveVportOpened event) {
-            return Transition.to(state.withPorts(state.ports().withSleeve(event.number())));
-        }
+    private Transition onFlowsUsed(AgentEvent.FlowsUsed event) {
+        LearnedState learning = state.learning();
+        ForwardingState next = state.withLearning(
+                        learning.withMacs(learning.macs().seen(event.addresses(), now))
+                                .withReactiveFlows(learning.reactiveFlows().expire(now))
+                                .withUnknownSenders(learning.unknownSenders().expire(now))
+                                .withUnknown(learning.unknown().expire(now)))
+                .withLinks(HeartbeatMonitor.used(state.links(), event.destinations(), now));
+        return VxlanPortPolicy.closeUnused(
+                LocalEndpointHandler.left(next, learning.stations().seen(event.addresses(), now)), now);
+    }
 
-        /** Keeps the vport's number: the kernel reuses the lowest free one, so existing flows become valid again. */
-        @Override
-        public Transition onVportLost(AgentEvent.VportLost event) {
-            if (state.ports().access().equals(new ContainerPorts.Bridged(event.number()))) {
-                return new Transition(state, List.of(new Effect.OpenBridgePort()));
-            }
-            if (event.number().equals(state.ports().sleeve())) {
-                return new Transition(state, List.of(new Effect.OpenSleevePort()));
-            }
-            List<Effect> effects = state.ports().vxlan().entrySet().stream()
-                    .filter(port -> port.getValue().equals(event.number()))
-                    .<Effect>map(port -> new Effect.OpenVxlanPort(port.getKey()))
-                    .toList();
-            return new Transition(state, effects);
-        }
+    private Transition onTick(AgentEvent.Tick event) {
+        return HeartbeatMonitor.due(settle(state.withMesh(state.mesh().expire(now))), now);
+    }
 
-        @Override
-        public Transition onFlowsUsed(AgentEvent.FlowsUsed event) {
-            LearnedState learning = state.learning();
-            ForwardingState next = state.withLearning(learning.withMacs(
-                                    learning.macs().seen(event.addresses(), now))
-                            .withReactiveFlows(learning.reactiveFlows().expire(now))
-                            .withUnknownSenders(learning.unknownSenders().expire(now))
-                            .withUnknown(learning.unknown().expire(now)))
-                    .withLinks(HeartbeatMonitor.used(state.links(), event.destinations(), now));
-            return VxlanPortPolicy.closeUnused(
-                    LocalEndpointHandler.left(next, learning.stations().seen(event.addresses(), now)), now);
-        }
+    private Transition onConnection(
+            long connection, java.util.function.Function<NeighbourConnection, Transition> then) {
+        return state.links().connection(connection).map(then).orElseGet(() -> Transition.to(state));
+    }
 
-        @Override
-        public Transition onTick(AgentEvent.Tick event) {
-            return HeartbeatMonitor.due(settle(state.withMesh(state.mesh().expire(now))), now);
-        }
+    private ForwardingState with(NeighbourConnection neighbour) {
+        return state.withLinks(state.links().with(neighbour));
+    }
 
-        private Transition onConnection(
-                long connection, java.util.function.Function<NeighbourConnection, Transition> then) {
-            return state.links().connection(connection).map(then).orElseGet(() -> Transition.to(state));
+    /** Releases held peers that need not be held, and the kept paths that no held peer needs. */
+    private ForwardingState settle(ForwardingState from) {
+        if (from.held().byName().isEmpty()
+                && from.links().kept().isEmpty()
+                && from.learning().unknownSenders().equals(UnknownSenderLimiter.NONE)) {
+            return from; // the usual case, at every tick
         }
-
-        private ForwardingState with(NeighbourConnection neighbour) {
-            return state.withLinks(state.links().with(neighbour));
-        }
-
-        /** Releases held peers that need not be held, and the kept paths that no held peer needs. */
-        private ForwardingState settle(ForwardingState from) {
-            if (from.held().byName().isEmpty()
-                    && from.links().kept().isEmpty()
-                    && from.learning().unknownSenders().equals(UnknownSenderLimiter.NONE)) {
-                return from; // the usual case, at every tick
-            }
-            HeldPeers held = from.held().prune(from.live(), from.links(), now);
-            Set<PeerName> needed = held.byName().values().stream()
-                    .map(peer -> peer.entry().nextHop())
-                    .collect(ImmutableSet.toImmutableSet());
-            NeighbourPaths links = from.links().keepingOnly(needed, now);
-            return from.withHeld(held).withLinks(links);
-        }
+        HeldPeers held = from.held().prune(from.live(), from.links(), now);
+        Set<PeerName> needed = held.byName().values().stream()
+                .map(peer -> peer.entry().nextHop())
+                .collect(ImmutableSet.toImmutableSet());
+        NeighbourPaths links = from.links().keepingOnly(needed, now);
+        return from.withHeld(held).withLinks(links);
     }
 }

@@ -15,6 +15,9 @@ import java.util.Set;
  * A change of the topology that is in progress, because only one end of a connection has reported it so far. Nodes then
  * compute different broadcast trees, and Ethernet frames have no TTL that would end a loop between them. Immutable.
  *
+ * <p>To prevent loops, a held peer keeps the trees from before its agent died, and a hop that reverses an earlier one
+ * waits until the topology has settled.
+ *
  * @param before the routes from before the change
  * @param expiry when the change counts as complete, even if some connection is still one-sided
  */

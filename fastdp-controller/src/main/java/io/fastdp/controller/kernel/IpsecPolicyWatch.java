@@ -10,40 +10,27 @@ import java.time.Duration;
  * Watches for the removal of IPsec policies, for example by {@code ip xfrm policy flush}, and triggers an immediate
  * repair, since frames pass unencrypted without them. Runs on its own thread, {@code fastdp-policies}.
  */
-final class IpsecPolicyWatch implements AutoCloseable {
+final class IpsecPolicyWatch {
     private static final Duration RECEIVE_TIMEOUT = Duration.ofHours(1);
 
-    private final PolicyRemovals removals;
-    private final Runnable repair;
-    private final Thread thread = Threads.of("fastdp-policies", this::run);
-
-    private IpsecPolicyWatch(PolicyRemovals removals, Runnable repair) {
-        this.removals = removals;
-        this.repair = repair;
-    }
+    private IpsecPolicyWatch() {}
 
     /**
-     * Starts the thread.
+     * Starts the thread, and returns a handle that ends it.
      *
      * @param removals closed by the watch
      * @param repair is called on that thread and must not block
      */
-    static IpsecPolicyWatch start(PolicyRemovals removals, Runnable repair) {
-        IpsecPolicyWatch watch = new IpsecPolicyWatch(removals, repair);
-        watch.thread.start();
-        return watch;
+    static AutoCloseable start(PolicyRemovals removals, Runnable repair) {
+        Threads.start("fastdp-policies", () -> run(removals, repair));
+        return removals;
     }
 
-    private void run() {
+    private static void run(PolicyRemovals removals, Runnable repair) {
         ReceiveLoop.run("Watching IPsec policies", NetlinkClosedException.class, () -> {
             if (removals.await(RECEIVE_TIMEOUT)) {
                 repair.run();
             }
         });
-    }
-
-    @Override
-    public void close() {
-        removals.close();
     }
 }

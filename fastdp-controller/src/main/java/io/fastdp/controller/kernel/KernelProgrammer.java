@@ -7,6 +7,7 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
+import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.neighbour.BridgeEndpoint;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.BridgeNotifications;
@@ -183,7 +184,7 @@ public final class KernelProgrammer implements AutoCloseable {
         if (waiting < MAX_QUEUED_BYTES) {
             send(frame, actions);
         } else {
-            counters.dropped();
+            counters.add(Count.DROPPED_FRAMES, 1);
         }
     }
 
@@ -266,11 +267,11 @@ public final class KernelProgrammer implements AutoCloseable {
             work.run();
             return Optional.empty();
         } catch (NetlinkException e) {
-            counters.failed(1);
+            counters.add(Count.FAILED, 1);
             LOG.warn("Programming the kernel ({}) failed: {}", what, e.getMessage());
             return Optional.of(String.valueOf(e.getMessage()));
         } catch (Exception e) {
-            counters.failed(1);
+            counters.add(Count.FAILED, 1);
             LOG.error("Programming the kernel ({}) failed", what, e);
             return Optional.of(e.getMessage() == null ? e.toString() : e.getMessage());
         }

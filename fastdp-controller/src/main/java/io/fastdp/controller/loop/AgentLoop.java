@@ -37,7 +37,10 @@ public final class AgentLoop implements AutoCloseable {
     private volatile Optional<Duration> turnBegan = Optional.empty();
 
     /** Receives the loop's decisions. Called on the loop; must not block. */
-    public interface Output extends Effect.Handler {
+    public interface Output {
+        /** Carries out an effect. */
+        void run(Effect effect);
+
         /** Receives a state that may need other flows; called once after all waiting events. */
         void forward(ForwardingState state);
     }
@@ -100,7 +103,7 @@ public final class AgentLoop implements AutoCloseable {
         guarded(event.getClass().getSimpleName(), () -> {
             Transition step = ForwardingStateMachine.decide(state, event, clock.get());
             state = step.next();
-            step.effects().forEach(effect -> effect.runBy(output));
+            step.effects().forEach(output::run);
         });
     }
 

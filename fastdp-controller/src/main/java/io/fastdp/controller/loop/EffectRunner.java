@@ -10,6 +10,7 @@ import io.fastdp.controller.forwarding.Effect;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
+import io.fastdp.controller.forwarding.SealedCases;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.path.HeartbeatFrame;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
@@ -24,6 +25,9 @@ import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -58,6 +62,7 @@ public final class EffectRunner implements AgentLoop.Output {
     private final Consumer<ImmutableMap<MacAddress, ImmutableSet<InetAddress>>> announcer;
     private final Consumer<ForwardingState> observers;
     private final EventSink events;
+    private final ImmutableMap<Class<?>, Consumer<Effect>> handlers = SealedCases.of(Effect.class, handlers());
     private Optional<ShortId> shortId = Optional.empty();
     private Optional<ForwardingState> previous = Optional.empty();
     private boolean alone = true;
@@ -115,12 +120,34 @@ public final class EffectRunner implements AgentLoop.Output {
     }
 
     @Override
-    public void sendFrame(Effect.SendFrame effect) {
-        programmer.forward(effect.frame().bytes(), effect.actions());
+    public void run(Effect effect) {
+        Objects.requireNonNull(handlers.get(effect.getClass())).accept(effect);
     }
 
-    @Override
-    public void sendHeartbeat(Effect.SendHeartbeat effect) {
+    private List<Map.Entry<Class<?>, Consumer<Effect>>> handlers() {
+        return List.of(
+                on(Effect.SendFrame.class, it -> programmer.forward(it.frame().bytes(), it.actions())),
+                on(Effect.SendHeartbeat.class, this::sendHeartbeat),
+                on(Effect.ReportHeartbeats.class, it -> overlay.reportHeartbeatCount(it.connection(), it.count())),
+                on(Effect.Acknowledge.class, it -> overlay.acknowledge(it.connection())),
+                on(Effect.Establish.class, it -> overlay.establish(it.connection())),
+                on(Effect.OfferKey.class, it -> overlay.offerKey(it.connection(), it.offer())),
+                on(Effect.RenewKey.class, it -> overlay.renewKey(it.connection())),
+                on(Effect.Fail.class, it -> overlay.fail(it.connection(), it.reason())),
+                on(Effect.OpenVxlanPort.class, it -> dataPath.openVxlanPort(it.udpPort(), programmer)),
+                on(Effect.CloseVxlanPort.class, it -> dataPath.closeVxlanPort(it.udpPort(), programmer)),
+                on(Effect.OpenBridgePort.class, it -> dataPath.restoreBridgePort(programmer)),
+                on(Effect.OpenSleevePort.class, it -> dataPath.restoreSleevePort(programmer)),
+                on(Effect.Announce.class, this::announce),
+                on(Effect.LogMtu.class, it -> overlay.logMtu(it.connection(), it.mtu())),
+                on(Effect.Log.class, this::log));
+    }
+
+    private static <E> Map.Entry<Class<?>, Consumer<Effect>> on(Class<E> type, Consumer<E> handler) {
+        return Map.entry(type, effect -> handler.accept(type.cast(effect)));
+    }
+
+    private void sendHeartbeat(Effect.SendHeartbeat effect) {
         NeighbourConnection neighbour = effect.neighbour();
         long connection = neighbour.connection();
         int fits =
@@ -153,70 +180,13 @@ public final class EffectRunner implements AgentLoop.Output {
         }
     }
 
-    @Override
-    public void reportHeartbeats(Effect.ReportHeartbeats effect) {
-        overlay.reportHeartbeatCount(effect.connection(), effect.count());
-    }
-
-    @Override
-    public void acknowledge(Effect.Acknowledge effect) {
-        overlay.acknowledge(effect.connection());
-    }
-
-    @Override
-    public void establish(Effect.Establish effect) {
-        overlay.establish(effect.connection());
-    }
-
-    @Override
-    public void offerKey(Effect.OfferKey effect) {
-        overlay.offerKey(effect.connection(), effect.offer());
-    }
-
-    @Override
-    public void renewKey(Effect.RenewKey effect) {
-        overlay.renewKey(effect.connection());
-    }
-
-    @Override
-    public void fail(Effect.Fail effect) {
-        overlay.fail(effect.connection(), effect.reason());
-    }
-
-    @Override
-    public void openVxlanPort(Effect.OpenVxlanPort effect) {
-        dataPath.openVxlanPort(effect.udpPort(), programmer);
-    }
-
-    @Override
-    public void closeVxlanPort(Effect.CloseVxlanPort effect) {
-        dataPath.closeVxlanPort(effect.udpPort(), programmer);
-    }
-
-    @Override
-    public void openBridgePort(Effect.OpenBridgePort effect) {
-        dataPath.restoreBridgePort(programmer);
-    }
-
-    @Override
-    public void openSleevePort(Effect.OpenSleevePort effect) {
-        dataPath.restoreSleevePort(programmer);
-    }
-
-    @Override
-    public void announce(Effect.Announce effect) {
+    private void announce(Effect.Announce effect) {
         ImmutableMap<MacAddress, ImmutableSet<InetAddress>> ours =
                 ImmutableMap.copyOf(Maps.transformValues(effect.local(), LocalEndpoint::addresses));
         announcer.accept(ours);
     }
 
-    @Override
-    public void logMtu(Effect.LogMtu effect) {
-        overlay.logMtu(effect.connection(), effect.mtu());
-    }
-
-    @Override
-    public void log(Effect.Log effect) {
+    private void log(Effect.Log effect) {
         switch (effect.level()) {
             case DEBUG -> LOG.debug("{}", effect.text());
             case INFO -> LOG.info("{}", effect.text());

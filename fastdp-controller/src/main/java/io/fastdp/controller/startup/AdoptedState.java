@@ -67,20 +67,13 @@ public record AdoptedState(
     }
 
     private static Optional<SavedState> saved(PeerName self, StateFile file) {
-        Optional<byte[]> content = file.read();
-        if (content.isEmpty()) {
+        Optional<SavedState> state = file.read(content -> StateJournal.read(file.path(), content));
+        if (state.isPresent() && !state.get().name().equals(self.toString())) {
+            String other = state.get().name();
+            LOG.info("{} is of peer {}, not of {}; starting without it", file.path(), other, self);
             return Optional.empty();
         }
-        try {
-            SavedState state = StateJournal.read(file.path(), content.get());
-            if (state.name().equals(self.toString())) {
-                return Optional.of(state);
-            }
-            LOG.info("{} is of peer {}, not of {}; starting without it", file.path(), state.name(), self);
-        } catch (IOException e) {
-            file.reject(String.valueOf(e.getMessage()));
-        }
-        return Optional.empty();
+        return state;
     }
 
     /** The forwarding state to begin with: the saved one, or one without peers. */

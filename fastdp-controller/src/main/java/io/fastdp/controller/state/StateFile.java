@@ -80,6 +80,22 @@ public final class StateFile {
         return read(path).or(() -> read(sibling(".old")));
     }
 
+    /** Parses a file's content. */
+    public interface Decoder<T> {
+        T decode(byte[] content) throws IOException;
+    }
+
+    /** Decodes the newest undamaged content. If the decoder refuses it, the file is moved aside. */
+    public <T> Optional<T> read(Decoder<T> decoder) {
+        Optional<byte[]> content = read();
+        try {
+            return content.isPresent() ? Optional.of(decoder.decode(content.get())) : Optional.empty();
+        } catch (IOException e) {
+            reject(String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
     /**
      * Deletes the file, its previous generation and its journal.
      *

@@ -3,7 +3,6 @@ package io.fastdp.controller.state;
 import io.fastdp.base.concurrent.LatestValue;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
-import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.controller.endpoints.EndpointClaim;
 import io.fastdp.controller.endpoints.EndpointClaims;
@@ -49,14 +48,13 @@ public final class StateWriter implements AutoCloseable {
     private final Supplier<Duration> clock;
     private final Logger log;
     private final ScheduledExecutorService thread;
-    private final OpenProblems problems;
 
     /** A caller that puts the first value here also schedules a {@link #write}. */
     private final LatestValue<ForwardingState> newest = new LatestValue<>();
 
     // The following fields are confined to the writer's thread.
     private @Nullable Written written;
-    private int failures;
+    private final SaveFailures failures;
     private Duration notBefore = Duration.ZERO;
     private boolean isDeleted;
 
@@ -91,7 +89,7 @@ public final class StateWriter implements AutoCloseable {
         this.clock = clock;
         this.log = log;
         this.thread = thread;
-        this.problems = problems;
+        this.failures = new SaveFailures(file, problems);
     }
 
     private static ScheduledExecutorService ownThread() {
@@ -187,20 +185,15 @@ public final class StateWriter implements AutoCloseable {
     }
 
     private void succeeded() {
-        problems.resolve(file.path().toString());
-        if (failures > 0) {
-            log.info("{} was written after {} failed attempts", file.path(), failures);
+        if (failures.count() > 0) {
+            log.info("{} was written after {} failed attempts", file.path(), failures.count());
         }
-        failures = 0;
+        failures.clear();
         notBefore = Duration.ZERO;
     }
 
     private void failed(ForwardingState state, IOException reason) {
-        problems.report(
-                file.path().toString(),
-                ProblemCode.STATE_NOT_SAVED,
-                "Cannot write " + file.path() + ": " + IoReason.of(reason) + "; a restart would drop traffic");
-        if (failures == 0) {
+        if (failures.count() == 0) {
             log.warn(
                     "Cannot write {}: {}; a restarted agent would use stale state and drop traffic."
                             + " Free disk space and make the directory writable, or choose another with --db-prefix."
@@ -208,8 +201,8 @@ public final class StateWriter implements AutoCloseable {
                     file.path(),
                     IoReason.of(reason));
         }
-        Duration backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF).delay(failures);
-        failures++;
+        Duration backoff = new Backoff(INITIAL_BACKOFF, MAX_BACKOFF).delay(failures.count());
+        failures.add(reason, "a restart would drop traffic");
         notBefore = clock.get().plus(backoff);
         if (newest.putBack(state)) {
             writeAfter(backoff);
@@ -220,13 +213,6 @@ public final class StateWriter implements AutoCloseable {
     @Override
     public void close() {
         thread.execute(this::writeLast);
-        thread.shutdown();
-        try {
-            if (!thread.awaitTermination(1, TimeUnit.SECONDS)) {
-                thread.shutdownNow();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Threads.finish(thread, Duration.ofSeconds(1));
     }
 }

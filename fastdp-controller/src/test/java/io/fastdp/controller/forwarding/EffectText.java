@@ -6,82 +6,43 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Formats effects as text, one line each. */
-public final class EffectText implements Effect.Handler {
+public final class EffectText {
     public final List<String> lines = new ArrayList<>();
 
-    @Override
-    public void sendFrame(Effect.SendFrame effect) {
-        lines.add("frame -> " + FlowLines.actions(effect.actions()));
-    }
-
-    @Override
-    public void sendHeartbeat(Effect.SendHeartbeat effect) {
-        lines.add("heartbeat " + effect.neighbour().connectionUid() + " -> " + FlowLines.actions(effect.actions()));
-    }
-
-    @Override
-    public void acknowledge(Effect.Acknowledge effect) {
-        lines.add("acknowledge " + effect.connection());
-    }
-
-    @Override
-    public void establish(Effect.Establish effect) {
-        lines.add("establish " + effect.connection() + " " + effect.peer().nickName());
-    }
-
-    @Override
-    public void offerKey(Effect.OfferKey effect) {
-        String first = HexFormat.of().toHexDigits(effect.offer().toArray()[0]);
-        lines.add("offer key " + first + " to " + effect.connection());
-    }
-
-    @Override
-    public void renewKey(Effect.RenewKey effect) {
-        lines.add("renew key " + effect.connection());
-    }
-
-    @Override
-    public void fail(Effect.Fail effect) {
-        lines.add("fail " + effect.connection() + " " + effect.reason());
-    }
-
-    @Override
-    public void openVxlanPort(Effect.OpenVxlanPort effect) {
-        lines.add("open vxlan port " + effect.udpPort());
-    }
-
-    @Override
-    public void closeVxlanPort(Effect.CloseVxlanPort effect) {
-        lines.add("close vxlan port " + effect.udpPort());
-    }
-
-    @Override
-    public void reportHeartbeats(Effect.ReportHeartbeats effect) {
-        lines.add("heard " + effect.count() + " of " + effect.connection());
-    }
-
-    @Override
-    public void openSleevePort(Effect.OpenSleevePort effect) {
-        lines.add("open sleeve port");
-    }
-
-    @Override
-    public void openBridgePort(Effect.OpenBridgePort effect) {
-        lines.add("open bridge port");
-    }
-
-    @Override
-    public void announce(Effect.Announce effect) {
-        lines.add("announce " + effect.local().keySet().stream().sorted().toList());
-    }
-
-    @Override
-    public void logMtu(Effect.LogMtu effect) {
-        lines.add("mtu " + effect.mtu() + " by " + effect.connection());
-    }
-
-    @Override
-    public void log(Effect.Log effect) {
-        lines.add(effect.level() + " " + effect.text());
+    public void run(Effect any) {
+        if (any instanceof Effect.SendFrame effect) {
+            lines.add("frame -> " + FlowLines.actions(effect.actions()));
+        } else if (any instanceof Effect.SendHeartbeat effect) {
+            lines.add("heartbeat " + effect.neighbour().connectionUid() + " -> " + FlowLines.actions(effect.actions()));
+        } else if (any instanceof Effect.Acknowledge effect) {
+            lines.add("acknowledge " + effect.connection());
+        } else if (any instanceof Effect.Establish effect) {
+            lines.add("establish " + effect.connection() + " " + effect.peer().nickName());
+        } else if (any instanceof Effect.OfferKey effect) {
+            String first = HexFormat.of().toHexDigits(effect.offer().toArray()[0]);
+            lines.add("offer key " + first + " to " + effect.connection());
+        } else if (any instanceof Effect.RenewKey effect) {
+            lines.add("renew key " + effect.connection());
+        } else if (any instanceof Effect.Fail effect) {
+            lines.add("fail " + effect.connection() + " " + effect.reason());
+        } else if (any instanceof Effect.OpenVxlanPort effect) {
+            lines.add("open vxlan port " + effect.udpPort());
+        } else if (any instanceof Effect.CloseVxlanPort effect) {
+            lines.add("close vxlan port " + effect.udpPort());
+        } else if (any instanceof Effect.ReportHeartbeats effect) {
+            lines.add("heard " + effect.count() + " of " + effect.connection());
+        } else if (any instanceof Effect.OpenSleevePort) {
+            lines.add("open sleeve port");
+        } else if (any instanceof Effect.OpenBridgePort) {
+            lines.add("open bridge port");
+        } else if (any instanceof Effect.Announce effect) {
+            lines.add("announce " + effect.local().keySet().stream().sorted().toList());
+        } else if (any instanceof Effect.LogMtu effect) {
+            lines.add("mtu " + effect.mtu() + " by " + effect.connection());
+        } else if (any instanceof Effect.Log effect) {
+            lines.add(effect.level() + " " + effect.text());
+        } else {
+            throw new AssertionError("not expected: " + any);
+        }
     }
 }

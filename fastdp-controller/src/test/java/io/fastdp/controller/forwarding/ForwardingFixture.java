@@ -365,7 +365,7 @@ public final class ForwardingFixture {
     /** Effects as text, one line each. */
     public static String text(List<Effect> effects) {
         EffectText text = new EffectText();
-        effects.forEach(effect -> effect.runBy(text));
+        effects.forEach(text::run);
         return String.join("\n", text.lines);
     }
 

@@ -2,7 +2,6 @@ package io.fastdp.controller.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.testing.FakeXfrmKernel;
 import io.fastdp.netlink.xfrm.PolicyRemovals;
 import java.util.concurrent.Semaphore;
@@ -13,10 +12,10 @@ class IpsecPolicyWatchTest {
     private static final int LIMIT_SECONDS = 30;
 
     @Test
-    void eachRemovalIsRepairedAtOnce() throws NetlinkException, InterruptedException {
+    void eachRemovalIsRepairedAtOnce() throws Exception {
         FakeXfrmKernel kernel = new FakeXfrmKernel();
         Semaphore repairs = new Semaphore(0);
-        try (IpsecPolicyWatch keeper = IpsecPolicyWatch.start(PolicyRemovals.open(kernel), repairs::release)) {
+        try (AutoCloseable keeper = IpsecPolicyWatch.start(PolicyRemovals.open(kernel), repairs::release)) {
             assertThat(keeper).isNotNull();
             kernel.flush();
             assertThat(repairs.tryAcquire(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();

@@ -167,81 +167,31 @@ class AgentLoopTest {
         }
 
         @Override
-        public void sendFrame(Effect.SendFrame effect) {
-            call("frame");
-        }
-
-        @Override
-        public void sendHeartbeat(Effect.SendHeartbeat effect) {
-            call("heartbeat " + effect.neighbour().connectionUid());
-        }
-
-        @Override
-        public void acknowledge(Effect.Acknowledge effect) {
-            call("acknowledge");
-        }
-
-        @Override
-        public void establish(Effect.Establish effect) {
-            call("establish");
-        }
-
-        @Override
-        public void offerKey(Effect.OfferKey effect) {
-            throw new AssertionError("not expected");
-        }
-
-        @Override
-        public void renewKey(Effect.RenewKey effect) {
-            throw new AssertionError("not expected");
-        }
-
-        @Override
-        public void fail(Effect.Fail effect) {
-            throw new AssertionError("not expected");
-        }
-
-        @Override
-        public void reportHeartbeats(Effect.ReportHeartbeats effect) {
-            throw new AssertionError("not expected");
-        }
-
-        @Override
-        public void openSleevePort(Effect.OpenSleevePort effect) {
-            throw new AssertionError("not expected");
-        }
-
-        @Override
-        public void openBridgePort(Effect.OpenBridgePort effect) {
-            throw new AssertionError("not expected");
-        }
-
-        @Override
-        public void openVxlanPort(Effect.OpenVxlanPort effect) {
-            call("open");
-        }
-
-        @Override
-        public void announce(Effect.Announce effect) {
-            call("announce " + effect.local().size());
-            if (failures.getAndDecrement() > 0) {
-                throw new IllegalStateException("on purpose");
+        public void run(Effect any) {
+            if (any instanceof Effect.SendFrame) {
+                call("frame");
+            } else if (any instanceof Effect.SendHeartbeat effect) {
+                call("heartbeat " + effect.neighbour().connectionUid());
+            } else if (any instanceof Effect.Acknowledge) {
+                call("acknowledge");
+            } else if (any instanceof Effect.Establish) {
+                call("establish");
+            } else if (any instanceof Effect.OpenVxlanPort) {
+                call("open");
+            } else if (any instanceof Effect.Announce effect) {
+                call("announce " + effect.local().size());
+                if (failures.getAndDecrement() > 0) {
+                    throw new IllegalStateException("on purpose");
+                }
+            } else if (any instanceof Effect.CloseVxlanPort) {
+                call("closeVxlanPort");
+            } else if (any instanceof Effect.LogMtu) {
+                call("tellMtu");
+            } else if (any instanceof Effect.Log) {
+                call("tell");
+            } else {
+                throw new AssertionError("not expected: " + any);
             }
-        }
-
-        @Override
-        public void closeVxlanPort(Effect.CloseVxlanPort effect) {
-            call("closeVxlanPort");
-        }
-
-        @Override
-        public void logMtu(Effect.LogMtu effect) {
-            call("tellMtu");
-        }
-
-        @Override
-        public void log(Effect.Log effect) {
-            call("tell");
         }
     }
 }

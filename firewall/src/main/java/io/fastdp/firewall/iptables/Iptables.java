@@ -78,11 +78,6 @@ public interface Iptables {
                 : Optional.empty();
     }
 
-    /** Finds the host's IPv4 programs of this flavour. */
-    static Optional<Iptables> find(Flavour flavour) throws IOException {
-        return find(flavour, IpVersion.IPV4);
-    }
-
     /** Finds the host's programs of this flavour and IP family. */
     static Optional<Iptables> find(Flavour flavour, IpVersion family) throws IOException {
         String name = Iptables.withProgramName(family, "iptables");

@@ -63,11 +63,6 @@ public final class IptablesTables {
         return parsed;
     }
 
-    /** Returns whether the table exists. */
-    boolean hasTable(String table) {
-        return tables.containsKey(table);
-    }
-
     /** The names of a table's chains. */
     Stream<String> chains(String table) {
         return tables.getOrDefault(table, Map.of()).keySet().stream();

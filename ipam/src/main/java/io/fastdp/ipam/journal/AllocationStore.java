@@ -333,13 +333,6 @@ public final class AllocationStore implements AllocatorService.Store {
         }
     }
 
-    /** Deletes the saved state, so that this node's allocations are not resumed. */
-    public void forget() throws IOException {
-        closeOutput();
-        files.delete();
-        flush.forget();
-    }
-
     /** Flushes and releases the files. */
     @Override
     public void close() {
@@ -391,10 +384,6 @@ public final class AllocationStore implements AllocatorService.Store {
 
         void saved(Ring ring) {
             last = Optional.of(ring);
-        }
-
-        void forget() {
-            last = Optional.empty();
         }
     }
 

@@ -14,19 +14,4 @@ public interface JournalFile {
      * @return a big-endian buffer from position 0 to its limit, valid until the next call
      */
     ByteBuffer read(long at, int length);
-
-    /** A file in memory, from 0 to the limit. */
-    static JournalFile of(ByteBuffer octets) {
-        return new JournalFile() {
-            @Override
-            public long size() {
-                return octets.limit();
-            }
-
-            @Override
-            public ByteBuffer read(long at, int length) {
-                return octets.slice((int) at, length);
-            }
-        };
-    }
 }

@@ -144,13 +144,6 @@ final class JournalFiles {
         }
     }
 
-    /** Deletes all files except the damaged one. */
-    void delete() throws IOException {
-        Files.deleteIfExists(path);
-        Files.deleteIfExists(sibling(".old"));
-        Files.deleteIfExists(fresh());
-    }
-
     Path folder() {
         Path parent = path.getParent();
         return parent == null ? path : parent;

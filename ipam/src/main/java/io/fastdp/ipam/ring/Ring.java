@@ -78,16 +78,6 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
         return peer.equals(self) ? this : new Ring(universe, peer, seeds, entries);
     }
 
-    /** Whether both rings have the same seed peers and owners. The holder and the free counts are ignored. */
-    public boolean agreesWith(Ring other) {
-        boolean same =
-                universe.equals(other.universe) && seeds.equals(other.seeds) && entries.size() == other.entries.size();
-        for (int i = 0; same && i < entries.size(); i++) {
-            same = entries.get(i).agreesWith(other.entries.get(i));
-        }
-        return same;
-    }
-
     /**
      * Divides this empty ring. The result is the same on every peer that is given the same peers.
      *

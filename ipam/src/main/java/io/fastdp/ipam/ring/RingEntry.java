@@ -11,7 +11,7 @@ import io.fastdp.mesh.peer.PeerName;
  * @param token the first address, 0 to 2^32-1
  * @param peer the owner; {@link PeerName#UNKNOWN} for space without an owner
  * @param version counts the changes of this entry, 0 to {@link #MAX_VERSION}
- * @param free how many addresses of the range are free, as last reported by the owner; {@link #agreesWith} ignores it
+ * @param free how many addresses of the range are free, as last reported by the owner
  */
 public record RingEntry(long token, PeerName peer, long version, long free) {
     /** The version has 32 bits on the wire. It saturates at this value and never wraps. */
@@ -28,11 +28,6 @@ public record RingEntry(long token, PeerName peer, long version, long free) {
         if (free < 0 || free > Ipv4.SPACE) {
             throw new IllegalArgumentException("not a count of addresses: " + free);
         }
-    }
-
-    /** Whether both agree on the owner of the range: token, owner and version are equal. */
-    public boolean agreesWith(RingEntry other) {
-        return token == other.token && version == other.version && peer.equals(other.peer);
     }
 
     RingEntry withFree(long count) {

@@ -3,7 +3,6 @@ package io.fastdp.ipam.ring;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
 import io.fastdp.mesh.peer.PeerName;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -43,13 +42,10 @@ public sealed interface SplitBrainResolution {
      * The other ring survives.
      *
      * @param adopted the other ring, held by us: to be kept instead of ours
-     * @param lost ranges of ours that belong to another peer in the adopted ring, with its entry. An address in use
-     *     there must be requested from that peer, which gives it unless it uses it too
      * @param gained addresses that we own in the adopted ring only
      */
-    record AdoptTheirs(Ring adopted, List<Ring.Segment> lost, List<Span> gained) implements SplitBrainResolution {
+    record AdoptTheirs(Ring adopted, List<Span> gained) implements SplitBrainResolution {
         public AdoptTheirs {
-            lost = List.copyOf(lost);
             gained = List.copyOf(gained);
         }
     }
@@ -69,14 +65,7 @@ public sealed interface SplitBrainResolution {
             return new KeepOurs(theirs.segments());
         }
         Ring adopted = theirs.heldBy(ours.self());
-        List<Ring.Segment> lost = new ArrayList<>();
-        for (Ring.Segment segment : adopted.segments()) {
-            if (!segment.entry().peer().equals(ours.self())) {
-                Spans.intersect(ours.ownedSpans(), List.of(segment.span()))
-                        .forEach(span -> lost.add(new Ring.Segment(span, segment.entry())));
-            }
-        }
-        return new AdoptTheirs(adopted, lost, Spans.subtract(adopted.ownedSpans(), ours.ownedSpans()));
+        return new AdoptTheirs(adopted, Spans.subtract(adopted.ownedSpans(), ours.ownedSpans()));
     }
 
     /** The ring that survives comes first. */

@@ -293,11 +293,10 @@ class AllocationStoreTest {
 
     @Test
     void aFailedWriteIsRepeatedLater() throws IOException {
-        save(new RingChanged(RING), owns("a", "10.32.0.1/12"));
-        store.forget();
         Files.createDirectories(file("ipam.journal.new/in-the-way"));
 
-        assertThatThrownBy(() -> save(owns("b", "10.32.0.2/12"))).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> save(new RingChanged(RING), owns("a", "10.32.0.1/12"), owns("b", "10.32.0.2/12")))
+                .isInstanceOf(IOException.class);
         Files.delete(file("ipam.journal.new/in-the-way"));
         save(owns("c", "10.32.0.3/12"));
 
@@ -316,13 +315,5 @@ class AllocationStoreTest {
             assertThatThrownBy(() -> other.save(List.of(new RingChanged(RING)), () -> state))
                     .isInstanceOf(IOException.class);
         }
-    }
-
-    @Test
-    void forgottenStateIsDeleted() throws IOException {
-        save(new RingChanged(RING));
-        store.forget();
-
-        assertThat(reopened().content().snapshot()).isEmpty();
     }
 }

@@ -133,7 +133,7 @@ final class SavedSamples {
     }
 
     static Optional<JournalFile> file(byte[] octets) {
-        return Optional.of(JournalFile.of(ByteBuffer.wrap(octets)));
+        return Optional.of(new MemoryJournalFile(ByteBuffer.wrap(octets)));
     }
 
     static RecoveredState recover(byte[] newest) {

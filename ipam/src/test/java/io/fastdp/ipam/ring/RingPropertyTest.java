@@ -49,8 +49,8 @@ class RingPropertyTest {
             Ring back = merged(merged(merged(onlooker, rings.get(2)), rings.get(1)), rings.get(0));
             Ring nested = merged(onlooker, merged(merged(rings.get(1), rings.get(0)), rings.get(2)));
 
-            assertThat(forth.agreesWith(back)).as("seed %d", seed).isTrue();
-            assertThat(forth.agreesWith(nested)).as("seed %d", seed).isTrue();
+            assertThat(SimulatedRings.agree(forth, back)).as("seed %d", seed).isTrue();
+            assertThat(SimulatedRings.agree(forth, nested)).as("seed %d", seed).isTrue();
             assertThat(merged(forth, forth)).isSameAs(forth);
         }
     }
@@ -111,8 +111,8 @@ class RingPropertyTest {
 
             assertThat(onlookers)
                     .as("seed %d", seed)
-                    .allSatisfy(ring ->
-                            assertThat(ring.agreesWith(onlookers.get(0))).isTrue());
+                    .allSatisfy(ring -> assertThat(SimulatedRings.agree(ring, onlookers.get(0)))
+                            .isTrue());
         }
     }
 
@@ -127,7 +127,7 @@ class RingPropertyTest {
                 merged(one, two), merged(two, one), merged(merged(three, one), two), merged(merged(three, two), one)));
 
         assertThat(all).allSatisfy(ring -> {
-            assertThat(ring.agreesWith(all.get(0))).isTrue();
+            assertThat(SimulatedRings.agree(ring, all.get(0))).isTrue();
             assertThat(ring.ownerOf(UNIVERSE.end() - 1)).contains(peer(1));
         });
     }

@@ -59,9 +59,8 @@ final class SimulatedRings {
     void requireAgreement() {
         Ring first = rings.values().iterator().next();
         assertThat(rings.values())
-                .allSatisfy(ring -> assertThat(ring.agreesWith(first))
-                        .as("%s%n%s", ring, first)
-                        .isTrue());
+                .allSatisfy(ring ->
+                        assertThat(agree(ring, first)).as("%s%n%s", ring, first).isTrue());
         assertThat(first.shares().values().stream().mapToLong(Long::longValue).sum())
                 .isEqualTo(UNIVERSE.size());
         assertThat(rings.keySet()).containsAll(first.shares().keySet());
@@ -194,5 +193,18 @@ final class SimulatedRings {
 
     private PeerName anyPeer() {
         return List.copyOf(rings.keySet()).get(random.nextInt(rings.size()));
+    }
+
+    /** Whether both rings have the same seed peers and owners. The holder and the free counts are ignored. */
+    static boolean agree(Ring one, Ring other) {
+        return one.universe().equals(other.universe())
+                && one.seeds().equals(other.seeds())
+                && owners(one).equals(owners(other));
+    }
+
+    private static List<RingEntry> owners(Ring ring) {
+        return ring.entries().stream()
+                .map(it -> new RingEntry(it.token(), it.peer(), it.version(), 0))
+                .toList();
     }
 }

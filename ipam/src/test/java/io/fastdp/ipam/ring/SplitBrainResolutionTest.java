@@ -30,9 +30,6 @@ class SplitBrainResolutionTest {
         assertThat(SplitBrainResolution.between(two, one, NO_ORIGINAL))
                 .isInstanceOfSatisfying(AdoptTheirs.class, healing -> {
                     assertThat(healing.adopted()).isEqualTo(one.heldBy(peer(2)));
-                    assertThat(healing.lost())
-                            .containsExactly(
-                                    new Ring.Segment(span(0, 255), one.entries().get(0)));
                     assertThat(healing.gained()).isEmpty();
                 });
     }
@@ -85,8 +82,7 @@ class SplitBrainResolutionTest {
 
         AdoptTheirs healing = (AdoptTheirs) SplitBrainResolution.between(ours, theirs, NO_ORIGINAL);
 
-        assertThat(healing.lost())
-                .containsExactly(new Ring.Segment(span(0, 63), theirs.entries().get(0)));
+        assertThat(healing.adopted().ownedSpans()).containsExactly(span(64, 191));
         assertThat(healing.gained()).containsExactly(span(128, 191));
     }
 

@@ -112,8 +112,8 @@ public final class LaunchCommand {
         Optional<PasswordFile> passwordFile = readPassword(values);
         LaunchConfig read = LaunchConfigReader.read(values, new HostIdentity().hostName());
         LaunchConfigReader.checkFamilies(values);
-        LaunchConfig config = withPeerName(read, peerName(values));
-        LogOutput.standardError().level(config.log().level());
+        LaunchConfig config = read.withPeerName(peerName(values));
+        LogOutput.standardError().level(config.logLevel());
         Logger log = LoggerFactory.getLogger(LaunchCommand.class);
         log.info("{}", config.optionLine());
         log.info("weave  {}", ProgramVersion.text());
@@ -131,23 +131,6 @@ public final class LaunchCommand {
 
     private static void warn(SettingWarning warning) {
         LoggerFactory.getLogger(LaunchCommand.class).warn("{}", warning.line());
-    }
-
-    private static LaunchConfig withPeerName(LaunchConfig config, String name) {
-        LaunchConfig.Identity was = config.identity();
-        LaunchConfig.Identity identity = new LaunchConfig.Identity(
-                Optional.of(name), was.nickName(), was.dbPrefix(), was.hostRoot(), was.procPath());
-        return new LaunchConfig(
-                identity,
-                config.mesh(),
-                config.datapath(),
-                config.listeners(),
-                config.ipam(),
-                config.names(),
-                config.docker(),
-                config.log(),
-                config.given(),
-                config.withoutEffect());
     }
 
     /** Returns the value of {@code --name}, or else a peer name derived from the bridge or the machine id. */

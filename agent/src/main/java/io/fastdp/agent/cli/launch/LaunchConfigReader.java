@@ -58,7 +58,7 @@ public final class LaunchConfigReader {
     }
 
     private LaunchConfig read(String hostName) throws FlagException {
-        LaunchConfig.Log log = log();
+        LogLevel log = log();
         checkAws();
         checkSecondary();
         return new LaunchConfig(
@@ -74,14 +74,14 @@ public final class LaunchConfigReader {
                 withoutEffect());
     }
 
-    private LaunchConfig.Log log() throws FlagException {
+    private LogLevel log() throws FlagException {
         String text = values.text(LaunchFlag.LOG_LEVEL);
         Optional<LogLevel> level = LogLevel.parse(text);
         if (level.isEmpty()) {
             throw FlagException.fatal(
                     "not a valid logrus Level: \"" + text + "\", should be debug, info, warning or error");
         }
-        return new LaunchConfig.Log(level.get(), values.on(LaunchFlag.PKT_DEBUG));
+        return level.get();
     }
 
     private void checkAws() throws FlagException {

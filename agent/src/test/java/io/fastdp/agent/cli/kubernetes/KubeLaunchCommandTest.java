@@ -465,7 +465,7 @@ class KubeLaunchCommandTest {
 
         LaunchConfig config = launch("--nickname=called-so", "--ipalloc-init=observer", "192.0.2.77");
 
-        assertThat(config.log().level()).isEqualTo(LogLevel.DEBUG);
+        assertThat(config.logLevel()).isEqualTo(LogLevel.DEBUG);
         assertThat(config.mesh().targets().connectionLimit()).isZero();
         assertThat(config.identity().nickName()).isEqualTo("called-so");
         assertThat(config.ipam().init()).contains("observer");

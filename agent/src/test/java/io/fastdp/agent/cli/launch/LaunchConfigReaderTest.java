@@ -44,7 +44,7 @@ class LaunchConfigReaderTest {
         assertThat(config.datapath().mtu()).isEmpty();
         assertThat(config.listeners().control()).contains(new ListenAddress.Tcp("127.0.0.1", 6784));
         assertThat(config.ipam().range()).contains(Cidr.parse("10.32.0.0/12"));
-        assertThat(config.log().level()).isEqualTo(LogLevel.INFO);
+        assertThat(config.logLevel()).isEqualTo(LogLevel.INFO);
         assertThat(config.optionLine()).isEqualTo("Command line options: map[]");
         assertThat(config.withoutEffect()).isEmpty();
     }

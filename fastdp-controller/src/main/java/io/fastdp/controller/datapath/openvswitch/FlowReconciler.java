@@ -6,6 +6,7 @@ import io.fastdp.controller.forwarding.plan.FlowPlan;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
 import io.fastdp.controller.kernel.ProgrammerCounters;
+import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.Action;
@@ -85,7 +86,7 @@ final class FlowReconciler implements DataPathReconciler {
             withUfid.addAll(identified(keyed));
         }
         table.adopt(withUfid);
-        counters.installed(table.size());
+        counters.set(Count.INSTALLED, table.size());
     }
 
     private List<Flow> identified(List<Flow> keyed) throws NetlinkException {
@@ -111,7 +112,7 @@ final class FlowReconciler implements DataPathReconciler {
 
     /** Returns the update that installs a plan's flows. Unlike the update itself, any thread may call this. */
     KernelPlan.TableUpdate want(FlowPlan plan) {
-        counters.wanted(plan.size());
+        counters.set(Count.WANTED, plan.size());
         return () -> converge(plan);
     }
 
@@ -127,11 +128,11 @@ final class FlowReconciler implements DataPathReconciler {
 
     private void converge(Supplier<FlowTable.Difference> needed) throws NetlinkException {
         long start = System.nanoTime();
-        long failed = counters.failed();
+        long failed = counters.get(Count.FAILED);
         boolean done = false;
         try {
             apply(needed.get());
-            done = counters.failed() == failed;
+            done = counters.get(Count.FAILED) == failed;
         } finally {
             sent = done;
             counters.spent(Duration.ofNanos(System.nanoTime() - start));
@@ -148,7 +149,7 @@ final class FlowReconciler implements DataPathReconciler {
         if (!blocked.isEmpty() && !put(blocked).isEmpty()) {
             unblock();
         }
-        counters.installed(table.size());
+        counters.set(Count.INSTALLED, table.size());
     }
 
     /** Installs and replaces flows; returns those that overlap with another flow, for a second try. */
@@ -175,7 +176,7 @@ final class FlowReconciler implements DataPathReconciler {
             if (failure.reason() == FlowFailure.Reason.OVERLAP) {
                 blocked.add(put);
             } else {
-                counters.failed(1);
+                counters.add(Count.FAILED, 1);
                 LOG.warn("The kernel refused flow {}: {}", put, failure.error().getMessage());
             }
         }
@@ -186,7 +187,7 @@ final class FlowReconciler implements DataPathReconciler {
             }
         }
         table.put(done);
-        counters.programmed(done.size());
+        counters.add(Count.PROGRAMMED, done.size());
     }
 
     private void delete(FlowTable.Difference difference) throws NetlinkException {
@@ -194,7 +195,7 @@ final class FlowReconciler implements DataPathReconciler {
         if (!ufids.isEmpty()) {
             odp.flows().delete(datapath, ufids);
             table.deleted(ufids);
-            counters.deleted(ufids.size());
+            counters.add(Count.DELETED, ufids.size());
         }
     }
 
@@ -207,7 +208,7 @@ final class FlowReconciler implements DataPathReconciler {
         FlowTable.Difference rest = table.difference(current);
         delete(rest);
         for (FlowPut put : put(rest.puts())) {
-            counters.failed(1);
+            counters.add(Count.FAILED, 1);
             LOG.warn("Flow {} overlaps with another one and is not installed", put);
         }
     }
@@ -288,7 +289,7 @@ final class FlowReconciler implements DataPathReconciler {
         List<Flow> found = hasForeign ? table.foreignFlows(odp.flows().dump(datapath)) : List.of();
         if (missing > 0 || !found.isEmpty()) {
             LOG.info("Repairing the flow table: {} flows were missing, {} were foreign", missing, found.size());
-            counters.repaired((long) missing + found.size());
+            counters.add(Count.REPAIRED, (long) missing + found.size());
             foreignFlows.remove(found);
         }
     }

@@ -1,6 +1,7 @@
 package io.fastdp.controller.datapath.openvswitch;
 
 import io.fastdp.controller.kernel.ProgrammerCounters;
+import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.Flow;
@@ -71,12 +72,12 @@ final class ForeignFlowRemover {
         }
         failures.removeIf(failure -> failure.reason() == FlowFailure.Reason.ABSENT);
         for (FlowFailure failure : failures) {
-            counters.failed(1);
+            counters.add(Count.FAILED, 1);
             log.warn(
                     "Unable to remove a foreign flow from the datapath: {}",
                     failure.error().getMessage());
         }
-        counters.foreign((long) flows.size() - failures.size());
+        counters.add(Count.FOREIGN, (long) flows.size() - failures.size());
     }
 
     private void log(List<Flow> flows) throws NetlinkException {

@@ -15,7 +15,6 @@ import io.fastdp.odp.OdpEvent;
 import io.fastdp.odp.OdpEvents;
 import io.fastdp.odp.UpcallDispatch;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +36,6 @@ final class UpcallReconciler implements AutoCloseable {
     private final DatapathIndex datapath;
     private final UpcallRegistration upcalls;
     private final EventSink events;
-    private final AtomicLong restored = new AtomicLong();
     private final Thread thread = Threads.of("fastdp-datapath", this::run);
     private long lastWarning = Long.MIN_VALUE;
 
@@ -67,14 +65,9 @@ final class UpcallReconciler implements AutoCloseable {
         thread.start();
     }
 
-    /** How often the upcall configuration has been restored. */
-    long restored() {
-        return restored.get();
-    }
-
     private void run() {
         ReceiveLoop.run("Watching the datapath", NetlinkClosedException.class, () -> {
-            notices.receive(POLL_INTERVAL).forEach(event -> event.handle(new Notices()));
+            notices.receive(POLL_INTERVAL).forEach(this::onNotice);
             restoreIfChanged();
         });
     }
@@ -86,7 +79,6 @@ final class UpcallReconciler implements AutoCloseable {
         }
         Datapath changed = found.get();
         upcalls.claim(odp, datapath);
-        restored.incrementAndGet();
         long now = System.nanoTime();
         if (lastWarning == Long.MIN_VALUE || now - lastWarning > WARNING_INTERVAL.toNanos()) {
             lastWarning = now;
@@ -110,61 +102,46 @@ final class UpcallReconciler implements AutoCloseable {
         };
     }
 
-    /**
-     * Returns whether the datapath has to be checked. Unless upcalls are dispatched per CPU, a new vport needs its
-     * receiver set.
-     */
-    private final class Notices implements OdpEvent.Handler<Boolean> {
-        @Override
-        public Boolean onDatapathChanged(OdpEvent.DatapathChanged event) {
-            return false;
+    private void onNotice(OdpEvent event) {
+        if (event instanceof OdpEvent.DatapathDeleted deleted) {
+            onDatapathDeleted(deleted);
+        } else if (event instanceof OdpEvent.VportChanged changed) {
+            onVportChanged(changed);
+        } else if (event instanceof OdpEvent.VportDeleted deleted) {
+            onVportDeleted(deleted);
         }
+    }
 
-        @Override
-        public Boolean onDatapathDeleted(OdpEvent.DatapathDeleted event) {
-            if (event.datapath().index().equals(datapath)) {
-                LOG.error(
-                        "Datapath {} was deleted by another program; nothing is forwarded until it is recreated",
-                        event.datapath().name());
+    private void onDatapathDeleted(OdpEvent.DatapathDeleted event) {
+        if (event.datapath().index().equals(datapath)) {
+            LOG.error(
+                    "Datapath {} was deleted by another program; nothing is forwarded until it is recreated",
+                    event.datapath().name());
+        }
+    }
+
+    /** Unless upcalls are dispatched per CPU, a new vport needs its receiver set. */
+    private void onVportChanged(OdpEvent.VportChanged event) {
+        boolean foreign = event.vport().datapath().equals(datapath)
+                && upcalls.dispatch() != UpcallDispatch.PER_CPU
+                && !event.vport().upcallPortIds().equals(upcalls.receivers());
+        if (foreign) {
+            try {
+                upcalls.claim(odp, datapath, event.vport().number());
+            } catch (NetlinkException e) {
+                LOG.warn("Cannot receive misses of vport {}: {}", event.vport().name(), e.getMessage());
             }
-            return true;
         }
+    }
 
-        @Override
-        public Boolean onVportChanged(OdpEvent.VportChanged event) {
-            boolean foreign = event.vport().datapath().equals(datapath)
-                    && upcalls.dispatch() != UpcallDispatch.PER_CPU
-                    && !event.vport().upcallPortIds().equals(upcalls.receivers());
-            if (foreign) {
-                try {
-                    upcalls.claim(odp, datapath, event.vport().number());
-                } catch (NetlinkException e) {
-                    LOG.warn(
-                            "Cannot receive misses of vport {}: {}",
-                            event.vport().name(),
-                            e.getMessage());
-                }
-            }
-            return foreign;
-        }
-
-        @Override
-        public Boolean onVportDeleted(OdpEvent.VportDeleted event) {
-            // A container's vport disappears with its interface, which the bridge's own notices report.
-            boolean foreign = event.vport().datapath().equals(datapath)
-                    && event.requester() != odp.portId()
-                    && !DatapathState.isOfContainers(event.vport());
-            if (foreign) {
-                LOG.warn(
-                        "Vport {} was removed by another program", event.vport().name());
-                events.post(new AgentEvent.VportLost(event.vport().number()));
-            }
-            return foreign;
-        }
-
-        @Override
-        public Boolean onEventsLost() {
-            return false;
+    private void onVportDeleted(OdpEvent.VportDeleted event) {
+        // A container's vport disappears with its interface, which the bridge's own notices report.
+        boolean foreign = event.vport().datapath().equals(datapath)
+                && event.requester() != odp.portId()
+                && !DatapathState.isOfContainers(event.vport());
+        if (foreign) {
+            LOG.warn("Vport {} was removed by another program", event.vport().name());
+            events.post(new AgentEvent.VportLost(event.vport().number()));
         }
     }
 

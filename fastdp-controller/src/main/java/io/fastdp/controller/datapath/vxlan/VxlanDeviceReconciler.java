@@ -18,6 +18,7 @@ import io.fastdp.controller.forwarding.plan.TunnelPlan.Tunnel;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.ProgrammerCounters;
+import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.Errno;
@@ -292,7 +293,8 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     /** Updates the device counters, and opens or closes the problem for failed devices. */
     @Override
     public void report(ProgrammerCounters counters, OpenProblems problems) {
-        counters.tunnels(current.tunnels().size(), working.size());
+        counters.set(Count.TUNNELS_WANTED, current.tunnels().size());
+        counters.set(Count.TUNNELS_WORKING, working.size());
         problem.ifPresentOrElse(
                 line -> problems.report(PROBLEM, ProblemCode.KERNEL_PROGRAMMING, line),
                 () -> problems.resolve(PROBLEM));

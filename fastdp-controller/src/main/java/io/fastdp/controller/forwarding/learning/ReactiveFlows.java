@@ -47,10 +47,6 @@ public record ReactiveFlows(ImmutableMap<ReactiveFlowMatch, Duration> since, lon
                 .collect(ImmutableSet.toImmutableSet());
     }
 
-    boolean contains(ReactiveFlowMatch flow) {
-        return since.containsKey(flow);
-    }
-
     /** Adds a flow, if there is room. */
     public ReactiveFlows with(ReactiveFlowMatch flow, Duration now) {
         if (since.containsKey(flow)) {

@@ -97,8 +97,8 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
             index.byUid.putIfAbsent(each.connectionUid(), i);
             index.byPeer.put(each.link().peer(), i);
             index.byAddress.put(each.link().remote(), i);
-            if (!each.home().equals(each.link().remote())) {
-                index.byAddress.put(each.home(), i);
+            if (!each.handshake().home().equals(each.link().remote())) {
+                index.byAddress.put(each.handshake().home(), i);
             }
         }
         Block[] blocks =

@@ -16,13 +16,8 @@ import java.util.Optional;
  * both, from which follows the one in use. Immutable; methods return the next
  * state.
  *
- * @param connection the number that identifies the connection within this agent
- * @param connectionUid identifies the connection in heartbeats, the same at both ends
- * @param peer the other end
- * @param runsFastdp whether its handshake showed that it runs fastdp; releases before 88542840 do not show it
- * @param shortId the peer's 12-bit id for VXLAN tunnel ids, if it sent one in the handshake
+ * @param handshake what stays the same for as long as the connection lasts
  * @param link the VXLAN path: its underlay addresses and UDP port
- * @param home the peer's underlay address when the connection began; the path may have moved since
  * @param heartbeats the state of the heartbeats on the VXLAN path
  * @param size the state of path MTU discovery, which runs if the other end reports the heartbeats that it receives
  * @param encryption how its frames are encrypted, if they are
@@ -31,19 +26,32 @@ import java.util.Optional;
  * @param idle whether the kernel has lately sent no frames on the VXLAN path
  */
 public record NeighbourConnection(
-        long connection,
-        long connectionUid,
-        PeerId peer,
-        boolean runsFastdp,
-        Optional<ShortId> shortId,
+        Handshake handshake,
         VxlanPath link,
-        InetAddress home,
         HeartbeatState heartbeats,
         PathMtuDiscovery size,
         Optional<ConnectionEncryption> encryption,
         Optional<FallbackReason> excluded,
         SleeveState sleeve,
         boolean idle) {
+
+    /**
+     * What was known when the connection began.
+     *
+     * @param connection the number that identifies the connection within this agent
+     * @param connectionUid identifies the connection in heartbeats, the same at both ends
+     * @param peer the other end
+     * @param runsFastdp whether its handshake showed that it runs fastdp; releases before 88542840 do not show it
+     * @param shortId the peer's 12-bit id for VXLAN tunnel ids, if it sent one in the handshake
+     * @param home the peer's underlay address at that time; the path may have moved since
+     */
+    public record Handshake(
+            long connection,
+            long connectionUid,
+            PeerId peer,
+            boolean runsFastdp,
+            Optional<ShortId> shortId,
+            InetAddress home) {}
 
     /** The overlay that carries our frames. */
     public enum Carrier {
@@ -70,13 +78,8 @@ public record NeighbourConnection(
     public static NeighbourConnection prepared(
             long connection, long connectionUid, PeerId peer, Optional<ShortId> shortId, VxlanPath link) {
         return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                false,
-                shortId,
+                new Handshake(connection, connectionUid, peer, false, shortId, link.remote()),
                 link,
-                link.remote(),
                 HeartbeatState.NONE,
                 PathMtuDiscovery.UNKNOWN,
                 Optional.empty(),
@@ -85,22 +88,30 @@ public record NeighbourConnection(
                 false);
     }
 
+    public long connection() {
+        return handshake.connection();
+    }
+
+    public long connectionUid() {
+        return handshake.connectionUid();
+    }
+
+    public PeerId peer() {
+        return handshake.peer();
+    }
+
+    public boolean runsFastdp() {
+        return handshake.runsFastdp();
+    }
+
+    public Optional<ShortId> shortId() {
+        return handshake.shortId();
+    }
+
     /** Records that the peer's handshake has a feature that Weave Net lacks. */
     public NeighbourConnection toFastdpPeer() {
-        return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                true,
-                shortId,
-                link,
-                home,
-                heartbeats,
-                size,
-                encryption,
-                excluded,
-                sleeve,
-                idle);
+        Handshake next = new Handshake(connection(), connectionUid(), peer(), true, shortId(), handshake.home());
+        return new NeighbourConnection(next, link, heartbeats, size, encryption, excluded, sleeve, idle);
     }
 
     /** Adds encryption of frames on the fast datapath. */
@@ -114,89 +125,24 @@ public record NeighbourConnection(
     }
 
     private NeighbourConnection with(Optional<ConnectionEncryption> by, Optional<FallbackReason> reason) {
-        return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                runsFastdp,
-                shortId,
-                link,
-                home,
-                heartbeats,
-                size,
-                by,
-                reason,
-                sleeve,
-                idle);
+        return new NeighbourConnection(handshake, link, heartbeats, size, by, reason, sleeve, idle);
     }
 
     /** Replaces the state of sleeve. */
     public NeighbourConnection with(SleeveState next) {
-        return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                runsFastdp,
-                shortId,
-                link,
-                home,
-                heartbeats,
-                size,
-                encryption,
-                excluded,
-                next,
-                idle);
+        return new NeighbourConnection(handshake, link, heartbeats, size, encryption, excluded, next, idle);
     }
 
     private NeighbourConnection with(HeartbeatState next) {
-        return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                runsFastdp,
-                shortId,
-                link,
-                home,
-                next,
-                size,
-                encryption,
-                excluded,
-                sleeve,
-                idle);
+        return new NeighbourConnection(handshake, link, next, size, encryption, excluded, sleeve, idle);
     }
 
     private NeighbourConnection with(PathMtuDiscovery next) {
-        return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                runsFastdp,
-                shortId,
-                link,
-                home,
-                heartbeats,
-                next,
-                encryption,
-                excluded,
-                sleeve,
-                idle);
+        return new NeighbourConnection(handshake, link, heartbeats, next, encryption, excluded, sleeve, idle);
     }
 
     public NeighbourConnection idle(boolean next) {
-        return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                runsFastdp,
-                shortId,
-                link,
-                home,
-                heartbeats,
-                size,
-                encryption,
-                excluded,
-                sleeve,
-                next);
+        return new NeighbourConnection(handshake, link, heartbeats, size, encryption, excluded, sleeve, next);
     }
 
     /** Whether the other end has received our heartbeats on the fast datapath. */
@@ -255,14 +201,14 @@ public record NeighbourConnection(
      * does not matter.
      */
     boolean forwardsLike(NeighbourConnection other) {
-        return connection == other.connection
-                && connectionUid == other.connectionUid
+        return connection() == other.connection()
+                && connectionUid() == other.connectionUid()
                 && established() == other.established()
                 && healthy() == other.healthy()
-                && Objects.equals(peer, other.peer)
-                && shortId.equals(other.shortId)
+                && Objects.equals(peer(), other.peer())
+                && shortId().equals(other.shortId())
                 && Objects.equals(link, other.link)
-                && home.equals(other.home)
+                && handshake.home().equals(other.handshake.home())
                 && encryption.equals(other.encryption)
                 && excluded.equals(other.excluded)
                 && (Objects.equals(sleeve, other.sleeve) || sleeve.verified(0).equals(other.sleeve.verified(0)));
@@ -307,27 +253,14 @@ public record NeighbourConnection(
         return from.equals(link.remote())
                 || (encryption.isEmpty()
                         && from instanceof Inet6Address == link.isIpv6()
-                        && (from.equals(home) || !heartbeats.heardWithin(HeartbeatState.SILENCE, now)));
+                        && (from.equals(handshake.home()) || !heartbeats.heardWithin(HeartbeatState.SILENCE, now)));
     }
 
     /** Accepts a heartbeat, and moves the path to its address. */
     public NeighbourConnection heartbeatHeard(InetAddress from, Duration now) {
         VxlanPath to =
                 from.equals(link.remote()) ? link : new VxlanPath(link.peer(), link.local(), from, link.udpPort());
-        return new NeighbourConnection(
-                connection,
-                connectionUid,
-                peer,
-                runsFastdp,
-                shortId,
-                to,
-                home,
-                heartbeats.hear(now),
-                size,
-                encryption,
-                excluded,
-                sleeve,
-                idle);
+        return new NeighbourConnection(handshake, to, heartbeats.hear(now), size, encryption, excluded, sleeve, idle);
     }
 
     public NeighbourConnection acknowledged(Duration now) {

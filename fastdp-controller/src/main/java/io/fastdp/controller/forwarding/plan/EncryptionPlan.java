@@ -92,7 +92,7 @@ public record EncryptionPlan(
     private static boolean negotiatedCleartext(NeighbourConnection neighbour) {
         return neighbour.encryption().isEmpty()
                 && neighbour.excluded().isEmpty()
-                && neighbour.link().remote().equals(neighbour.home());
+                && neighbour.link().remote().equals(neighbour.handshake().home());
     }
 
     /** Whether the kernel needs no IPsec state. */

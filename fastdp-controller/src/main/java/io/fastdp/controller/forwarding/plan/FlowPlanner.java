@@ -243,7 +243,7 @@ public final class FlowPlanner {
     /**
      * The destinations of frames that are delivered here, from a peer that announces no endpoints. Such a peer also
      * sends frames for addresses that it does not know, which must be relayed like its broadcasts: those miss, and
-     * {@code MissRules} relays them.
+     * {@code FlowMissHandler} relays them.
      */
     private List<MacRange> delivered(PeerEntry peer) {
         return peer.broadcastTo().isEmpty()

@@ -15,6 +15,7 @@ import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.kernel.ProgrammerCounters;
+import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.BridgeNeighbours;
 import io.fastdp.controller.neighbour.PeerPorts;
@@ -100,8 +101,8 @@ class FlowProgrammingTest {
         assertThat(table()).isEqualTo("""
                 in_port(1),eth(dst=02:00:00:00:00:01) -> 2
                 in_port(1),eth(dst=02:00:00:00:00:02) -> drop""");
-        assertThat(programmer.counters().installed()).isEqualTo(2);
-        assertThat(programmer.counters().wanted()).isEqualTo(2);
+        assertThat(programmer.counters().get(Count.INSTALLED)).isEqualTo(2);
+        assertThat(programmer.counters().get(Count.WANTED)).isEqualTo(2);
     }
 
     @Test
@@ -116,9 +117,9 @@ class FlowProgrammingTest {
         run(second, flows::endAdoption);
 
         assertThat(kernel.flows(datapath)).isEqualTo(before);
-        assertThat(second.counters().programmed()).isZero();
-        assertThat(second.counters().deleted()).isZero();
-        assertThat(second.counters().installed()).isEqualTo(2);
+        assertThat(second.counters().get(Count.PROGRAMMED)).isZero();
+        assertThat(second.counters().get(Count.DELETED)).isZero();
+        assertThat(second.counters().get(Count.INSTALLED)).isEqualTo(2);
     }
 
     @Test
@@ -132,7 +133,7 @@ class FlowProgrammingTest {
         Flow after = kernel.flows(datapath).get(0);
         assertThat(after.ufid()).isEqualTo(before.ufid());
         assertThat(after.actions()).containsExactly(BACK);
-        assertThat(programmer.counters().deleted()).isZero();
+        assertThat(programmer.counters().get(Count.DELETED)).isZero();
     }
 
     @Test
@@ -172,8 +173,8 @@ class FlowProgrammingTest {
         assertThat(kernel.flows(datapath))
                 .hasSize(2)
                 .allMatch(flow -> flow.ufid().isPresent());
-        assertThat(programmer.counters().programmed()).isZero();
-        assertThat(programmer.counters().repaired()).isZero();
+        assertThat(programmer.counters().get(Count.PROGRAMMED)).isZero();
+        assertThat(programmer.counters().get(Count.REPAIRED)).isZero();
         programmer.endAdoptionOfReleased();
         run(programmer, programmer::audit);
         assertThat(table()).isEqualTo("in_port(1),eth(dst=02:00:00:00:00:01) -> 2");
@@ -193,7 +194,7 @@ class FlowProgrammingTest {
         flows = new FlowReconciler(recorded, datapath, counters, log);
         flows.adopt(found);
 
-        assertThat(counters.installed()).isEqualTo(2);
+        assertThat(counters.get(Count.INSTALLED)).isEqualTo(2);
         assertThat(sockets)
                 .flatExtracting(RecordingTransport::sent)
                 .isNotEmpty()
@@ -209,7 +210,7 @@ class FlowProgrammingTest {
         want(programmer, plan(to(1, OUT)));
 
         assertThat(table()).isEqualTo("in_port(1),eth(dst=02:00:00:00:00:01) -> 2");
-        assertThat(programmer.counters().failed()).isZero();
+        assertThat(programmer.counters().get(Count.FAILED)).isZero();
     }
 
     @Test
@@ -237,7 +238,7 @@ class FlowProgrammingTest {
         run(programmer, programmer::audit);
 
         assertThat(table()).isEqualTo(wanted);
-        assertThat(programmer.counters().repaired()).isEqualTo(2);
+        assertThat(programmer.counters().get(Count.REPAIRED)).isEqualTo(2);
     }
 
     @Test
@@ -250,8 +251,8 @@ class FlowProgrammingTest {
         run(programmer, programmer::audit);
 
         assertThat(table()).isEqualTo(wanted);
-        assertThat(programmer.counters().foreign()).isEqualTo(1);
-        assertThat(programmer.counters().repaired()).isEqualTo(1);
+        assertThat(programmer.counters().get(Count.FOREIGN)).isEqualTo(1);
+        assertThat(programmer.counters().get(Count.REPAIRED)).isEqualTo(1);
         assertThat(log.lines())
                 .singleElement()
                 .asString()
@@ -270,7 +271,7 @@ class FlowProgrammingTest {
         }
 
         assertThat(kernel.flows(datapath)).isEmpty();
-        assertThat(programmer.counters().foreign()).isEqualTo(6);
+        assertThat(programmer.counters().get(Count.FOREIGN)).isEqualTo(6);
         assertThat(log.lines()).hasSize(2);
     }
 
@@ -313,7 +314,7 @@ class FlowProgrammingTest {
         run(programmer, flows::endAdoption);
 
         assertThat(kernel.flows(datapath)).isEmpty();
-        assertThat(programmer.counters().foreign()).isZero();
+        assertThat(programmer.counters().get(Count.FOREIGN)).isZero();
         assertThat(log.lines()).isEmpty();
     }
 
@@ -324,8 +325,8 @@ class FlowProgrammingTest {
 
         run(programmer, programmer::audit);
 
-        assertThat(programmer.counters().repaired()).isZero();
-        assertThat(programmer.counters().programmed()).isEqualTo(1);
+        assertThat(programmer.counters().get(Count.REPAIRED)).isZero();
+        assertThat(programmer.counters().get(Count.PROGRAMMED)).isEqualTo(1);
     }
 
     @Test
@@ -383,7 +384,7 @@ class FlowProgrammingTest {
         want(programmer, plan(to(50, OUT)));
 
         assertThat(table()).isEqualTo("in_port(1),eth(dst=02:00:00:00:00:32) -> 2");
-        assertThat(programmer.counters().programmed()).isLessThanOrEqualTo(2);
+        assertThat(programmer.counters().get(Count.PROGRAMMED)).isLessThanOrEqualTo(2);
     }
 
     @Test
@@ -393,7 +394,7 @@ class FlowProgrammingTest {
 
         want(programmer, plan(to(1, OUT), to(2, OUT)));
         assertThat(kernel.flows(datapath)).hasSize(1);
-        assertThat(programmer.counters().failed()).isEqualTo(1);
+        assertThat(programmer.counters().get(Count.FAILED)).isEqualTo(1);
 
         want(programmer, plan(to(1, OUT), to(2, OUT), to(3, OUT)));
         assertThat(kernel.flows(datapath)).hasSize(3);
@@ -448,7 +449,7 @@ class FlowProgrammingTest {
                 .hasSizeBetween(most / 2, most + 1)
                 .last()
                 .satisfies(heartbeat -> assertThat(heartbeat.actions()).containsExactly(BACK));
-        assertThat(programmer.counters().droppedFrames()).isEqualTo(200 - (sent.size() - 1));
+        assertThat(programmer.counters().get(Count.DROPPED_FRAMES)).isEqualTo(200 - (sent.size() - 1));
         programmer.forward(new byte[14], List.of(OUT));
         run(programmer, () -> {});
         assertThat(kernel.takeExecutions()).as("once there is room again").hasSize(1);
@@ -463,7 +464,7 @@ class FlowProgrammingTest {
 
         want(programmer, plan(to(1, OUT)));
 
-        assertThat(programmer.counters().failed()).isEqualTo(1);
+        assertThat(programmer.counters().get(Count.FAILED)).isEqualTo(1);
         assertThat(kernel.flows(datapath)).hasSize(1);
     }
 

@@ -128,14 +128,13 @@ class UpcallsTest {
     @Test
     void upcallsAreTakenBackWhenAnotherProgramChangesTheFeatures() throws Exception {
         UpcallRegistration claim = claim();
-        UpcallReconciler keeper = keeping(claim);
+        keeping(claim);
         OdpEvents watch = OdpEvents.open(kernel);
         open.add(watch);
 
         client().datapaths().setFeatures(datapath, Set.of(DatapathFeature.UNALIGNED), List.of());
 
         awaitOurs(watch, claim.socket().portId());
-        assertThat(keeper.restored()).isGreaterThanOrEqualTo(0);
     }
 
     /** Reads the kernel's notices until the datapath dispatches to us again. */

@@ -16,6 +16,7 @@ import io.fastdp.controller.forwarding.plan.TunnelPlan.Role;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Tunnel;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.controller.kernel.ProgrammerCounters;
+import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
@@ -107,8 +108,8 @@ class TunnelTableKernelTest {
                     .asString()
                     .contains("10 are missing");
             assertThat(table.peerPorts()).hasSize(VxlanDeviceReconciler.MAX_DEVICES);
-            assertThat(counters.tunnelsWanted()).isEqualTo(760);
-            assertThat(counters.tunnelsWorking()).isEqualTo(VxlanDeviceReconciler.MAX_DEVICES);
+            assertThat(counters.get(Count.TUNNELS_WANTED)).isEqualTo(760);
+            assertThat(counters.get(Count.TUNNELS_WORKING)).isEqualTo(VxlanDeviceReconciler.MAX_DEVICES);
         });
     }
 

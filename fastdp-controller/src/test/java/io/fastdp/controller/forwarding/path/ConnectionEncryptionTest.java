@@ -51,7 +51,7 @@ public class ConnectionEncryptionTest {
 
     private List<String> on(AgentEvent event) {
         EffectText text = new EffectText();
-        scene.on(event).forEach(effect -> effect.runBy(text));
+        scene.on(event).forEach(text::run);
         return text.lines;
     }
 

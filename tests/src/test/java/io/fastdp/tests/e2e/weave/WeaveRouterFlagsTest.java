@@ -93,7 +93,7 @@ class WeaveRouterFlagsTest {
                 config.ipam(),
                 config.names(),
                 config.docker(),
-                config.log(),
+                config.logLevel(),
                 Collections.emptySortedMap(),
                 List.of());
     }
