@@ -189,6 +189,12 @@
         <type>test-jar</type>
       </dependency>
       <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>diagnostics</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
         <groupId>com.github.jnr</groupId>
         <artifactId>jnr-ffi</artifactId>
         <version>${jnr-ffi.version}</version>

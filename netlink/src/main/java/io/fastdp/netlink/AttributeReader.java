@@ -1,8 +1,6 @@
 package io.fastdp.netlink;
 
-import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -151,12 +149,7 @@ public final class AttributeReader {
         if (length != 4 && length != 16) {
             throw new MalformedMessageException(start, "IP address in attribute " + type, length + " bytes");
         }
-        try {
-            // The plain factory would turn a mapped address into an IPv4 one.
-            return length == 4 ? InetAddress.getByAddress(bytes()) : Inet6Address.getByAddress(null, bytes(), -1);
-        } catch (UnknownHostException e) {
-            throw new AssertionError(e);
-        }
+        return IpAddresses.exact(bytes());
     }
 
     /** A cursor over the attributes inside this one. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -233,6 +232,7 @@ class KernelTransportTest {
 
     @Test
     void datagramsOfOtherProcessesAreDropped() throws NetlinkException {
+        KernelAccess.require(KernelAccess.isRoot(), "needs root: a datagram is sent to another netlink socket");
         int attacker = LibC.socket(LibC.AF_NETLINK, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, NetlinkProtocol.ROUTE.number());
         try (NetlinkTransport transport = open()) {
             ByteBuffer forged = LibC.allocate(20);
@@ -242,7 +242,7 @@ class KernelTransportTest {
 
             int sent = LibC.sendto(attacker, forged, 0, address);
 
-            assumeTrue(sent == 20, "sending to another socket needs CAP_NET_ADMIN");
+            assertThat(sent).isEqualTo(20);
             assertThat(transport.receive(Duration.ofMillis(5))).isEmpty();
         } finally {
             LibC.close(attacker);

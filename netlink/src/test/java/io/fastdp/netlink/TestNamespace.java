@@ -2,10 +2,7 @@ package io.fastdp.netlink;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
-import io.fastdp.netlink.nft.TableChanges;
-import io.fastdp.netlink.nft.TableName;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
@@ -14,8 +11,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
-import java.util.List;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** A network namespace for one test, with only the loopback device. */
 public final class TestNamespace implements Closeable {
@@ -57,15 +56,8 @@ public final class TestNamespace implements Closeable {
 
     /** The packet filter; skips the test if the kernel has none for both versions of IP. */
     public NftNetlink nftables() throws IOException {
-        TableChanges probe = new TableChanges(new TableName(NftFamily.INET, "probe"));
-        NftNetlink nft = NftNetlink.open(kernel());
-        try {
-            nft.commit(List.of(probe.addTable(), probe.deleteTable()));
-        } catch (NetlinkException e) {
-            nft.close();
-            KernelAccess.require(false, "needs a kernel with nftables for inet: " + e.getMessage());
-        }
-        return nft;
+        KernelFeature.NFTABLES.require();
+        return NftNetlink.open(kernel());
     }
 
     /** Runs a program inside, waits for its end, and returns its output; skips the test if there is no such program. */
@@ -83,13 +75,12 @@ public final class TestNamespace implements Closeable {
     }
 
     private Process start(String... command) throws IOException {
-        try {
-            return namespace.call(
-                    () -> new ProcessBuilder(command).redirectErrorStream(true).start());
-        } catch (IOException e) {
-            KernelAccess.require(false, "needs the program " + command[0]);
-            throw e;
-        }
+        KernelAccess.require(
+                Stream.of(System.getenv("PATH").split(":", -1))
+                        .anyMatch(directory -> Files.exists(Path.of(directory).resolve(command[0]))),
+                "needs the program " + command[0]);
+        return namespace.call(
+                () -> new ProcessBuilder(command).redirectErrorStream(true).start());
     }
 
     /** A UDP socket of a port of this host. */

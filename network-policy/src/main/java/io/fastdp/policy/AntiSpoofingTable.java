@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -31,7 +32,6 @@ final class AntiSpoofingTable {
     /** Priority of the filter for bridges; at 0 a chain gets no packets if br_netfilter is loaded. */
     private static final int FILTER = -200;
 
-    private static final int ARP = 0x0806;
     private static final int IGMP = 2;
     /** The multicast bit of a MAC address, which broadcast has too. */
     private static final int GROUP = 1;
@@ -123,7 +123,7 @@ final class AntiSpoofingTable {
     }
 
     private List<Rule> fromPod() {
-        Match arp = Match.is(Field.ETHER_TYPE, ARP);
+        Match arp = Match.is(Field.ETHER_TYPE, EtherTypes.ARP);
         List<Rule> rules = new ArrayList<>(List.of(
                 Rule.of(NftVerdict.ACCEPT, arp, Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.ARP_SENDER)),
                 // ARP probes, which check whether an address is free.

@@ -3,6 +3,7 @@ package io.fastdp.odp;
 import static io.fastdp.odp.KeyField.hex;
 
 import io.fastdp.netlink.InetAddressText;
+import io.fastdp.netlink.IpAddresses;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,7 +188,7 @@ final class ConntrackText {
                 cursor.expect("]");
             }
             try {
-                return InetAddresses.of(InetAddressText.parse(text, ipv6 ? 16 : 4));
+                return IpAddresses.exact(InetAddressText.parse(text, ipv6 ? 16 : 4));
             } catch (IllegalArgumentException e) {
                 throw cursor.failure(String.valueOf(e.getMessage()));
             }

@@ -2,6 +2,8 @@ package io.fastdp.odp;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.MalformedMessageException;
 import java.net.Inet4Address;
@@ -28,9 +30,6 @@ import java.util.Set;
  * @param fields the fields to match, at most one of each kind
  */
 public record FlowMatch(List<Field> fields) {
-    private static final int ETH_P_IP = 0x0800;
-    private static final int ETH_P_ARP = 0x0806;
-    private static final int ETH_P_IPV6 = 0x86dd;
     private static final int ETH_P_RARP = 0x8035;
     private static final int ETH_P_MPLS_UC = 0x8847;
     private static final int ETH_P_MPLS_MC = 0x8848;
@@ -255,11 +254,11 @@ public record FlowMatch(List<Field> fields) {
 
     /** Collects a {@link FlowMatch}. Bits of keys that the mask leaves out are zeroed, since they are part of its identity. */
     public static final class Builder {
-        private static final Inet4Address NO_IPV4 = (Inet4Address) InetAddresses.of(new byte[4]);
+        private static final Inet4Address NO_IPV4 = (Inet4Address) IpAddresses.exact(new byte[4]);
         private static final FlowKey.InPort ALL_PORT = new FlowKey.InPort(VportNumber.EXACT);
         private static final TunnelKey IPV4_TUNNEL_MASK = TunnelKey.exactIdAndAddresses();
         private static final TunnelKey IPV6_TUNNEL_MASK =
-                exactAddresses(InetAddresses.of(new byte[16])).id(-1).build();
+                exactAddresses(IpAddresses.exact(new byte[16])).id(-1).build();
         private static final FlowKey.EtherType ALL_TYPE = new FlowKey.EtherType(0xffff);
 
         private final List<Field> fields = new ArrayList<>();
@@ -361,12 +360,13 @@ public record FlowMatch(List<Field> fields) {
 
         private void addHeader(int etherType, List<Field> to) {
             FlowKey header = switch (etherType) {
-                case ETH_P_IP -> new FlowKey.Ipv4(NO_IPV4, NO_IPV4, 0, 0, 0, 0);
-                case ETH_P_IPV6 -> {
-                    Inet6Address none = (Inet6Address) InetAddresses.of(new byte[16]);
+                case EtherTypes.IPV4 -> new FlowKey.Ipv4(NO_IPV4, NO_IPV4, 0, 0, 0, 0);
+                case EtherTypes.IPV6 -> {
+                    Inet6Address none = (Inet6Address) IpAddresses.exact(new byte[16]);
                     yield new FlowKey.Ipv6(none, none, 0, 0, 0, 0, 0);
                 }
-                case ETH_P_ARP, ETH_P_RARP -> new FlowKey.Arp(NO_IPV4, NO_IPV4, 0, MacAddress.ZERO, MacAddress.ZERO);
+                case EtherTypes.ARP, ETH_P_RARP ->
+                    new FlowKey.Arp(NO_IPV4, NO_IPV4, 0, MacAddress.ZERO, MacAddress.ZERO);
                 case ETH_P_MPLS_UC, ETH_P_MPLS_MC -> new FlowKey.Mpls(List.of(0));
                 default -> FlowKey.EtherType.ABSENT;
             };

@@ -1,5 +1,6 @@
 package io.fastdp.odp;
 
+import io.fastdp.netlink.IpAddresses;
 import java.net.InetAddress;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -35,8 +36,8 @@ public record TunnelKey(
         TunnelPorts ports,
         TunnelOptions options) {
     // Declared before NONE, whose builder uses it.
-    private static final InetAddress UNSPECIFIED = InetAddresses.of(new byte[4]);
-    private static final InetAddress ALL_ONES = InetAddresses.of(new byte[] {-1, -1, -1, -1});
+    private static final InetAddress UNSPECIFIED = IpAddresses.exact(new byte[4]);
+    private static final InetAddress ALL_ONES = IpAddresses.exact(new byte[] {-1, -1, -1, -1});
 
     /** Nothing set; as a mask, matches anything. */
     public static final TunnelKey NONE = builder().build();
@@ -146,7 +147,7 @@ public record TunnelKey(
         for (int i = 0; i < bits.length; i++) {
             bits[i] &= maskBits[i];
         }
-        return InetAddresses.of(bits);
+        return IpAddresses.exact(bits);
     }
 
     /** Collects a {@link TunnelKey}; everything not set is zero. */

@@ -4,6 +4,7 @@ import static io.fastdp.odp.uapi.OvsKeyAttr.*;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MalformedMessageException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -108,7 +109,7 @@ final class TunnelKeyCodec {
             throw new MalformedMessageException(
                     0, "tunnel address attribute " + reader.type(), reader.length() + " bytes instead of " + bytes);
         }
-        return InetAddresses.of(reader.bytes());
+        return IpAddresses.exact(reader.bytes());
     }
 
     private static void options(TunnelKey.Builder key, TunnelOptions.Kind kind, AttributeReader reader) {
@@ -138,6 +139,6 @@ final class TunnelKeyCodec {
     static InetAddress ones(InetAddress address) {
         byte[] bytes = address.getAddress();
         Arrays.fill(bytes, (byte) -1);
-        return InetAddresses.of(bytes);
+        return IpAddresses.exact(bytes);
     }
 }

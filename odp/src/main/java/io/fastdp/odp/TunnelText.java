@@ -3,6 +3,7 @@ package io.fastdp.odp;
 import static io.fastdp.odp.KeyField.hex;
 
 import io.fastdp.netlink.InetAddressText;
+import io.fastdp.netlink.IpAddresses;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -162,12 +163,12 @@ final class TunnelText {
         byte[] ones = new byte[length];
         Arrays.fill(ones, (byte) -1);
         InetAddress address = address(cursor, length);
-        return new InetAddress[] {address, cursor.accept("/") ? address(cursor, length) : InetAddresses.of(ones)};
+        return new InetAddress[] {address, cursor.accept("/") ? address(cursor, length) : IpAddresses.exact(ones)};
     }
 
     private static InetAddress address(TextCursor cursor, int length) {
         try {
-            return InetAddresses.of(InetAddressText.parse(cursor.word(STOPS), length));
+            return IpAddresses.exact(InetAddressText.parse(cursor.word(STOPS), length));
         } catch (FlowTextException e) {
             throw e;
         } catch (IllegalArgumentException e) {

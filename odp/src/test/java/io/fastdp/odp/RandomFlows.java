@@ -2,6 +2,7 @@ package io.fastdp.odp;
 
 import static io.fastdp.odp.uapi.OvsKeyAttr.*;
 
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -74,13 +75,13 @@ final class RandomFlows {
     }
 
     InetAddress address() {
-        return InetAddresses.of(bytes(random.nextBoolean() ? 4 : 16));
+        return IpAddresses.exact(bytes(random.nextBoolean() ? 4 : 16));
     }
 
     TunnelKey tunnel(boolean ipv4) {
         TunnelKey.Builder tunnel = TunnelKey.builder()
-                .src(InetAddresses.of(bytes(ipv4 ? 4 : 16)))
-                .dst(InetAddresses.of(bytes(ipv4 ? 4 : 16)))
+                .src(IpAddresses.exact(bytes(ipv4 ? 4 : 16)))
+                .dst(IpAddresses.exact(bytes(ipv4 ? 4 : 16)))
                 .tos(random.nextInt(256))
                 .ttl(random.nextInt(256))
                 .ports(new TunnelPorts(random.nextInt(65536), random.nextInt(65536)));
@@ -180,11 +181,11 @@ final class RandomFlows {
 
     private Conntrack conntrack() {
         boolean ipv4 = random.nextBoolean();
-        InetAddress first = InetAddresses.of(bytes(ipv4 ? 4 : 16));
+        InetAddress first = IpAddresses.exact(bytes(ipv4 ? 4 : 16));
         Optional<Conntrack.Nat> nat = Optional.of(new Conntrack.Nat(
                 Optional.of(random.nextBoolean() ? Conntrack.Nat.Direction.SRC : Conntrack.Nat.Direction.DST),
                 Optional.of(first),
-                random.nextBoolean() ? Optional.empty() : Optional.of(InetAddresses.of(bytes(ipv4 ? 4 : 16))),
+                random.nextBoolean() ? Optional.empty() : Optional.of(IpAddresses.exact(bytes(ipv4 ? 4 : 16))),
                 random.nextInt(65536),
                 random.nextInt(65536),
                 pick(List.of(Conntrack.Nat.Choice.values())),

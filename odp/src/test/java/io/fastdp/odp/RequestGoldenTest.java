@@ -2,6 +2,7 @@ package io.fastdp.odp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkMessage;
@@ -59,7 +60,7 @@ class RequestGoldenTest {
     }
 
     private static Inet4Address ip(int a, int b, int c, int d) {
-        return (Inet4Address) InetAddresses.of(new byte[] {(byte) a, (byte) b, (byte) c, (byte) d});
+        return (Inet4Address) IpAddresses.exact(new byte[] {(byte) a, (byte) b, (byte) c, (byte) d});
     }
 
     private NetlinkMessage last() {

@@ -3,6 +3,7 @@ package io.fastdp.guard;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.table.PortAddress;
@@ -20,7 +21,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +55,7 @@ final class ClaimReporter {
             Optional<Attachment> container = containers.stream()
                     .filter(each -> each.hostIndex().equals(port))
                     .findAny();
-            String claim = " claims " + list(addresses) + ", which another container or a node owns";
+            String claim = " claims " + Abridged.join(addresses, SHOWN) + ", which another container or a node owns";
             CompletableFuture<String> name = names.computeIfAbsent(
                     port,
                     any -> CompletableFuture.supplyAsync(
@@ -77,11 +77,6 @@ final class ClaimReporter {
                 problems.resolve(CAUSE + i);
             }
         }
-    }
-
-    private static String list(Set<Address> addresses) {
-        return addresses.stream().limit(SHOWN).map(Address::toString).collect(Collectors.joining(", "))
-                + (addresses.size() > SHOWN ? " and " + (addresses.size() - SHOWN) + " more" : "");
     }
 
     private static String name(LinkIndex port, Optional<Attachment> container, Optional<String> atRuntime) {

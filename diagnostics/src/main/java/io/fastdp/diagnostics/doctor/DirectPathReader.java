@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.doctor;
 
-import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.doctor.NodeReadings.DirectPaths;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
@@ -14,6 +13,7 @@ import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -30,7 +30,6 @@ import java.util.Set;
  * peers for which it could be turned on. Otherwise it is the firewall rules that drop its probes. Sends no packets.
  */
 final class DirectPathReader {
-    private static final int UDP = 17;
     private static final int PROBE_PORT = 9;
 
     private DirectPathReader() {}
@@ -63,12 +62,11 @@ final class DirectPathReader {
                 return peers;
             }
             for (ConnectionReport connection : report.router().connections()) {
-                String host = HostAndPort.fromString(connection.address()).getHost();
+                Optional<InetAddress> host = connection.ipAddress();
                 if (connection.state() == ConnectionState.ESTABLISHED
                         && !connection.encrypted()
-                        && InetAddresses.isInetAddress(host)
-                        && SegmentLookup.linkTo(route, InetAddresses.forString(host))
-                                .isPresent()) {
+                        && host.isPresent()
+                        && SegmentLookup.linkTo(route, host.get()).isPresent()) {
                     peers.add(connection.remote());
                 }
             }
@@ -118,7 +116,8 @@ final class DirectPathReader {
 
     private static Optional<FirewallRuleDescription> dropRule(
             FirewallSimulator firewall, InetAddress from, InetAddress to, String in, String out) {
-        return firewall.ofForwarded(new SyntheticPacket(from, to, UDP, PROBE_PORT, in, out, false, Set.of()))
+        return firewall.ofForwarded(
+                        new SyntheticPacket(from, to, ProbePacket.UDP, PROBE_PORT, in, out, false, Set.of()))
                 .map(FirewallSimulator.Refusal::name);
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor;
 
 import com.google.common.collect.Lists;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.report.AgentReport;
@@ -96,8 +97,7 @@ final class DirectRoutingCheck implements Check {
         List<String> evidence = new ArrayList<>();
         cause.rule().ifPresent(rule -> evidence.add(rule.text()));
         if (peers.size() > 1) {
-            evidence.add(String.join(", ", peers.subList(0, Math.min(MAX_EVIDENCE, peers.size())))
-                    + (peers.size() > MAX_EVIDENCE ? " and " + (peers.size() - MAX_EVIDENCE) + " more" : ""));
+            evidence.add(Abridged.join(peers, MAX_EVIDENCE));
         }
         String why = cause.rule()
                 .map(rule -> rule.program() + " drops forwarded packets between container addresses")

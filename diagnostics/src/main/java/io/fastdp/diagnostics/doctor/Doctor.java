@@ -217,7 +217,7 @@ public final class Doctor {
             AgentReader agentReader,
             List<PodInterfaceSnapshot> pods,
             int meshPort) {
-        Filter nothing = new Filter(Optional.empty(), List.of(), false);
+        Filter nothing = new Filter(Optional.empty(), List.of(), false, List.of(), false, List.of());
         if (!NetAdminCapability.isGiven()) {
             scan.markUnknown("packet filter", "run as root");
             return nothing;

@@ -49,10 +49,6 @@ final class DoctorFileReader {
 
     private final CniDirectories cni;
 
-    DoctorFileReader(Path root) {
-        this(root, CniDirectories.USUAL);
-    }
-
     DoctorFileReader(Path root, CniDirectories cni) {
         this.root = root;
         this.cni = cni;

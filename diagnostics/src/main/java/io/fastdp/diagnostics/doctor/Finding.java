@@ -84,10 +84,6 @@ public record Finding(
         return identifiedBy(new Problem.Key(ProblemCode.OTHER, subject));
     }
 
-    Finding since(Optional<Instant> when) {
-        return new Finding(severity, what, when, advice, evidence, repair, identity);
-    }
-
     Finding repairedBy(String... command) {
         return new Finding(severity, what, since, advice, evidence, Arrays.asList(command), identity);
     }

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.doctor;
 
-import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
@@ -103,9 +102,7 @@ final class FirewallReader {
 
     private static List<InetAddress> peers(List<ConnectionReport> connections, Class<? extends InetAddress> family) {
         return connections.stream()
-                .map(connection -> HostAndPort.fromString(connection.address()).getHost())
-                .filter(InetAddresses::isInetAddress)
-                .map(InetAddresses::forString)
+                .flatMap(connection -> connection.ipAddress().stream())
                 .filter(family::isInstance)
                 .distinct()
                 .toList();
@@ -127,11 +124,9 @@ final class FirewallReader {
         List<BlockingRule> blocks = new ArrayList<>();
         for (InetAddress peer : peers.subList(0, Math.min(MAX_PEERS, peers.size()))) {
             RouteAnswer answer = route.routes().ask(RouteQuestion.to(peer));
-            String device = answer.refusal().isPresent()
-                    ? ""
-                    : route.links().get(answer.link()).map(Link::name).orElse("");
+            String device = route.links().of(answer).map(Link::name).orElse("");
             OptionalInt port = connections.stream()
-                    .filter(each -> peers(List.of(each), InetAddress.class).contains(peer))
+                    .filter(each -> each.ipAddress().equals(Optional.of(peer)))
                     .flatMapToInt(each -> each.dialledPort().stream())
                     .findFirst();
             traffic

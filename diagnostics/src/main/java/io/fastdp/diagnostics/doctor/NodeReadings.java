@@ -227,12 +227,7 @@ public record NodeReadings(
             boolean services,
             List<Blockage> cuts,
             boolean ipv6Services,
-            List<IpPrefix> clusterCidrs) {
-        /** Creates a result without route lookups. */
-        Filter(Optional<InstalledRules> rules, List<BlockingRule> blocks, boolean services) {
-            this(rules, blocks, services, List.of(), false, List.of());
-        }
-    }
+            List<IpPrefix> clusterCidrs) {}
 
     /**
      * The kernel's settings and counters.

@@ -2,7 +2,9 @@ package io.fastdp.diagnostics.doctor;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -17,7 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -93,11 +94,7 @@ public final class OpenMesh {
     /** The first line of the note. */
     public static String describe(List<InetAddress> addresses) {
         return "the mesh has no password and listens on the public address" + (addresses.size() == 1 ? " " : "es ")
-                + addresses.stream()
-                        .limit(MAX_NAMED)
-                        .map(InetAddresses::toAddrString)
-                        .collect(Collectors.joining(", "))
-                + (addresses.size() > MAX_NAMED ? " and " + (addresses.size() - MAX_NAMED) + " more" : "")
+                + Abridged.join(Lists.transform(addresses, InetAddresses::toAddrString), MAX_NAMED)
                 + ": any host that reaches it can join the network, and traffic is not encrypted";
     }
 

@@ -1,15 +1,17 @@
 package io.fastdp.diagnostics.doctor;
 
 import com.google.common.collect.Iterables;
-import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.FrameBatch;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.PacketPoll;
+import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.packet.SocketFilter;
 import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
@@ -44,11 +46,7 @@ final class TunnelPacketReader implements Callable<Map<String, Long>> {
     private static final int MAX_IPV6_NODES = 300;
 
     private static final int ETHERNET = 14;
-    private static final int IP_TYPE = 0x0800;
-    private static final short IPV6_TYPE = (short) 0x86dd;
-    private static final int IPV6_HEADER = 40;
     private static final int MIN_FRAME = ETHERNET + 28;
-    private static final int UDP = 17;
     private static final int ESP = 50;
 
     private final List<ConnectionReport> connections;
@@ -69,11 +67,7 @@ final class TunnelPacketReader implements Callable<Map<String, Long>> {
 
     /** The key under which packets from this connection's peer are counted. */
     static String counter(ConnectionReport connection) {
-        return (connection.encrypted() ? "ESP from " : "VXLAN from ") + host(connection);
-    }
-
-    private static String host(ConnectionReport connection) {
-        return HostAndPort.fromString(connection.address()).getHost();
+        return (connection.encrypted() ? "ESP from " : "VXLAN from ") + connection.host();
     }
 
     @Override
@@ -95,7 +89,7 @@ final class TunnelPacketReader implements Callable<Map<String, Long>> {
     private Map<NetworkInterface, Set<InetAddress>> expected() throws IOException {
         Map<NetworkInterface, Set<InetAddress>> expected = new HashMap<>();
         for (ConnectionReport connection : connections.stream().limit(MAX_NODES).toList()) {
-            String host = host(connection);
+            String host = connection.host();
             if (connection.state() == ConnectionState.ESTABLISHED && InetAddresses.isInetAddress(host)) {
                 InetAddress address = InetAddresses.forString(host);
                 expected.computeIfAbsent(device(new InetSocketAddress(address, port)), device -> new HashSet<>())
@@ -151,14 +145,16 @@ final class TunnelPacketReader implements Callable<Map<String, Long>> {
 
     private void read(ByteBuffer octets, int offset, int length, List<InetAddress> sources, Map<String, Long> arrived) {
         int type = length < MIN_FRAME ? 0 : octets.getShort(offset + ETHERNET - 2);
-        boolean ipv6 = type == IPV6_TYPE && length >= ETHERNET + IPV6_HEADER;
-        if (type != IP_TYPE && !ipv6) {
+        boolean ipv6 = type == (short) EtherTypes.IPV6 && length >= ETHERNET + IpVersion.IPV6.headerLength();
+        if (type != EtherTypes.IPV4 && !ipv6) {
             return;
         }
         int ip = offset + ETHERNET;
-        int protocol = octets.get(ip + (ipv6 ? 6 : 9));
-        int udp = ip + (ipv6 ? IPV6_HEADER : (octets.get(ip) & 15) * 4);
-        boolean vxlan = protocol == UDP && udp + 4 <= offset + length && (octets.getShort(udp + 2) & 0xffff) == port;
+        int protocol = octets.get(ip + IpVersion.of(ipv6).protocolOffset());
+        int udp = ip + (ipv6 ? IpVersion.IPV6.headerLength() : (octets.get(ip) & 15) * 4);
+        boolean vxlan = protocol == ProbePacket.UDP
+                && udp + 4 <= offset + length
+                && (octets.getShort(udp + 2) & 0xffff) == port;
         if (vxlan || protocol == ESP) {
             InetAddress source = ipv6
                     ? InetSocketName.toAddress(octets.getLong(ip + 8), octets.getLong(ip + 16))

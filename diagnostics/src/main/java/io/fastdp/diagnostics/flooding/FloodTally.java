@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.flooding;
 
 import io.fastdp.multicast.group.Group;
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -13,8 +14,6 @@ final class FloodTally {
     static final int ETHERNET_HEADER = 14;
 
     private static final int ETHER_TYPE = 12;
-    private static final short IPV4 = 0x0800;
-    private static final short IPV6 = (short) 0x86dd;
 
     /** The devices by which traffic enters and leaves the containers' bridge, other than the containers' own. */
     enum Edge {
@@ -46,7 +45,7 @@ final class FloodTally {
         ByteBuffer octets = ByteBuffer.wrap(header);
         short type = octets.getShort(ETHER_TYPE);
         MacAddress destination = MacAddress.read(octets);
-        if ((type != IPV4 && type != IPV6) || !Group.isFilterable(destination)) {
+        if ((type != (short) EtherTypes.IPV4 && type != (short) EtherTypes.IPV6) || !Group.isFilterable(destination)) {
             return;
         }
         multicast += length;

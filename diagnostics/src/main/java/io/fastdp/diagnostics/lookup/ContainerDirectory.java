@@ -1,7 +1,9 @@
 package io.fastdp.diagnostics.lookup;
 
+import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.attach.PodRef;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -87,12 +89,10 @@ public final class ContainerDirectory {
     public Optional<ContainerMatch> findOne(String text, List<LocalInterface> all) throws IOException {
         List<ContainerMatch> found = find(text, all);
         if (found.size() > 1) {
+            List<String> names =
+                    Lists.transform(found, each -> each.name() + (each.node().isEmpty() ? "" : " on " + each.node()));
             throw new IOException("\"" + text + "\" matches several containers: "
-                    + found.stream()
-                            .limit(MAX_SHOWN)
-                            .map(each -> each.name() + (each.node().isEmpty() ? "" : " on " + each.node()))
-                            .collect(Collectors.joining(", "))
-                    + (found.size() > MAX_SHOWN ? " and " + (found.size() - MAX_SHOWN) + " more" : "")
+                    + Abridged.join(names, MAX_SHOWN)
                     + "; add the pod's namespace, or give more of the id, or an address");
         }
         return found.stream().findFirst();

@@ -4,16 +4,15 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NativeMemory;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.DatagramQueue;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.PacketTap;
-import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.packet.SocketFilter;
 import io.fastdp.netlink.packet.UdpSocket;
 import java.io.IOException;
-import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -86,6 +85,6 @@ public record GroupProbe(InetAddress group, long mark) {
     }
 
     private int payloadOffset() {
-        return (group instanceof Inet6Address ? ProbePacket.IPV6_HEADER : ProbePacket.IP_HEADER) + UDP_HEADER;
+        return IpVersion.of(group).headerLength() + UDP_HEADER;
     }
 }

@@ -34,9 +34,7 @@ record GroupSender(
     /** Reads the source's state through a socket in its network namespace. */
     static GroupSender read(RouteNetlink route, LocalSource source, InetAddress group) throws IOException {
         RouteAnswer answer = route.routes().ask(RouteQuestion.to(group));
-        Optional<String> routedBy = answer.refusal().isPresent()
-                ? Optional.empty()
-                : route.links().get(answer.link()).map(Link::name);
+        Optional<String> routedBy = route.links().of(answer).map(Link::name);
         List<String> devices = source.interfaces().isEmpty()
                 ? List.of(source.bridge())
                 : source.interfaces().stream().map(ContainerDevice::device).toList();

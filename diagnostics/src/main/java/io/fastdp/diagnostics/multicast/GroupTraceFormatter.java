@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.multicast.GroupTrace.Copy;
 import io.fastdp.diagnostics.multicast.GroupTrace.Joined;
 import io.fastdp.diagnostics.multicast.GroupTrace.Node;
@@ -417,8 +418,7 @@ public final class GroupTraceFormatter {
     }
 
     private static String abridged(List<String> items, String separator) {
-        return items.stream().limit(MAX_NAMES).collect(Collectors.joining(separator))
-                + (items.size() > MAX_NAMES ? " and " + (items.size() - MAX_NAMES) + " more" : "");
+        return Abridged.join(items, MAX_NAMES, separator);
     }
 
     private static String count(long number, String noun) {

@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.packetpath;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.route.IpPrefix;
@@ -17,7 +18,6 @@ import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -224,10 +224,6 @@ public final class ReachabilityCheck {
         if (network.length() < octets.length * Byte.SIZE - 2) {
             octets[octets.length - 1] += (byte) number;
         }
-        try {
-            return InetAddress.getByAddress(octets);
-        } catch (UnknownHostException e) {
-            throw new AssertionError("an address keeps its length", e);
-        }
+        return IpAddresses.of(octets);
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.report;
 
+import com.google.common.net.HostAndPort;
+import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
@@ -8,6 +10,7 @@ import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
+import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -113,5 +116,14 @@ public record ConnectionReport(
                 : isDialFailure() ? Optional.ofNullable(causes.get(address)) : Optional.empty();
         return new ConnectionReport(
                 address, outbound, state, info, summary, peer, fallback, failure, found, attributes);
+    }
+
+    /** The host of the other end: an IP address, or a name that the agent could not resolve. */
+    public String host() {
+        return HostAndPort.fromString(address).getHost();
+    }
+
+    public Optional<InetAddress> ipAddress() {
+        return Optional.of(host()).filter(InetAddresses::isInetAddress).map(InetAddresses::forString);
     }
 }

@@ -106,8 +106,7 @@ final class HostReader implements Closeable {
 
     private static Optional<Hop> hop(RouteNetlink from, InetAddress destination, RouteAnswer answer)
             throws IOException {
-        Optional<Link> link =
-                answer.refusal().isPresent() ? Optional.empty() : from.links().get(answer.link());
+        Optional<Link> link = from.links().of(answer);
         if (link.isEmpty()) {
             return Optional.empty();
         }

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.trace;
 
-import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -29,8 +28,7 @@ record MeshHop(
                         connection.peer().orElseThrow().name(),
                         LogMessageFormatter.singleLine(
                                 connection.peer().orElseThrow().nickName()),
-                        InetAddresses.forString(
-                                HostAndPort.fromString(connection.address()).getHost()),
+                        InetAddresses.forString(connection.host()),
                         connection.state() == ConnectionState.ESTABLISHED,
                         overlay(connection),
                         connection.encrypted()));

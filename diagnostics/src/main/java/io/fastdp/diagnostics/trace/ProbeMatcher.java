@@ -1,13 +1,14 @@
 package io.fastdp.diagnostics.trace;
 
 import com.google.common.primitives.Ints;
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.ProbePacket;
 import io.fastdp.netlink.packet.SocketFilter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +26,6 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
     private static final int ETHERNET_TYPE = 12;
     private static final int TAG = 0x8100;
     private static final int TAG_BYTES = 4;
-    private static final int IPV4 = 0x0800;
-    private static final int IPV6 = 0x86dd;
     private static final int ESP = 50;
 
     private static final int VXLAN_FLAGS = 0x0800;
@@ -99,7 +98,7 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
         int type = half(octets, at + ETHERNET_TYPE);
         int header = type == TAG ? SocketFilterBuilder.ETHERNET + TAG_BYTES : SocketFilterBuilder.ETHERNET;
         type = type == TAG ? half(octets, at + ETHERNET_TYPE + TAG_BYTES) : type;
-        return type == IPV4 || type == IPV6 ? packet(octets, at + header) : Optional.empty();
+        return type == EtherTypes.IPV4 || type == EtherTypes.IPV6 ? packet(octets, at + header) : Optional.empty();
     }
 
     private Optional<Found> packet(byte[] octets, int ip) {
@@ -177,14 +176,9 @@ record ProbeMatcher(ProbePacket probe, Optional<InetAddress> peer, int sleevePor
     }
 
     private static InetAddress address(byte[] octets, int at, boolean isIpv6) {
-        if (!isIpv6) {
-            return InetSocketName.toAddress(word(octets, at));
-        }
-        try {
-            return InetAddress.getByAddress(Arrays.copyOfRange(octets, at, at + 16));
-        } catch (UnknownHostException e) {
-            throw new AssertionError("16 octets are an address", e);
-        }
+        return isIpv6
+                ? IpAddresses.of(Arrays.copyOfRange(octets, at, at + 16))
+                : InetSocketName.toAddress(word(octets, at));
     }
 
     private static int half(byte[] octets, int at) {

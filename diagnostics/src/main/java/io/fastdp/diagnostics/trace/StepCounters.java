@@ -12,6 +12,7 @@ import io.fastdp.netlink.xfrm.InstalledAssociation;
 import io.fastdp.netlink.xfrm.XfrmNetlink;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,19 +125,25 @@ record StepCounters(
     }
 
     /**
-     * Reads all counters except those of the firewall, which are passed in.
+     * Reads the counters along the packet's path through this node.
      *
      * @param here the site that this host represents
-     * @param pods the local pods that are the packet's source or destination
+     * @param newRules the firewall's rules, if they were read again; otherwise its counters are those of the context
      */
     static StepCounters read(
             HostReader host,
             Site here,
-            Map<Site, ContainerDevice> pods,
-            FirewallSimulator rules,
-            NodeTrafficBlockFinder traffic,
+            TraceContext context,
+            Optional<FirewallSimulator> newRules,
             Optional<Long> policyDrops)
             throws IOException {
+        Map<Site, ContainerDevice> pods = new EnumMap<>(Site.class);
+        context.source().pod().ifPresent(pod -> pods.put(Site.SOURCE, pod));
+        context.target().pod().ifPresent(pod -> pods.put(Site.DESTINATION, pod));
+        NodeTrafficBlockFinder traffic = context.traffic();
+        if (newRules.isPresent()) {
+            traffic = NodeTrafficBlockFinder.of(newRules.get(), context.agent().peer(), traffic.meshPort());
+        }
         Map<Counter, Long> values = new HashMap<>();
         devices(here, DeviceCounters.read(), values);
         for (Map.Entry<Site, ContainerDevice> pod : pods.entrySet()) {
@@ -149,7 +156,7 @@ record StepCounters(
         IpvsServices.packets().ifPresent(packets -> values.put(Counter.IPVS, packets));
         policyDrops.ifPresent(packets -> values.put(Counter.POLICIES, packets));
         values.putAll(ipsec(host.kernel()));
-        return new StepCounters(Map.copyOf(values), Map.copyOf(pods), rules, traffic);
+        return new StepCounters(Map.copyOf(values), Map.copyOf(pods), newRules.orElse(context.rules()), traffic);
     }
 
     private static void devices(Site site, List<DeviceCounters> devices, Map<Counter, Long> into) {

@@ -19,9 +19,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -40,8 +38,13 @@ final class TraceContextReader implements Closeable {
             throws IOException {
         this.agent = new AgentQueries(agent);
         this.host = new HostReader(kernel, this.agent.parts(defaults));
-        this.pods = host.pods();
-        this.own = host.addresses();
+        try {
+            this.pods = host.pods();
+            this.own = host.addresses();
+        } catch (IOException e) {
+            host.close();
+            throw e;
+        }
         this.ends = new EndpointResolver(directory, pods, own, this.agent.ipv6Range());
     }
 
@@ -150,20 +153,10 @@ final class TraceContextReader implements Closeable {
      * @param again whether to read the firewall's counters again, too
      */
     StepCounters counters(TraceContext context, boolean again) throws IOException {
-        Map<Site, ContainerDevice> sites = new EnumMap<>(Site.class);
-        context.source().pod().ifPresent(pod -> sites.put(Site.SOURCE, pod));
-        context.target().pod().ifPresent(pod -> sites.put(Site.DESTINATION, pod));
-        FirewallSimulator rules = again
-                ? FirewallSimulator.readWithServices(
-                        host.kernel(), context.question().version())
-                : context.rules();
-        return StepCounters.read(
-                host,
-                Site.NODE,
-                sites,
-                rules,
-                again ? NodeTrafficBlockFinder.of(rules, context.agent().peer(), agent.meshPort()) : context.traffic(),
-                agent.policyDrops());
+        IpVersion version = context.question().version();
+        Optional<FirewallSimulator> rules =
+                again ? Optional.of(FirewallSimulator.readWithServices(host.kernel(), version)) : Optional.empty();
+        return StepCounters.read(host, Site.NODE, context, rules, agent.policyDrops());
     }
 
     private Target target(

@@ -28,7 +28,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
@@ -133,17 +132,12 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
     private TraceResponse observe(HostReader host, TraceContext context, ProbeCapture watch, Duration timeout)
             throws IOException {
         PredictedPath predicted = PredictedPath.ofArrival(context);
-        Optional<ContainerDevice> pod = context.target().pod();
-        StepCounters before = counters(host, pod, context.rules(), context.traffic());
+        StepCounters before = StepCounters.read(host, Site.PEER, context, Optional.empty(), policyDrops.get());
         ObservedPath observed = watch.arrival(timeout);
-        boolean again = predicted.isCountedByRules();
-        FirewallSimulator now =
-                again ? FirewallSimulator.read(kernel, context.question().version()) : context.rules();
-        StepCounters after = counters(
-                host,
-                pod,
-                now,
-                again ? NodeTrafficBlockFinder.of(now, context.agent().peer(), meshPort) : context.traffic());
+        Optional<FirewallSimulator> rules = predicted.isCountedByRules()
+                ? Optional.of(FirewallSimulator.read(kernel, context.question().version()))
+                : Optional.empty();
+        StepCounters after = StepCounters.read(host, Site.PEER, context, rules, policyDrops.get());
         return TraceResponse.of(context, predicted, observed, new StepCounters.Span(before, after));
     }
 
@@ -161,18 +155,6 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
                 .arrival(context.agent().connection().orElseThrow().device(), MacAddress.parse(sender))
                 .map(leg -> context.with(DirectRoute.by(leg, DirectRoute.DEFAULT_TTL)))
                 .orElse(context);
-    }
-
-    private StepCounters counters(
-            HostReader host, Optional<ContainerDevice> pod, FirewallSimulator rules, NodeTrafficBlockFinder traffic)
-            throws IOException {
-        return StepCounters.read(
-                host,
-                Site.PEER,
-                pod.map(each -> Map.of(Site.DESTINATION, each)).orElse(Map.of()),
-                rules,
-                traffic,
-                policyDrops.get());
     }
 
     /**

@@ -6,10 +6,10 @@ import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.diagnostics.verify.MulticastRound.Delivery;
 import io.fastdp.diagnostics.verify.VerifyRpc.Received;
 import io.fastdp.multicast.group.Group;
+import io.fastdp.netlink.IpAddresses;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,11 +83,7 @@ public final class MulticastCheck {
             octets[0] = (byte) 0xff;
             octets[1] = 0x15;
         }
-        try {
-            return InetAddress.getByAddress(octets);
-        } catch (UnknownHostException e) {
-            throw new AssertionError("4 or 16 octets are an address", e);
-        }
+        return IpAddresses.of(octets);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.verify;
 
+import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.verify.VerifyRpc.Received;
 import io.fastdp.diagnostics.verify.VerifyRpc.Sent;
 import java.util.ArrayList;
@@ -8,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -92,8 +92,7 @@ record MulticastRound(List<Delivery> deliveries) {
     }
 
     static String names(List<String> nodes) {
-        return nodes.stream().limit(MAX_NAMES).collect(Collectors.joining(", "))
-                + (nodes.size() > MAX_NAMES ? " and " + (nodes.size() - MAX_NAMES) + " more" : "");
+        return Abridged.join(nodes, MAX_NAMES);
     }
 
     /** How many paths lead from a sender to a subscriber. */

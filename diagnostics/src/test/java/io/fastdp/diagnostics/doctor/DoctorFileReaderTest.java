@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.diagnostics.doctor.NodeReadings.HostFiles;
+import io.fastdp.diagnostics.host.CniDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ class DoctorFileReaderTest {
         write("etc/cni/net.d/05-bridge.conf", "{\"type\":\"bridge\"}");
         write("etc/cni/net.d/00-off.conf.disabled", "");
 
-        HostFiles files = new DoctorFileReader(root).read(root + "/weave", List.of(), new DoctorScan(what -> {}));
+        HostFiles files = new DoctorFileReader(root, CniDirectories.USUAL)
+                .read(root + "/weave", List.of(), new DoctorScan(what -> {}));
 
         assertThat(files.plugins()).containsExactly("05-bridge.conf", "10-weave.conflist");
         assertThat(files.ours()).contains("10-weave.conflist");
@@ -37,7 +39,8 @@ class DoctorFileReaderTest {
 
     @Test
     void diskProbeLeavesNoFile() throws IOException {
-        HostFiles files = new DoctorFileReader(root).read(root + "/weave", List.of(), new DoctorScan(what -> {}));
+        HostFiles files = new DoctorFileReader(root, CniDirectories.USUAL)
+                .read(root + "/weave", List.of(), new DoctorScan(what -> {}));
 
         assertThat(files.unwritable()).isEmpty();
         assertThat(files.free()).isPositive();
@@ -50,7 +53,8 @@ class DoctorFileReaderTest {
     void flagsOfTheServiceAreRead() throws IOException {
         write("etc/fastdp/fastdp.env", "FASTDP_PEERS=\"a b\"\nFASTDP_FLAGS=\"--no-fastdp --host-rules=off\"\n");
 
-        assertThat(new DoctorFileReader(root).flags()).containsExactly("--no-fastdp", "--host-rules=off");
+        assertThat(new DoctorFileReader(root, CniDirectories.USUAL).flags())
+                .containsExactly("--no-fastdp", "--host-rules=off");
     }
 
     @ParameterizedTest
@@ -64,6 +68,7 @@ class DoctorFileReaderTest {
     void flagsOfTheServiceMayHaveQuotes(String value) throws IOException {
         write("etc/fastdp/fastdp.env", "FASTDP_FLAGS=" + value + "\n");
 
-        assertThat(new DoctorFileReader(root).flags()).containsExactly("--nickname=rack 4", "--no-fastdp");
+        assertThat(new DoctorFileReader(root, CniDirectories.USUAL).flags())
+                .containsExactly("--nickname=rack 4", "--no-fastdp");
     }
 }

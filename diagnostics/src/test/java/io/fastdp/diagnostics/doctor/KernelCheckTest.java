@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.diagnostics.doctor.AgentSnapshot.State;
+import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.packetpath.HostFault;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Effect;
@@ -102,7 +103,8 @@ class KernelCheckTest {
     void missingModuleIsFoundInAPackageOfThisDistribution(@TempDir Path root) throws IOException {
         Files.writeString(Files.createDirectories(root.resolve("etc")).resolve("os-release"), "ID=fedora\n");
         SimulatedReadings node = new SimulatedReadings();
-        node.files = new DoctorFileReader(root).read(root + "/weave", List.of(), new DoctorScan(part -> {}));
+        node.files = new DoctorFileReader(root, CniDirectories.USUAL)
+                .read(root + "/weave", List.of(), new DoctorScan(part -> {}));
         node.connections = List.of(SimulatedReadings.overSleeve("this node has no openvswitch", false));
 
         assertThat(node.first().toDo())

@@ -10,7 +10,7 @@ import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.testing.FakeRouteKernel;
@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** Evaluates real firewall rules, installed in a private network namespace. */
@@ -30,14 +29,12 @@ class NodeTrafficBlockFinderKernelTest {
             "eth0");
 
     private static List<String> blocks(String program, String rules, String... arguments) throws IOException {
-        KernelAccess.requireRoot();
-        HostProgram found = HostProgram.find(program).orElse(null);
-        Assumptions.assumeTrue(found != null, "needs " + program);
+        KernelFeature.ofFirewallProgram(program).require();
+        HostProgram found = HostProgram.find(program).orElseThrow();
         try (NetworkNamespace own = NetworkNamespace.create()) {
             return own.call(() -> {
                 Result ended = found.run(rules, arguments);
-                assertThat(ended.errors()).doesNotContain("syntax error");
-                Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.errorMessage());
+                assertThat(ended.status()).as(ended.errors()).isZero();
                 return new NodeTrafficBlockFinder(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4), 6783)
                         .blocks(PATH).stream()
                                 .map(rule -> rule.protocol() + " " + rule.port() + (rule.incoming() ? " in " : " out ")

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import java.io.IOException;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,15 +59,12 @@ class KubeProxyClusterCidrKernelTest {
 
     private static Optional<String> read(boolean ipv6, String rules, String program, String... arguments)
             throws IOException {
-        KernelAccess.requireRoot();
-        Optional<HostProgram> found = HostProgram.find(program);
-        Assumptions.assumeTrue(found.isPresent(), "needs " + program);
+        KernelFeature.ofFirewallProgram(program).require();
+        HostProgram found = HostProgram.find(program).orElseThrow();
         try (NetworkNamespace own = NetworkNamespace.create()) {
             return own.call(() -> {
-                HostProgram.Result ended = found.get().run(rules, arguments);
-                assertThat(ended.errors()).doesNotContain("syntax error", "Bad argument");
-                Assumptions.assumeTrue(
-                        ended.status() == 0, "needs a kernel for " + program + ": " + ended.errorMessage());
+                HostProgram.Result ended = found.run(rules, arguments);
+                assertThat(ended.status()).as(ended.errors()).isZero();
                 return FirewallSimulator.read(NetlinkKernel.host(), IpVersion.of(ipv6))
                         .clusterCidr()
                         .map(Object::toString);

@@ -8,14 +8,13 @@ import io.fastdp.base.process.HostProgram.Result;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Evaluates rules of the real kernel, in a private network namespace. The packet goes from a pod to an external web
  * server.
  */
-class PacketFilterKernelTest {
+public class PacketFilterKernelTest {
     private static final SyntheticPacket PACKET = new SyntheticPacket(
             InetAddresses.forString("10.32.0.2"),
             InetAddresses.forString("192.0.2.9"),
@@ -37,17 +36,14 @@ class PacketFilterKernelTest {
 
     private static Optional<Refusal> refusal(String program, String rules, Hook hook, SyntheticPacket packet)
             throws IOException {
-        KernelAccess.requireRoot();
-        Optional<HostProgram> found = HostProgram.find(program);
-        Assumptions.assumeTrue(found.isPresent(), "needs " + program);
+        KernelFeature.ofFirewallProgram(program).require();
+        HostProgram found = HostProgram.find(program).orElseThrow();
         try (NetworkNamespace own = NetworkNamespace.create()) {
             return own.call(() -> {
-                HostProgram.find("ip").orElseThrow().run("", "link", "add", "weave", "type", "bridge");
-                Result ended = program.equals("nft")
-                        ? found.get().run(rules, "-f", "-")
-                        : found.get().run(rules, "--noflush");
-                assertThat(ended.errors()).doesNotContain("syntax error");
-                Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.errorMessage());
+                Result added = HostProgram.find("ip").orElseThrow().run("", "link", "add", "weave", "type", "bridge");
+                assertThat(added.status()).as(added.errors()).isZero();
+                Result ended = program.equals("nft") ? found.run(rules, "-f", "-") : found.run(rules, "--noflush");
+                assertThat(ended.status()).as(ended.errors()).isZero();
                 return FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4)
                         .traversal()
                         .refusal(hook, packet);
@@ -90,6 +86,11 @@ class PacketFilterKernelTest {
             })
     void ruleThatRefusesAPacketIsNamed(Hook hook, String table, String entry, String rules, String expected)
             throws IOException {
+        if (hook == Hook.BRIDGE_FORWARD) {
+            KernelFeature.NFTABLES_BRIDGE.require();
+        } else if (table.startsWith("netdev")) {
+            KernelFeature.NFTABLES_EGRESS.require();
+        }
         String text = "table " + table
                 + " {\nchain more { accept; }\nchain back { return; drop; }\nchain onward { goto back; accept; }\nchain other { meta mark & 0xffff == 0 drop; }\nchain c { type filter "
                 + entry + ";\n" + rules + ";\n}\n}\n";
@@ -139,16 +140,14 @@ class PacketFilterKernelTest {
 
     @Test
     void filterOfTrafficControlMayDropAPacket() throws IOException {
-        KernelAccess.requireRoot();
-        Optional<HostProgram> tc = HostProgram.find("tc");
-        Assumptions.assumeTrue(tc.isPresent(), "needs tc");
+        KernelFeature.TC_DROP.require();
+        HostProgram tc = HostProgram.find("tc").orElseThrow();
         try (NetworkNamespace own = NetworkNamespace.create()) {
             Optional<Refusal> refusal = own.call(() -> {
-                tc.get().run("", "qdisc", "add", "dev", "lo", "clsact");
+                tc.run("", "qdisc", "add", "dev", "lo", "clsact");
                 String drop = "filter add dev lo egress protocol ip u32 match ip dport 443 0xffff action drop";
-                Result ended = tc.get().run("", drop.split(" ", -1));
-                Assumptions.assumeTrue(
-                        ended.status() == 0, "needs a kernel with actions of tc: " + ended.errorMessage());
+                Result ended = tc.run("", drop.split(" ", -1));
+                assertThat(ended.status()).as(ended.errors()).isZero();
                 assertThat(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4)
                                 .traversal()
                                 .refusal(Hook.INGRESS, PACKET))

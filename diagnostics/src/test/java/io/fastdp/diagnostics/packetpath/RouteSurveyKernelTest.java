@@ -6,6 +6,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
@@ -17,14 +18,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests faulty and healthy routing setups on the real kernel, in a network namespace with two uplinks. */
-class RouteSurveyKernelTest {
+public class RouteSurveyKernelTest {
     private static final InetAddress PEER = InetAddresses.forString("172.17.0.12");
 
     private NetworkNamespace host;
@@ -201,7 +201,8 @@ class RouteSurveyKernelTest {
 
     @Test
     void uplinkInAVrfIsNamed() throws Exception {
-        Assumptions.assumeTrue(run("ip link add blue type vrf table 10") == 0, "needs a kernel with VRF");
+        KernelFeature.VRF.require();
+        sh("ip link add blue type vrf table 10");
 
         sh("ip link set blue up; ip link set eth0 master blue; ip route add default via 172.17.0.1 vrf blue");
 

@@ -1,5 +1,6 @@
 package io.fastdp.direct.path;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.packet.InternetChecksum;
 import java.net.Inet6Address;
@@ -23,8 +24,6 @@ public record Probe(InetAddress source, InetAddress destination, boolean reply, 
     private static final byte TTL = 64;
     private static final byte IPV4_WITHOUT_OPTIONS = 0x45;
     private static final short DONT_FRAGMENT = 0x4000;
-    private static final int IPV4_HEADER = 20;
-    private static final int IPV6_HEADER = 40;
     private static final int UDP_HEADER = 8;
     private static final int BODY = 2 + 2 * Long.BYTES;
 
@@ -38,7 +37,7 @@ public record Probe(InetAddress source, InetAddress destination, boolean reply, 
      * @param size the length to which it is padded with zeros
      */
     public byte[] encode(int size, int sourcePort) {
-        int header = isIpv6() ? IPV6_HEADER : IPV4_HEADER;
+        int header = IpVersion.of(isIpv6()).headerLength();
         ByteBuffer out = ByteBuffer.allocate(Math.max(size, header + UDP_HEADER + BODY));
         int udpLength = out.capacity() - header;
         if (isIpv6()) {
@@ -67,14 +66,14 @@ public record Probe(InetAddress source, InetAddress destination, boolean reply, 
     public static Optional<Probe> decode(ByteBuffer packet) {
         ByteBuffer in = packet.slice();
         boolean ipv6 = in.hasRemaining() && (in.get(0) & 0xf0) == 0x60;
-        int header = ipv6 ? IPV6_HEADER : IPV4_HEADER;
+        int header = IpVersion.of(ipv6).headerLength();
         if (in.remaining() < header + UDP_HEADER + BODY
                 || (ipv6 ? in.get(6) != UDP : in.get(0) != IPV4_WITHOUT_OPTIONS || in.get(9) != UDP)
                 || in.getShort(header + Short.BYTES) != PORT
                 || in.get(header + UDP_HEADER) != VERSION) {
             return Optional.empty();
         }
-        in.position(ipv6 ? 8 : 12);
+        in.position(IpVersion.of(ipv6).sourceOffset());
         InetAddress source = address(in, ipv6);
         InetAddress destination = address(in, ipv6);
         in.position(header + UDP_HEADER + 1);

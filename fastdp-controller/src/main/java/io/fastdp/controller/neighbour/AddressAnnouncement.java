@@ -1,8 +1,9 @@
 package io.fastdp.controller.neighbour;
 
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -19,7 +20,6 @@ record AddressAnnouncement(InetAddress address, MacAddress sender, boolean annou
     private static final int SENDER = 6;
     private static final int ETHER_TYPE = 12;
     private static final int ETHERNET = 14;
-    private static final int ARP = 0x0806;
 
     private static final int ARP_FRAME = ETHERNET + 28;
     private static final int ARP_SENDER = ETHERNET + 14;
@@ -42,7 +42,7 @@ record AddressAnnouncement(InetAddress address, MacAddress sender, boolean annou
         if (frame.length < ARP_FRAME) {
             return Optional.empty();
         }
-        return ByteBuffer.wrap(frame).getShort(ETHER_TYPE) == ARP ? ofArp(frame) : ofDiscovery(frame);
+        return ByteBuffer.wrap(frame).getShort(ETHER_TYPE) == EtherTypes.ARP ? ofArp(frame) : ofDiscovery(frame);
     }
 
     private static Optional<AddressAnnouncement> ofArp(byte[] frame) {
@@ -53,7 +53,7 @@ record AddressAnnouncement(InetAddress address, MacAddress sender, boolean annou
                 || !(probes || Arrays.equals(sender, target))) {
             return Optional.empty();
         }
-        return Optional.of(new AddressAnnouncement(address(target), sender(frame), !probes, ARP_FRAME));
+        return Optional.of(new AddressAnnouncement(IpAddresses.of(target), sender(frame), !probes, ARP_FRAME));
     }
 
     private static Optional<AddressAnnouncement> ofDiscovery(byte[] frame) {
@@ -68,7 +68,7 @@ record AddressAnnouncement(InetAddress address, MacAddress sender, boolean annou
                 : (frame[FLAGS] & SOLICITED) == 0;
         return concernsAll
                 ? Optional.of(new AddressAnnouncement(
-                        address(Arrays.copyOfRange(frame, TARGET, TARGET + 16)), sender(frame), !asks, length))
+                        IpAddresses.of(Arrays.copyOfRange(frame, TARGET, TARGET + 16)), sender(frame), !asks, length))
                 : Optional.empty();
     }
 
@@ -83,13 +83,5 @@ record AddressAnnouncement(InetAddress address, MacAddress sender, boolean annou
             }
         }
         return true;
-    }
-
-    private static InetAddress address(byte[] octets) {
-        try {
-            return InetAddress.getByAddress(octets);
-        } catch (UnknownHostException e) {
-            throw new AssertionError("4 and 16 octets are addresses", e);
-        }
     }
 }

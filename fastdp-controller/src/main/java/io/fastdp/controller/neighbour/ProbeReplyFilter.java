@@ -4,6 +4,7 @@ import io.fastdp.controller.attach.PortFilter;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.ManagedTable;
 import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
@@ -39,14 +40,14 @@ public final class ProbeReplyFilter {
 
     /** An ARP reply to the address 0.0.0.0. */
     private static final NftRule ARP_REPLY = NftRule.builder()
-            .equal(PacketField.ETHER_TYPE, FieldValue.be16(0x0806), true)
+            .equal(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.ARP), true)
             .equal(PacketField.network(6, 2), FieldValue.be16(2), true)
             .equal(PacketField.network(24, 4), FieldValue.u32(0), true)
             .drop();
 
     /** A neighbour advertisement (next header 58, type 136) to a multicast address. */
     private static final NftRule ADVERTISEMENT = NftRule.builder()
-            .equal(PacketField.ETHER_TYPE, FieldValue.be16(0x86dd), true)
+            .equal(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.IPV6), true)
             .equal(PacketField.network(6, 1), FieldValue.u8(58), true)
             .equal(PacketField.network(24, 1), FieldValue.u8(0xff), true)
             .equal(PacketField.network(40, 1), FieldValue.u8(136), true)

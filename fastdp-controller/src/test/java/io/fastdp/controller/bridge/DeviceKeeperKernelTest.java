@@ -12,10 +12,9 @@ import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.RepairBackoff;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.MacAddress;
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.BridgeOption;
@@ -30,14 +29,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A host without a datapath whose devices another program changes, on the real kernel. */
-class DeviceKeeperKernelTest {
+public class DeviceKeeperKernelTest {
     private static final BridgePlan PLAN = plan(1400);
 
     private final AtomicInteger restarts = new AtomicInteger();
@@ -179,13 +177,10 @@ class DeviceKeeperKernelTest {
     }
 
     private void enable(BridgeOption option) throws IOException {
-        Assumptions.assumeTrue(bridgeOptions().containsKey(option), "needs a kernel with " + option);
-        try {
-            route.links().setBridgeOptions(link("weave").index(), Map.of(option, true));
-        } catch (NetlinkException e) {
-            Assumptions.assumeFalse(e.is(Errno.EOPNOTSUPP), "needs a kernel with " + option);
-            throw e;
+        if (option == BridgeOption.VLAN_FILTERING) {
+            KernelFeature.VLAN_FILTERING.require();
         }
+        route.links().setBridgeOptions(link("weave").index(), Map.of(option, true));
         assertThat(bridgeOptions()).containsEntry(option, true);
     }
 

@@ -373,7 +373,7 @@ class KeyRenewalWalkTest {
         List<Spi> encryptsBy() throws NetlinkException {
             return ipsec.associations().stream()
                     .map(InstalledAssociation::association)
-                    .filter(each -> each.source().equals(address(number)))
+                    .filter(each -> each.sender().equals(address(number)))
                     .map(each -> each.spi())
                     .toList();
         }
@@ -381,7 +381,7 @@ class KeyRenewalWalkTest {
         Set<Spi> decrypts() throws NetlinkException {
             return ipsec.associations().stream()
                     .map(InstalledAssociation::association)
-                    .filter(each -> each.destination().equals(address(number)))
+                    .filter(each -> each.receiver().equals(address(number)))
                     .map(each -> each.spi())
                     .collect(Collectors.toSet());
         }

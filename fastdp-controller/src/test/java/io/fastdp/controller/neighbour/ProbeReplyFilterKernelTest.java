@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PortFilter;
-import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.TestNode;
 import io.fastdp.firewall.table.AgentTable;
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.MacAddress;
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftFamily;
@@ -56,7 +54,7 @@ class ProbeReplyFilterKernelTest {
         node = new TestNode();
         nft = NftNetlink.open(node.kernel());
         filter = ProbeReplyFilter.open(node.kernel(), TestNode.BRIDGE_MAC);
-        requireEgressHook();
+        KernelFeature.NFTABLES_EGRESS.require();
         process = node.container();
         prober = attach(process, PROBER);
         local = attach(node.container(), LOCAL);
@@ -125,16 +123,6 @@ class ProbeReplyFilterKernelTest {
 
     private String proberChain() {
         return prober.hostLink() + "-" + prober.hostIndex().value();
-    }
-
-    private void requireEgressHook() {
-        TableChanges table = new TableChanges(new TableName(NftFamily.NETDEV, "trial"));
-        try {
-            nft.commit(List.of(
-                    table.addTable(), table.addEgressChain("trial", DeviceNames.ROUTER_PORT), table.deleteTable()));
-        } catch (NetlinkException e) {
-            KernelAccess.require(false, "needs a kernel with the egress hook of nftables");
-        }
     }
 
     private Attachment attach(long container, String address) throws IOException {

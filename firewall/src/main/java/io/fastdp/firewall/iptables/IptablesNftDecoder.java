@@ -51,12 +51,6 @@ final class IptablesNftDecoder {
     private static final int NETWORK_HEADER = 1;
     private static final int TRANSPORT_HEADER = 2;
 
-    /** The field offsets and the address length of an IP header (RFC 791, 8200). */
-    private record Header(int protocol, int source, int destination, int octets) {}
-
-    private static final Header IPV4 = new Header(9, 12, 16, 4);
-    private static final Header IPV6 = new Header(6, 8, 24, 16);
-
     // RFC 793, 768
     private static final int DESTINATION_PORT_AT = 2;
 
@@ -68,15 +62,15 @@ final class IptablesNftDecoder {
     private final List<String> words = new ArrayList<>();
     private final Map<Integer, Loaded> registers = new HashMap<>();
 
-    private final Header header;
+    private final IpVersion version;
 
-    private IptablesNftDecoder(Header header) {
-        this.header = header;
+    private IptablesNftDecoder(IpVersion version) {
+        this.version = version;
     }
 
     /** Returns the arguments of a rule, without the chain name. */
     static List<String> words(NftRule rule, IpVersion family) {
-        IptablesNftDecoder text = new IptablesNftDecoder(family == IpVersion.IPV4 ? IPV4 : IPV6);
+        IptablesNftDecoder text = new IptablesNftDecoder(family);
         for (NftExpression each : rule.expressions()) {
             try {
                 text.expression(each);
@@ -217,11 +211,11 @@ final class IptablesNftDecoder {
     }
 
     private void payload(Loaded loaded, boolean is, byte[] value) {
-        if (loaded.key() == NETWORK_HEADER && loaded.offset() == header.protocol() && value.length == 1) {
+        if (loaded.key() == NETWORK_HEADER && loaded.offset() == version.protocolOffset() && value.length == 1) {
             protocol(is, value[0]);
-        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == header.source()) {
+        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == version.sourceOffset()) {
             network(is, "-s", value, loaded.mask());
-        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == header.destination()) {
+        } else if (loaded.key() == NETWORK_HEADER && loaded.offset() == version.destinationOffset()) {
             network(is, "-d", value, loaded.mask());
         } else if (loaded.key() == TRANSPORT_HEADER
                 && loaded.offset() == DESTINATION_PORT_AT
@@ -235,7 +229,7 @@ final class IptablesNftDecoder {
 
     /** Decodes an address match. For a prefix that ends on a byte boundary, the kernel compares only those bytes. */
     private void network(boolean is, String option, byte[] value, Optional<byte[]> mask) {
-        byte[] bits = new byte[header.octets()];
+        byte[] bits = new byte[version.addressLength()];
         for (int i = 0; i < Math.min(value.length, bits.length); i++) {
             bits[i] = mask.isPresent() ? mask.get()[i] : -1;
         }

@@ -11,6 +11,7 @@ import io.fastdp.firewall.backend.RuleBackend.Outcome;
 import io.fastdp.firewall.iptables.Iptables.Flavour;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import java.io.IOException;
@@ -38,25 +39,17 @@ class IptablesBackendKernelTest {
 
     private static void inside(Flavour flavour, Work work) throws IOException {
         KernelAccess.requireRoot();
+        KernelFeature.ofFirewallProgram(flavour.text()).require();
         Optional<Iptables> tables = Iptables.open(flavour, IpVersion.IPV4, NetlinkKernel.host());
         Optional<IpSet> set = IpSet.find();
-        Assumptions.assumeTrue(tables.isPresent() && set.isPresent(), "needs " + flavour.text() + " and ipset");
+        Assumptions.assumeTrue(HostProgram.find("ipset").isPresent(), "needs the program ipset");
         try (NetworkNamespace own = NetworkNamespace.create()) {
             own.call(() -> {
-                Assumptions.assumeTrue(works(tables.get()), "needs a kernel with " + flavour.text());
+                // As on most hosts, the tables exist already.
+                tables.get().restore("*nat\nCOMMIT\n*filter\n-A FORWARD -j ACCEPT\n-F FORWARD\nCOMMIT\n");
                 work.run(tables.get(), set.get());
                 return true;
             });
-        }
-    }
-
-    private static boolean works(Iptables tables) {
-        try {
-            tables.restore(
-                    "*nat\nCOMMIT\n*filter\n-A FORWARD -m conntrack --ctstate NEW -j ACCEPT\n-F FORWARD\nCOMMIT\n");
-            return true;
-        } catch (IOException e) {
-            return false;
         }
     }
 

@@ -12,8 +12,7 @@ import io.fastdp.firewall.backend.HostRules;
 import io.fastdp.firewall.backend.RuleBackend.Outcome;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.KernelAccess;
-import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftChain;
@@ -51,16 +50,10 @@ class NftablesBackendKernelTest {
     }
 
     private static void inside(Work work) throws IOException {
-        KernelAccess.requireRoot();
+        KernelFeature.NFTABLES.require();
         try (NetworkNamespace own = NetworkNamespace.create();
                 NftNetlink nft = NftNetlink.open(own.kernel());
                 NftablesBackend backend = new NftablesBackend(nft, IpVersion.IPV4)) {
-            try {
-                nft.commit(new TableChanges(new TableName(NftFamily.IP, "probe")).emptyTable());
-                nft.delete("probe");
-            } catch (NetlinkException e) {
-                Assumptions.abort("needs a kernel with nftables for IPv4: " + e.getMessage());
-            }
             own.call(() -> {
                 work.run(backend, own.kernel());
                 return true;
@@ -88,10 +81,10 @@ class NftablesBackendKernelTest {
                 other.commit(new TableChanges(new TableName(NftFamily.IP, "other")).emptyTable());
                 assertThat(backend.converge(wanted())).isEqualTo(Outcome.SAME);
 
-                other.delete(NftablesEncoder.TABLE.name());
+                other.commit(List.of(new TableChanges(NftablesEncoder.TABLE).deleteTable()));
                 assertThat(backend.converge(wanted())).isEqualTo(Outcome.FLUSHED);
                 assertThat(backend.converge(wanted())).isEqualTo(Outcome.SAME);
-                assertThat(other.delete("other")).isTrue();
+                assertThat(other.tables()).contains(new TableName(NftFamily.IP, "other"));
             }
         });
     }
@@ -104,7 +97,7 @@ class NftablesBackendKernelTest {
                 var before = List.of(
                         other.rules(NftablesEncoder.TABLE),
                         other.elements(NftablesEncoder.TABLE, NftablesEncoder.OWNED));
-                other.delete(NftablesEncoder.TABLE.name());
+                other.commit(List.of(new TableChanges(NftablesEncoder.TABLE).deleteTable()));
 
                 backend.converge(wanted());
 

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.base.process.HostProgram;
 import io.fastdp.base.process.HostProgram.Result;
 import io.fastdp.netlink.IpVersion;
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftNetlink;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,16 +43,14 @@ class ThirdPartyTablesKernelTest {
     }
 
     private static void assertRefuses(String name, String table, String chain, boolean refuses) throws IOException {
-        KernelAccess.requireRoot();
-        Optional<HostProgram> program = HostProgram.find("nft");
-        Assumptions.assumeTrue(program.isPresent(), "needs nft");
+        KernelFeature.NFTABLES.require();
+        HostProgram program = HostProgram.find("nft").orElseThrow();
         try (NetworkNamespace own = NetworkNamespace.create();
                 NftNetlink nft = NftNetlink.open(own.kernel())) {
             String text =
                     "table " + table + " {\nchain zones { }\nchain " + name + " { " + FORWARD + chain + "; }\n}\n";
-            Result ended = own.call(() -> program.get().run(text, "-f", "-"));
-            assertThat(ended.errors()).doesNotContain("syntax error");
-            Assumptions.assumeTrue(ended.status() == 0, "needs a kernel with nftables: " + ended.errorMessage());
+            Result ended = own.call(() -> program.run(text, "-f", "-"));
+            assertThat(ended.status()).as(ended.errors()).isZero();
 
             assertThat(ThirdPartyTables.droppingTables(nft, IpVersion.IPV4, "weave"))
                     .isEqualTo(refuses ? List.of(table.strip()) : List.of());

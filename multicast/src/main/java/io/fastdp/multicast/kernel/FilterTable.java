@@ -16,6 +16,7 @@ import io.fastdp.firewall.table.SetContent;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.multicast.group.CopyCounts;
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -172,8 +173,8 @@ final class FilterTable {
     private static List<NftRule> filterableRules() {
         return List.of(
                 NftRule.builder()
-                        .equal(ETHER_TYPE, FieldValue.be16(0x0800), false)
-                        .equal(ETHER_TYPE, FieldValue.be16(0x86dd), false)
+                        .equal(ETHER_TYPE, FieldValue.be16(EtherTypes.IPV4), false)
+                        .equal(ETHER_TYPE, FieldValue.be16(EtherTypes.IPV6), false)
                         .comment("not untagged IP")
                         .accept(),
                 path(IPV4),

@@ -7,8 +7,9 @@ import io.fastdp.multicast.membership.Message.Report;
 import io.fastdp.multicast.membership.Message.RouterSeen;
 import io.fastdp.multicast.membership.Message.State;
 import io.fastdp.multicast.membership.Message.Version;
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpAddresses;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -25,8 +26,6 @@ import java.util.Optional;
 public final class MessageDecoder {
     private static final int ETHER_TYPE = 12;
     private static final int IP = 14;
-    private static final int IPV4 = 0x0800;
-    private static final int IPV6 = 0x86dd;
     private static final int RARP = 0x8035;
     private static final int IPV4_HEADER = 20;
     private static final int IPV6_HEADER = 40;
@@ -84,10 +83,10 @@ public final class MessageDecoder {
 
     /** Returns empty for any other frame, and for a report that is only about groups that are always flooded. */
     public static Optional<Message> decode(byte[] frame) {
-        if (frame.length >= IP + IPV4_HEADER && half(frame, ETHER_TYPE) == IPV4) {
+        if (frame.length >= IP + IPV4_HEADER && half(frame, ETHER_TYPE) == EtherTypes.IPV4) {
             return new MessageDecoder(frame, 4, IP + half(frame, IP + 2)).ipv4();
         }
-        if (frame.length >= IP + IPV6_HEADER && half(frame, ETHER_TYPE) == IPV6) {
+        if (frame.length >= IP + IPV6_HEADER && half(frame, ETHER_TYPE) == EtherTypes.IPV6) {
             return new MessageDecoder(frame, 16, IP + IPV6_HEADER + half(frame, IP + 4)).ipv6();
         }
         return frame.length >= IP && half(frame, ETHER_TYPE) == RARP
@@ -191,12 +190,7 @@ public final class MessageDecoder {
         if (addressBytes > Integer.BYTES && octet(at) != 0xff) {
             return;
         }
-        InetAddress address;
-        try {
-            address = InetAddress.getByAddress(Arrays.copyOfRange(frame, at, at + addressBytes));
-        } catch (UnknownHostException e) {
-            throw new AssertionError("4 or 16 bytes are an address", e);
-        }
+        InetAddress address = IpAddresses.of(Arrays.copyOfRange(frame, at, at + addressBytes));
         Group.of(address).ifPresent(group -> records.add(new GroupRecord(group, state)));
         fromRouter |= (state == State.JOINED || state == State.CONFIRMED) && Report.isRouterGroup(address);
     }

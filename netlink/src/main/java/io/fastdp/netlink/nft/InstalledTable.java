@@ -7,11 +7,11 @@ import java.util.List;
  * The rules and set elements of an nftables table, as read from the kernel. Two such snapshots are equal if no program
  * has changed the table in between. Immutable.
  *
- * <p>It remains for programs written against the first release of this library; new code uses {@link NftNetlink#rules}.
- *
  * @param rules the rules of all chains, chain by chain and in their order within each chain
  * @param elements the elements of the sets that the caller asked for, as the kernel encodes them
+ * @deprecated Use {@link NftNetlink#rules} and {@link NftNetlink#elements}.
  */
+@Deprecated
 public record InstalledTable(List<Rule> rules, List<ByteBuffer> elements) {
     public InstalledTable {
         rules = List.copyOf(rules);

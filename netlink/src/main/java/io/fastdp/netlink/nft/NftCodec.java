@@ -100,6 +100,7 @@ final class NftCodec {
     }
 
     /** A rule of this table; empty if it is of another. */
+    @SuppressWarnings("deprecation")
     static Optional<InstalledTable.Rule> readRule(String table, ByteBuffer payload) {
         return readWholeRule(table, payload)
                 .map(read -> new InstalledTable.Rule(read.chain(), read.rule().expressions()));

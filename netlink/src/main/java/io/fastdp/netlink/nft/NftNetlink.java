@@ -262,7 +262,9 @@ public final class NftNetlink implements Closeable {
      *
      * @throws NetlinkException EPERM without CAP_NET_ADMIN; EAFNOSUPPORT, EOPNOTSUPP or ENOENT if the kernel lacks a
      *     feature that the rules use. Nothing has changed then
+     * @deprecated Use {@link #commit(List)} with {@link TableChanges#emptyTable}.
      */
+    @Deprecated
     public void replace(NftTable table) throws NetlinkException {
         socket.transaction(
                 "put table " + table.name() + " of nftables",
@@ -273,7 +275,9 @@ public final class NftNetlink implements Closeable {
      * Deletes a table.
      *
      * @return false if there is none
+     * @deprecated Use {@link #commit(List)} with {@link TableChanges#deleteTable}.
      */
+    @Deprecated
     public boolean delete(String table) throws NetlinkException {
         try {
             socket.transaction(
@@ -288,11 +292,17 @@ public final class NftNetlink implements Closeable {
         }
     }
 
-    /** Reads a table with the elements of these sets; empty if there is no such table. */
+    /**
+     * Reads a table with the elements of these sets; empty if there is no such table.
+     *
+     * @deprecated Use {@link #rules} and {@link #elements}.
+     */
+    @Deprecated
     public InstalledTable read(String table, List<String> sets) throws NetlinkException {
         return read(Nft.NFPROTO_IPV4, table, sets);
     }
 
+    @SuppressWarnings("deprecation")
     private InstalledTable read(int family, String table, List<String> sets) throws NetlinkException {
         List<InstalledTable.Rule> rules = new ArrayList<>();
         List<ByteBuffer> elements = new ArrayList<>();
@@ -314,7 +324,12 @@ public final class NftNetlink implements Closeable {
         return new InstalledTable(rules, elements);
     }
 
-    /** The chains that forwarded packets pass, in the tables of all programs. */
+    /**
+     * The chains that forwarded packets pass, in the tables of all programs.
+     *
+     * @deprecated Use {@link #chains()}.
+     */
+    @Deprecated
     public List<ForwardChain> forwardChains() throws NetlinkException {
         List<ForwardChain> found = new ArrayList<>();
         chains().forEach((table, chains) -> chains.stream()
@@ -327,18 +342,19 @@ public final class NftNetlink implements Closeable {
         return found;
     }
 
-    /** The table of a chain, with the elements of all its sets. */
+    /**
+     * The table of a chain, with the elements of all its sets.
+     *
+     * @deprecated Use {@link #rules}, {@link #sets} and {@link #elements}.
+     */
+    @Deprecated
     public InstalledTable tableOf(ForwardChain chain) throws NetlinkException {
-        String operation = "list the sets of table " + chain.table() + " of nftables";
-        List<String> sets = new ArrayList<>();
-        try {
-            AttributeWriter ofTable = NftCodec.ofFamily(chain.family()).string(Nft.NFTA_SET_TABLE, chain.table());
-            for (NetlinkMessage reply : dump(operation, Nft.NFT_MSG_GETSET, ofTable)) {
-                sets.add(NftCodec.readSet(reply.payload()).name());
-            }
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
-        }
+        AttributeWriter ofTable = NftCodec.ofFamily(chain.family()).string(Nft.NFTA_SET_TABLE, chain.table());
+        List<String> sets = read(
+                "list the sets of table " + chain.table() + " of nftables",
+                Nft.NFT_MSG_GETSET,
+                ofTable,
+                each -> Optional.of(NftCodec.readSet(each).name()));
         return read(chain.family(), chain.table(), sets);
     }
 

@@ -2,6 +2,7 @@ package io.fastdp.netlink.nft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
@@ -69,12 +70,10 @@ public record NftRule(List<NftExpression> expressions, String comment) {
     /** Builds a rule condition by condition; the verdict comes last. Not thread-safe. */
     public static final class Builder {
         private static final int IFNAMSIZ = 16; // linux/if.h
-        private static final int SOURCE = 12; // RFC 791
-        private static final int DESTINATION = 16;
+        private static final int DESTINATION = 16; // RFC 791
         private static final int ADDRESS = 4;
         private static final int IP_CHECKSUM = 10;
         private static final int DESTINATION6 = 24; // RFC 8200
-        private static final int SOURCE6 = 8;
         private static final int ADDRESS6 = 16;
         private static final int TCP_CHECKSUM = 16; // RFC 793
         private static final int PORT = 2; // RFC 793, 768: of the destination, and how long
@@ -108,24 +107,36 @@ public record NftRule(List<NftExpression> expressions, String comment) {
                     NftExpression.compare(is, Arrays.copyOf(device.getBytes(UTF_8), IFNAMSIZ)));
         }
 
-        /** Matches packets whose source is in the network, or those whose source is not. */
+        /**
+         * Matches packets whose source is in the network, or those whose source is not.
+         *
+         * @deprecated It is limited to IPv4. Use {@link #source(IpPrefix, boolean)}.
+         */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester")
         public Builder source(Inet4Address network, int prefixLength, boolean is) {
             return source(new IpPrefix(network, prefixLength), is);
         }
 
-        /** Matches packets whose destination is in the network, or those whose destination is not. */
+        /**
+         * Matches packets whose destination is in the network, or those whose destination is not.
+         *
+         * @deprecated It is limited to IPv4. Use {@link #destination(IpPrefix, boolean)}.
+         */
+        @Deprecated
+        @SuppressWarnings("InlineMeSuggester")
         public Builder destination(Inet4Address network, int prefixLength, boolean is) {
             return destination(new IpPrefix(network, prefixLength), is);
         }
 
         /** Matches the source against a network of either IP version, which the packet must have. */
         public Builder source(IpPrefix network, boolean is) {
-            return network(network.isIpv6() ? SOURCE6 : SOURCE, network, is);
+            return network(IpVersion.of(network.address()).sourceOffset(), network, is);
         }
 
         /** Matches the destination against a network of either IP version, which the packet must have. */
         public Builder destination(IpPrefix network, boolean is) {
-            return network(network.isIpv6() ? DESTINATION6 : DESTINATION, network, is);
+            return network(IpVersion.of(network.address()).destinationOffset(), network, is);
         }
 
         private Builder network(int offset, IpPrefix network, boolean is) {

@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The definition of a complete nftables table of IPv4 rules. It remains for programs written against the first release
- * of this library; new code uses {@link TableChanges}. Immutable.
+ * The definition of a complete nftables table of IPv4 rules. Immutable.
  *
  * @param name the name of the table, which no other program may use
  * @param sets the sets of address ranges that the rules refer to
  * @param chains the chains; a chain comes before any chain that jumps to it
+ * @deprecated Use {@link TableChanges}, which supports every family.
  */
+@Deprecated
 public record NftTable(String name, List<Ranges> sets, List<Chain> chains) {
     public NftTable {
         sets = List.copyOf(sets);

@@ -112,7 +112,12 @@ public final class DatagramBatch {
         return lengths[datagram];
     }
 
-    /** The sender's IPv4 address; {@link InetSocketName#toAddress} makes an object of it. */
+    /**
+     * The sender's IPv4 address; {@link InetSocketName#toAddress} makes an object of it.
+     *
+     * @deprecated It is limited to IPv4. Use {@link #high} and {@link #low}.
+     */
+    @Deprecated
     public int address(int datagram) {
         return (int) lows[datagram];
     }

@@ -55,7 +55,13 @@ public final class DatagramQueue {
         }
     }
 
-    /** Adds a datagram; false if there is no room. After sending, {@link #clear} comes first. */
+    /**
+     * Adds a datagram; false if there is no room. After sending, {@link #clear} comes first.
+     *
+     * @deprecated It is limited to IPv4. Use {@link #add(NativeMemory, int, int, long, long, int)}.
+     */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public boolean add(NativeMemory from, int offset, int length, int address, int port) {
         return add(from, offset, length, 0, InetSocketName.low(address), port);
     }

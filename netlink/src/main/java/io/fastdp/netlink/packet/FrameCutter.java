@@ -1,5 +1,6 @@
 package io.fastdp.netlink.packet;
 
+import io.fastdp.netlink.EtherTypes;
 import java.nio.ByteBuffer;
 
 /**
@@ -12,8 +13,6 @@ public final class FrameCutter {
     private static final int UDP_PROTOCOL = 17;
     private static final int ETHER_TYPE = 12;
     private static final int TAG_BYTES = 4;
-    private static final int IPV4 = 0x0800;
-    private static final int IPV6 = 0x86dd;
     private static final int C_TAG = 0x8100;
     private static final int S_TAG = 0x88a8;
     private static final int IPV4_BYTES = 20;
@@ -103,8 +102,8 @@ public final class FrameCutter {
             int etherType = Bytes.getShort(header, at);
             if (etherType != C_TAG && etherType != S_TAG) {
                 network = at + Short.BYTES;
-                version4 = etherType == IPV4;
-                return (version4 || etherType == IPV6)
+                version4 = etherType == EtherTypes.IPV4;
+                return (version4 || etherType == EtherTypes.IPV6)
                         && network + (version4 ? IPV4_BYTES : IPV6_BYTES) <= Math.min(transport, length);
             }
             at += TAG_BYTES;

@@ -1,9 +1,9 @@
 package io.fastdp.netlink.packet;
 
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.LibC;
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
@@ -67,14 +67,8 @@ public final class InetSocketName {
     }
 
     public static InetAddress toAddress(long high, long low) {
-        try {
-            return InetAddress.getByAddress(ByteBuffer.allocate(2 * Long.BYTES)
-                    .putLong(high)
-                    .putLong(low)
-                    .array());
-        } catch (UnknownHostException e) {
-            throw new AssertionError("sixteen bytes are an address", e);
-        }
+        return IpAddresses.of(
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(high).putLong(low).array());
     }
 
     static ByteBuffer of(InetAddress address, int port) {

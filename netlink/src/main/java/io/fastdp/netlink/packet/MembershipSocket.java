@@ -1,5 +1,6 @@
 package io.fastdp.netlink.packet;
 
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.MessageVector;
 import io.fastdp.netlink.NativeMemory;
@@ -29,8 +30,6 @@ public final class MembershipSocket extends PacketSocket {
     private static final int LARGEST_SENT = 256;
 
     private static final int ETHER_TYPE = 12;
-    private static final int IPV4 = 0x0800;
-    private static final int IPV6 = 0x86dd;
     private static final int RARP = 0x8035;
     private static final int IPV4_PROTOCOL = 9;
     private static final int IPV4_DESTINATION = 16;
@@ -100,7 +99,7 @@ public final class MembershipSocket extends PacketSocket {
         int ipv6 = program.accept()
                 .requireIpOctet(IPV6_PAYLOAD, ICMPV6, refused)
                 .requireIpOctet(IPV6_NEXT_HEADER, HOP_BY_HOP, next)
-                .requireHalf(ETHER_TYPE, IPV6, rarp)
+                .requireHalf(ETHER_TYPE, EtherTypes.IPV6, rarp)
                 .here();
         int pim = program.accept()
                 .requireIpWord(IPV4_DESTINATION, ALL_PIM_ROUTERS, refused)
@@ -108,7 +107,7 @@ public final class MembershipSocket extends PacketSocket {
                 .here();
         return program.accept()
                 .requireIpOctet(IPV4_PROTOCOL, IGMP, pim)
-                .requireHalf(ETHER_TYPE, IPV4, ipv6)
+                .requireHalf(ETHER_TYPE, EtherTypes.IPV4, ipv6)
                 .requireBit(0, 1, refused)
                 .done();
     }

@@ -1,5 +1,6 @@
 package io.fastdp.netlink.packet;
 
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
@@ -12,8 +13,6 @@ import java.util.Optional;
  * filters out all other traffic. The socket can send frames on any link.
  */
 public final class NeighbourSocket extends PacketSocket {
-    private static final short ETH_P_ARP = 0x0806;
-    private static final short ETH_P_IPV6 = (short) 0x86dd;
     /** With room for options and trailing pads. */
     private static final int LARGEST = 256;
 
@@ -52,18 +51,18 @@ public final class NeighbourSocket extends PacketSocket {
 
     /** Opens one for ARP on a link of the calling thread's network namespace. Needs {@code CAP_NET_RAW}. */
     public static NeighbourSocket ofArp(LinkIndex link, String linkName) throws NetlinkException {
-        return open("ARP socket on " + linkName, link, ETH_P_ARP);
+        return open("ARP socket on " + linkName, link, (short) EtherTypes.ARP);
     }
 
     /** Opens a socket for IPv6 neighbour discovery; see {@link #ofArp}. */
     public static NeighbourSocket ofDiscovery(LinkIndex link, String linkName) throws NetlinkException {
-        return open("socket for neighbour discovery on " + linkName, link, ETH_P_IPV6);
+        return open("socket for neighbour discovery on " + linkName, link, (short) EtherTypes.IPV6);
     }
 
     private static NeighbourSocket open(String name, LinkIndex link, short protocol) throws NetlinkException {
         NeighbourSocket socket = new NeighbourSocket(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW), protocol);
         try {
-            if (protocol == ETH_P_IPV6) {
+            if (protocol == (short) EtherTypes.IPV6) {
                 socket.filter(DISCOVERY);
             }
             LibC.checked("bind " + name, LibC.bind(socket.fd(), linkAddress(protocol, link.value())));

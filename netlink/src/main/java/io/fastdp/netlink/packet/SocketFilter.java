@@ -111,7 +111,12 @@ public final class SocketFilter {
             return require(LOAD_HALF, offset, value, orElse);
         }
 
-        /** Like {@link #requireWord} for the source address, as {@link InetSocketName#toInt}. */
+        /**
+         * Like {@link #requireWord} for the source address, as {@link InetSocketName#toInt}.
+         *
+         * @deprecated It is limited to IPv4. Use {@link #requireSource(InetAddress, int)}.
+         */
+        @Deprecated
         public Writer requireSource(int ip, int orElse) {
             return require(LOAD_WORD, IP_HEADER + IP_SOURCE, ip, orElse);
         }

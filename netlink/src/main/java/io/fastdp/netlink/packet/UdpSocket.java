@@ -228,7 +228,11 @@ public final class UdpSocket extends PacketSocket {
     /**
      * The largest IP packet that the path to an address carries, as far as the kernel knows: the MTU of the route, or
      * less after an ICMP message about any packet of this host.
+     *
+     * @deprecated It is limited to IPv4. Use {@link #pathMtu(InetAddress)}.
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public int pathMtu(int address) throws NetlinkException {
         return pathMtu(InetSocketName.toAddress(address));
     }

@@ -1,9 +1,9 @@
 package io.fastdp.netlink.route;
 
 import io.fastdp.netlink.InetAddressText;
+import io.fastdp.netlink.IpAddresses;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 
 /**
  * An IPv4 or IPv6 address with a prefix length. The host bits are kept, because an interface address needs them.
@@ -39,7 +39,7 @@ public record IpPrefix(InetAddress address, int length) {
         }
         String address = text.substring(0, slash);
         return new IpPrefix(
-                of(InetAddressText.parse(address, address.contains(":") ? IPV6_BYTES : IPV4_BYTES)),
+                IpAddresses.exact(InetAddressText.parse(address, address.contains(":") ? IPV6_BYTES : IPV4_BYTES)),
                 Integer.parseInt(text.substring(slash + 1)));
     }
 
@@ -76,18 +76,7 @@ public record IpPrefix(InetAddress address, int length) {
             int old = bytes[bit / Byte.SIZE];
             bytes[bit / Byte.SIZE] = (byte) (ones ? old | mask : old & ~mask);
         }
-        return of(bytes);
-    }
-
-    private static InetAddress of(byte[] bytes) {
-        try {
-            // The plain factory would turn a mapped address into an IPv4 one.
-            return bytes.length == IPV4_BYTES
-                    ? InetAddress.getByAddress(bytes)
-                    : Inet6Address.getByAddress(null, bytes, -1);
-        } catch (UnknownHostException e) {
-            throw new AssertionError("an address keeps its length", e);
-        }
+        return IpAddresses.exact(bytes);
     }
 
     @Override

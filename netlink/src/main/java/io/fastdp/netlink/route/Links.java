@@ -240,4 +240,9 @@ public final class Links {
         return TrafficControl.filters(
                 socket, "list traffic filters of link " + link, link, parent, TrafficFilter::read);
     }
+
+    /** The link by which a route leaves; empty if the kernel has refused the packet. */
+    public Optional<Link> of(RouteAnswer route) throws NetlinkException {
+        return route.refusal().isPresent() ? Optional.empty() : get(route.link());
+    }
 }

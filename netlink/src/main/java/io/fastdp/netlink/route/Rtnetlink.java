@@ -31,7 +31,6 @@ final class Rtnetlink {
 
     static final int IFF_UP = 1;
     static final int IFF_LOOPBACK = 8;
-    static final int IFF_RUNNING = 0x40;
     static final int IFF_LOWER_UP = 0x10000;
 
     static final int IFLA_ADDRESS = 1;
@@ -40,7 +39,6 @@ final class Rtnetlink {
     static final int IFLA_LINK = 5;
     static final int IFLA_MASTER = 10;
     static final int IFLA_PROTINFO = 12;
-    static final int IFLA_OPERSTATE = 16;
     static final int IFLA_LINKINFO = 18;
     static final int IFLA_IFALIAS = 20;
     static final int IFLA_PROP_LIST = 52;
@@ -66,7 +64,6 @@ final class Rtnetlink {
     static final int IFA_ADDRESS = 1;
     static final int IFA_LOCAL = 2;
     static final int IFA_BROADCAST = 4;
-    static final int IFA_FLAGS = 8;
     static final int IFA_TARGET_NETNSID = 10;
 
     static final int IFLA_BOND_MODE = 1;

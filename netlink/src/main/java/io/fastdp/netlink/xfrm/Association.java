@@ -28,12 +28,22 @@ public record Association(InetAddress sender, InetAddress receiver, Spi spi, int
         this((InetAddress) source, (InetAddress) destination, spi, reqId, limits);
     }
 
-    /** The IPv4 sender; throws {@link IllegalStateException} for IPv6. */
+    /**
+     * The IPv4 sender; throws {@link IllegalStateException} for IPv6.
+     *
+     * @deprecated It is limited to IPv4. Use {@link #sender}.
+     */
+    @Deprecated
     public Inet4Address source() {
         return Network.ipv4(sender);
     }
 
-    /** The IPv4 receiver; throws {@link IllegalStateException} for IPv6. */
+    /**
+     * The IPv4 receiver; throws {@link IllegalStateException} for IPv6.
+     *
+     * @deprecated It is limited to IPv4. Use {@link #receiver}.
+     */
+    @Deprecated
     public Inet4Address destination() {
         return Network.ipv4(receiver);
     }

@@ -39,7 +39,12 @@ public record Network(InetAddress first, int prefixLength) {
         return new Network(host, bits(host));
     }
 
-    /** The first address of a network of IPv4; throws {@link IllegalStateException} for IPv6. */
+    /**
+     * The first address of a network of IPv4; throws {@link IllegalStateException} for IPv6.
+     *
+     * @deprecated It is limited to IPv4. Use {@link #first}.
+     */
+    @Deprecated
     public Inet4Address address() {
         return ipv4(first);
     }

@@ -30,7 +30,6 @@ final class Xfrm {
     static final int ADDRESS = 16;
     static final int SELECTOR = 56;
     static final int USERSA_INFO = 224;
-    static final int USERSA_ID = 24;
     static final int USERPOLICY_INFO = 168;
     static final int USERPOLICY_ID = 64;
     static final int USER_TMPL = 64;

@@ -5,12 +5,11 @@ import static io.fastdp.netlink.xfrm.Xfrm.AF_INET6;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.MalformedMessageException;
 import io.fastdp.netlink.NetlinkMessage;
 import java.net.Inet4Address;
-import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -280,11 +279,7 @@ final class XfrmCodec {
     private static InetAddress address(ByteBuffer info, int at, int length) {
         byte[] octets = new byte[length];
         info.get(at, octets);
-        try {
-            return length == ADDRESS ? Inet6Address.getByAddress(null, octets, -1) : InetAddress.getByAddress(octets);
-        } catch (UnknownHostException e) {
-            throw new AssertionError(e);
-        }
+        return IpAddresses.exact(octets);
     }
 
     private static void zeros(AttributeWriter body, int count) {

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.MalformedMessageException;
 import io.fastdp.netlink.NetlinkMessage;
-import io.fastdp.netlink.nft.NftTable.Chain;
-import io.fastdp.netlink.nft.NftTable.Hook;
-import io.fastdp.netlink.nft.NftTable.Range;
-import io.fastdp.netlink.nft.NftTable.Ranges;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -17,6 +13,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // the deprecated API must keep working
 class NftCodecTest {
     private static final int ITERATIONS = Integer.getInteger("fastdp.fuzz.iterations", 5_000);
 
@@ -30,8 +27,8 @@ class NftCodecTest {
                 .masquerade();
         return NftChange.messages(new NftTable(
                         "one",
-                        List.of(new Ranges("set", List.of(new Range(network, network)))),
-                        List.of(new Chain("out", Optional.of(Hook.SOURCE_NAT), List.of(rule))))
+                        List.of(new NftTable.Ranges("set", List.of(new NftTable.Range(network, network)))),
+                        List.of(new NftTable.Chain("out", Optional.of(NftTable.Hook.SOURCE_NAT), List.of(rule))))
                 .changes());
     }
 

@@ -3,23 +3,19 @@ package io.fastdp.netlink.nft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.netlink.nft.NftTable.Chain;
-import io.fastdp.netlink.nft.NftTable.Hook;
-import io.fastdp.netlink.nft.NftTable.Range;
-import io.fastdp.netlink.nft.NftTable.Ranges;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** Uses tables of the running kernel, in a network namespace for each test. */
+@SuppressWarnings("deprecation") // the deprecated API must keep working
 class NftNetlinkKernelTest {
     private static final NftRule TO_WEB =
             NftRule.builder().destinationPort(6, 80).established(false).drop();
@@ -29,21 +25,16 @@ class NftNetlinkKernelTest {
     }
 
     private static void inside(Work work) throws IOException {
-        KernelAccess.requireRoot();
+        KernelFeature.NFTABLES.require();
         try (NetworkNamespace own = NetworkNamespace.create();
                 NftNetlink nft = NftNetlink.open(own.kernel())) {
-            try {
-                nft.replace(table("probe", TO_WEB));
-                nft.delete("probe");
-            } catch (NetlinkException e) {
-                Assumptions.abort("needs a kernel with nftables for IPv4: " + e.getMessage());
-            }
             work.run(nft);
         }
     }
 
     private static NftTable table(String name, NftRule... rules) {
-        return new NftTable(name, List.of(), List.of(new Chain("in", Optional.of(Hook.INPUT), List.of(rules))));
+        return new NftTable(
+                name, List.of(), List.of(new NftTable.Chain("in", Optional.of(NftTable.Hook.INPUT), List.of(rules))));
     }
 
     private static Inet4Address address(String text) throws IOException {
@@ -85,14 +76,14 @@ class NftNetlinkKernelTest {
 
     @Test
     void aSetTakesThousandsOfRangesAndTheLastAddress() throws IOException {
-        List<Range> ranges = new ArrayList<>();
+        List<NftTable.Range> ranges = new ArrayList<>();
         for (int i = 0; i < 2000; i++) {
-            ranges.add(new Range(
+            ranges.add(new NftTable.Range(
                     address("10." + i / 256 + "." + i % 256 + ".0"), address("10." + i / 256 + "." + i % 256 + ".9")));
         }
-        ranges.add(new Range(address("255.255.255.0"), address("255.255.255.255")));
+        ranges.add(new NftTable.Range(address("255.255.255.0"), address("255.255.255.255")));
         inside(nft -> {
-            nft.replace(new NftTable("one", List.of(new Ranges("set", ranges)), List.of()));
+            nft.replace(new NftTable("one", List.of(new NftTable.Ranges("set", ranges)), List.of()));
 
             assertThat(nft.read("one", List.of("set")).elements()).hasSize(2 * ranges.size() - 1);
         });

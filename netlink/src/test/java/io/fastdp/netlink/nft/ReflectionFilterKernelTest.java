@@ -2,9 +2,8 @@ package io.fastdp.netlink.nft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.NativeMemory;
-import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.TestNamespace;
@@ -39,13 +38,10 @@ class ReflectionFilterKernelTest {
 
     @Test
     void broadcastsToTheirIncomingPortAreDropped() throws IOException {
+        KernelFeature.NFTABLES_BRIDGE.require();
         try (TestNamespace host = TestNamespace.create();
                 ReflectionFilter filter = ReflectionFilter.open(host.kernel())) {
-            try {
-                filter.replace(List.of());
-            } catch (NetlinkException e) {
-                KernelAccess.require(false, "needs a kernel with nftables for bridges: " + e.getMessage());
-            }
+            filter.replace(List.of());
             filter.change(List.of(LOOPBACK), List.of());
             assertThat(host.run("nft", "list", "ruleset"))
                     .contains("type filter hook forward priority filter; policy accept;")

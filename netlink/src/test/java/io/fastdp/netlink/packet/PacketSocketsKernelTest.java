@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Uses the running kernel, between two namespaces for each test. */
+@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 class PacketSocketsKernelTest {
     private static final int PORT = 6783;
     private static final int BUFFER = 1 << 22;

@@ -1,5 +1,10 @@
 package io.fastdp.policy.blocked;
 
+import static io.fastdp.netlink.IpVersion.IPV4;
+import static io.fastdp.netlink.IpVersion.IPV6;
+
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.log.LoggedPacket;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.AttemptedConnection;
@@ -7,7 +12,6 @@ import io.fastdp.policy.model.PolicyType;
 import io.fastdp.policy.table.Field;
 import io.fastdp.policy.table.RuleAction;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -41,23 +45,12 @@ public record DroppedPacket(
     static final int ICMPV6 = 58;
     static final int SCTP = 132;
 
-    private static final int ETHER_IPV4 = 0x0800;
-    private static final int ETHER_IPV6 = 0x86dd;
-    private static final int ETHER_ARP = 0x0806;
-
     /** Offsets of header fields: RFC 791, 8200 and 826. */
     private static final int IPV4_SERVICE = 1;
 
     private static final int IPV4_FRAGMENT = 6;
 
     private static final int IPV4_FRAGMENT_OFFSET = 0x1fff;
-    private static final int IPV4_PROTOCOL = 9;
-    private static final int IPV4_SOURCE = 12;
-    private static final int IPV4_LENGTH = 4;
-    private static final int IPV6_PROTOCOL = 6;
-    private static final int IPV6_SOURCE = 8;
-    private static final int IPV6_LENGTH = 16;
-    private static final int IPV6_HEADER = 40;
     private static final int ARP_SENDER = 14;
     private static final int ARP_TARGET = 24;
 
@@ -73,14 +66,14 @@ public record DroppedPacket(
         ByteBuffer octets = packet.octets();
         try {
             return switch (packet.etherType()) {
-                case ETHER_IPV4 -> Optional.of(ipv4(by, link, octets));
-                case ETHER_IPV6 -> Optional.of(ipv6(by, link, octets));
-                case ETHER_ARP ->
+                case EtherTypes.IPV4 -> Optional.of(ipv4(by, link, octets));
+                case EtherTypes.IPV6 -> Optional.of(ipv6(by, link, octets));
+                case EtherTypes.ARP ->
                     Optional.of(new DroppedPacket(
                             by,
                             link,
-                            address(octets, ARP_SENDER, IPV4_LENGTH),
-                            address(octets, ARP_TARGET, IPV4_LENGTH),
+                            address(octets, ARP_SENDER, IPV4.addressLength()),
+                            address(octets, ARP_TARGET, IPV4.addressLength()),
                             ARP,
                             0,
                             0,
@@ -98,9 +91,9 @@ public record DroppedPacket(
         return of(
                 by,
                 link,
-                address(octets, IPV4_SOURCE, IPV4_LENGTH),
-                address(octets, IPV4_SOURCE + IPV4_LENGTH, IPV4_LENGTH),
-                Byte.toUnsignedInt(octets.get(IPV4_PROTOCOL)),
+                address(octets, IPV4.sourceOffset(), IPV4.addressLength()),
+                address(octets, IPV4.destinationOffset(), IPV4.addressLength()),
+                Byte.toUnsignedInt(octets.get(IPV4.protocolOffset())),
                 isFirst ? octets.slice(header, octets.limit() - header) : ByteBuffer.allocate(0),
                 (octets.get(IPV4_SERVICE) & RuleAction.LABEL) != 0);
     }
@@ -109,10 +102,10 @@ public record DroppedPacket(
         return of(
                 by,
                 link,
-                address(octets, IPV6_SOURCE, IPV6_LENGTH),
-                address(octets, IPV6_SOURCE + IPV6_LENGTH, IPV6_LENGTH),
-                Byte.toUnsignedInt(octets.get(IPV6_PROTOCOL)),
-                octets.slice(IPV6_HEADER, octets.limit() - IPV6_HEADER),
+                address(octets, IPV6.sourceOffset(), IPV6.addressLength()),
+                address(octets, IPV6.destinationOffset(), IPV6.addressLength()),
+                Byte.toUnsignedInt(octets.get(IPV6.protocolOffset())),
+                octets.slice(IPV6.headerLength(), octets.limit() - IPV6.headerLength()),
                 (octets.getShort(0) & RuleAction.Label.bit(Field.IPV6_SERVICE)) != 0);
     }
 
@@ -139,11 +132,7 @@ public record DroppedPacket(
     private static InetAddress address(ByteBuffer octets, int at, int length) {
         byte[] address = new byte[length];
         octets.get(at, address);
-        try {
-            return InetAddress.getByAddress(address);
-        } catch (UnknownHostException e) {
-            throw new AssertionError("it has the right length", e);
-        }
+        return IpAddresses.of(address);
     }
 
     AttemptedConnection flow() {

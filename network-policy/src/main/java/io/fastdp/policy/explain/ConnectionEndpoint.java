@@ -1,6 +1,7 @@
 package io.fastdp.policy.explain;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.model.NamespacedName;
@@ -8,7 +9,6 @@ import io.fastdp.policy.model.Pod;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * The source or destination of a connection that the user wants explained, resolved from a pod name or an IP address.
@@ -74,8 +74,7 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
     }
 
     private static String names(List<Pod> pods) {
-        return pods.stream().limit(SHOWN).map(pod -> pod.name().toString()).collect(Collectors.joining(", "))
-                + (pods.size() > SHOWN ? " and " + (pods.size() - SHOWN) + " more" : "");
+        return Abridged.join(pods.stream().map(Pod::name).toList(), SHOWN);
     }
 
     /** The name of the pod, or else the address. */

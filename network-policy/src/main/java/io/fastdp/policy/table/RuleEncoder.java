@@ -1,5 +1,6 @@
 package io.fastdp.policy.table;
 
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftRule;
@@ -9,8 +10,6 @@ import java.util.List;
 
 /** Encodes a {@link Rule} as nftables expressions for netlink. Immutable. */
 public final class RuleEncoder {
-    private static final int ETHER_IPV4 = 0x0800;
-    private static final int ETHER_IPV6 = 0x86dd;
 
     /** How many octets of a packet are logged: enough for IPv6 and TCP headers with options. */
     private static final int SNAP_LENGTH = 128;
@@ -86,7 +85,7 @@ public final class RuleEncoder {
             return;
         }
         if (family == NftFamily.BRIDGE) {
-            builder.equal(PacketField.ETHER_TYPE, FieldValue.be16(ipv4 ? ETHER_IPV4 : ETHER_IPV6), true);
+            builder.equal(PacketField.ETHER_TYPE, FieldValue.be16(ipv4 ? EtherTypes.IPV4 : EtherTypes.IPV6), true);
         } else {
             builder.equal(PacketField.IP_VERSION, ipv4 ? PacketField.IPV4 : PacketField.IPV6, true);
         }

@@ -46,7 +46,12 @@ public record Subnet(InetAddress member, int prefixLength, String text) {
         }
     }
 
-    /** The member of an IPv4 subnet as a number; throws {@link IllegalStateException} for IPv6. */
+    /**
+     * The member of an IPv4 subnet as a number; throws {@link IllegalStateException} for IPv6.
+     *
+     * @deprecated It is limited to IPv4. Use {@link #member}.
+     */
+    @Deprecated
     public int address() {
         if (!(member instanceof Inet4Address)) {
             throw new IllegalStateException(text + " is not an IPv4 subnet");

@@ -2,6 +2,7 @@ package io.fastdp.sleeve.forwarder;
 
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.wire.PacketFormat;
 import java.nio.ByteBuffer;
@@ -18,8 +19,6 @@ final class GroupFilter {
     static final GroupFilter NONE = new GroupFilter(new LongTable<>(0), mac -> false);
 
     private static final int ETHER_TYPE = 12;
-    private static final short IPV4 = 0x0800;
-    private static final short IPV6 = (short) 0x86dd;
 
     /** The addresses of one neighbour, as the caller gave them and as sorted numbers. */
     private static final class Wanted {
@@ -59,7 +58,7 @@ final class GroupFilter {
         }
         short etherType = frame.getShort(offset + ETHER_TYPE);
         long destination = MacField.destination(frame, offset);
-        return (etherType == IPV4 || etherType == IPV6)
+        return (etherType == (short) EtherTypes.IPV4 || etherType == (short) EtherTypes.IPV6)
                 && MacField.isGroup(destination)
                 && filterable.test(destination);
     }

@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.frame;
 
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.sleeve.wire.PacketFormat;
 import java.nio.ByteBuffer;
 
@@ -22,13 +23,12 @@ final class InnerIpv4 {
     /** The offset of the EtherType, or of the length in an 802.3 frame. */
     static final int TYPE = 12;
 
-    private static final int ETHERTYPE_IPV4 = 0x0800;
     private static final int MIN_ETHERTYPE = 0x600;
 
     /** 802.2 and SNAP: AA-AA-03, vendor 0, then the type. */
     private static final int SNAP = 8;
 
-    private static final long SNAP_IPV4 = 0xaaaa_0300_0000_0000L | ETHERTYPE_IPV4;
+    private static final long SNAP_IPV4 = 0xaaaa_0300_0000_0000L | EtherTypes.IPV4;
 
     private InnerIpv4() {}
 
@@ -44,7 +44,7 @@ final class InnerIpv4 {
                 return 0;
             }
             offset += SNAP;
-        } else if (type != ETHERTYPE_IPV4) {
+        } else if (type != EtherTypes.IPV4) {
             return 0;
         }
         int header = offset + SHORTEST_HEADER <= length ? headerLength(frame, start + offset) : 0;

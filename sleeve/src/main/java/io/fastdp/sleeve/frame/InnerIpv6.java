@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.frame;
 
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.sleeve.wire.PacketFormat;
 import java.nio.ByteBuffer;
 
@@ -12,7 +13,6 @@ final class InnerIpv6 {
     /** The minimum MTU of IPv6. */
     static final int MIN_MTU = 1280;
 
-    private static final short ETHERTYPE = (short) 0x86dd;
     private static final int HEADER = 40;
     private static final int PAYLOAD_LENGTH = 4;
     private static final int NEXT_HEADER = 6;
@@ -28,7 +28,8 @@ final class InnerIpv6 {
     private InnerIpv6() {}
 
     static boolean isIn(ByteBuffer frame, int start, int length) {
-        return length >= PacketFormat.ETHERNET_HEADER + HEADER && frame.getShort(start + InnerIpv4.TYPE) == ETHERTYPE;
+        return length >= PacketFormat.ETHERNET_HEADER + HEADER
+                && frame.getShort(start + InnerIpv4.TYPE) == (short) EtherTypes.IPV6;
     }
 
     /**
@@ -43,7 +44,7 @@ final class InnerIpv6 {
         int icmp = answer + HEADER;
         int quoted = Math.min(length - PacketFormat.ETHERNET_HEADER, MIN_MTU - HEADER - ICMP_HEADER) & ~1;
         int payload = ICMP_HEADER + quoted;
-        out.putShort(to + InnerIpv4.TYPE, ETHERTYPE);
+        out.putShort(to + InnerIpv4.TYPE, (short) EtherTypes.IPV6);
         out.put(answer + SOURCE, frame, header + DESTINATION, ADDRESS);
         out.put(answer + DESTINATION, frame, header + SOURCE, ADDRESS);
         out.putInt(icmp, PACKET_TOO_BIG << 24).putInt(icmp + Integer.BYTES, mtu);

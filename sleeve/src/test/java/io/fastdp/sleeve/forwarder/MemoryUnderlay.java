@@ -27,6 +27,7 @@ import java.util.OptionalLong;
  * Connects sleeve nodes in memory. Their packets and control messages are delivered in order when the test asks for it.
  * Links have an MTU of 1500.
  */
+@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 final class MemoryUnderlay {
     static final int MTU = 1500;
     private static final int IP_AND_UDP = 28;

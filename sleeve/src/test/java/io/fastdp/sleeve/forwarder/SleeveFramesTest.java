@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends frames and packets through nodes without sockets. */
+@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 class SleeveFramesTest {
     private static final SessionKey KEY = SessionKey.of(new byte[SessionKey.LENGTH]);
     private static final MacAddress ONE = MacAddress.parse("02:00:00:00:00:01");

@@ -4,6 +4,7 @@ import com.google.common.collect.ObjectArrays;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Address.Kind;
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
@@ -36,9 +37,6 @@ final class GuardRules {
     private static final String CHECK = "check";
     private static final String DISCOVERY = "discovery";
 
-    private static final int IPV4 = 0x0800;
-    private static final int ARP = 0x0806;
-    private static final int IPV6 = 0x86dd;
     private static final int VLAN = 0x8100;
     private static final int SERVICE_VLAN = 0x88a8;
     private static final int ICMP = 1;
@@ -119,9 +117,10 @@ final class GuardRules {
     /** The last rule checks the index, because newer kernels apply the chain to a later device of the same name. */
     static List<NftRule> ingress(List<Address> macs) {
         List<NftRule> rules = new ArrayList<>();
-        macs.forEach(mac -> rules.add(
-                from(mac, IPV4).equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), false).accept()));
-        macs.forEach(mac -> rules.add(from(mac, IPV6)
+        macs.forEach(mac -> rules.add(from(mac, EtherTypes.IPV4)
+                .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), false)
+                .accept()));
+        macs.forEach(mac -> rules.add(from(mac, EtherTypes.IPV6)
                 .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), false)
                 .accept()));
         rules.add(NftRule.builder().in(PORTS.name(), true, PORT).goTo(CHECK));
@@ -139,11 +138,11 @@ final class GuardRules {
     static List<NftRule> prerouting() {
         return List.of(
                 NftRule.builder().in(PORTS.name(), false, PORT).accept(),
-                ofType(IPV4)
+                ofType(EtherTypes.IPV4)
                         .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), false)
                         .in(permitted(Kind.MAC).name(), true, PORT, SOURCE_MAC)
                         .accept(),
-                ofType(IPV6)
+                ofType(EtherTypes.IPV6)
                         .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), false)
                         .in(permitted(Kind.MAC).name(), true, PORT, SOURCE_MAC)
                         .accept(),
@@ -163,8 +162,8 @@ final class GuardRules {
 
     private static List<NftRule> check() {
         List<NftRule> rules = new ArrayList<>(refuse(GuardRules::ethernet, ClaimType.MAC, Kind.MAC, SOURCE_MAC));
-        rules.addAll(refuse(() -> ofType(ARP), ClaimType.ARP, Kind.IPV4, ARP_SENDER_IP));
-        rules.addAll(refuse(() -> ofType(ARP), ClaimType.ARP, Kind.MAC, ARP_SENDER_MAC));
+        rules.addAll(refuse(() -> ofType(EtherTypes.ARP), ClaimType.ARP, Kind.IPV4, ARP_SENDER_IP));
+        rules.addAll(refuse(() -> ofType(EtherTypes.ARP), ClaimType.ARP, Kind.MAC, ARP_SENDER_MAC));
         rules.addAll(refuse(GuardRules::icmpRedirect, ClaimType.REDIRECT, Kind.IPV4, PacketField.IPV4_SOURCE));
         rules.add(icmpv6().between(ICMP_TYPE, FieldValue.u8(ROUTER_SOLICITATION), FieldValue.u8(REDIRECT), true)
                 .goTo(DISCOVERY));
@@ -184,7 +183,7 @@ final class GuardRules {
         // counted.
         rules.add(foreign(message(REDIRECT), Kind.IPV6, TARGET).drop());
         // A later fragment could hide the target. RFC 6980 forbids fragmented neighbour discovery.
-        rules.add(ofType(IPV6)
+        rules.add(ofType(EtherTypes.IPV6)
                 .anyBit(PacketField.IPV6_FRAGMENT, FieldValue.be16(1), true)
                 .drop());
         return rules;
@@ -213,13 +212,13 @@ final class GuardRules {
     }
 
     private static NftRule.Builder icmpRedirect() {
-        return ofType(IPV4)
+        return ofType(EtherTypes.IPV4)
                 .equal(IPV4_PROTOCOL, FieldValue.u8(ICMP), true)
                 .equal(ICMP_TYPE, FieldValue.u8(ICMP_REDIRECT), true);
     }
 
     private static NftRule.Builder icmpv6() {
-        return ofType(IPV6).equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), true);
+        return ofType(EtherTypes.IPV6).equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), true);
     }
 
     /** Every port matches. In the family {@code netdev}, the program {@code nft} needs this to recognise a MAC address. */

@@ -1,5 +1,7 @@
 package io.fastdp.tests.lab;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,11 +25,17 @@ public final class Environment {
     public static String encryptedOverlay() {
         String addKey =
                 "ip xfrm state add src 192.0.2.1 dst 192.0.2.2 proto esp spi 256 aead 'rfc4106(gcm(aes))' 0x%s 128";
-        return hasOpenvswitch()
-                        || Lab.shell("unshare -n " + addKey.formatted("1".repeat(72)))
-                                .succeeded()
-                ? "fastdp"
-                : "sleeve";
+        if (hasOpenvswitch()) {
+            return "fastdp";
+        }
+        var added = Lab.shell("LC_ALL=C unshare -n " + addKey.formatted("1".repeat(72)) + " 2>&1");
+        if (added.succeeded()) {
+            return "fastdp";
+        }
+        assertThat(added.output())
+                .as("the error of a kernel without ESP")
+                .containsPattern("(?i)not supported|not found|not implemented|no such file|unable to initialize");
+        return "sleeve";
     }
 
     public static boolean hasOpenvswitch() {

@@ -8,6 +8,7 @@ import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.json.Json;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.Verdict;
@@ -103,8 +104,7 @@ public final class PolicyCommand {
         if (!skipped.isEmpty()) {
             console.err()
                     .println("fastdp: skipped objects that are not a NetworkPolicy: "
-                            + String.join(", ", skipped.subList(0, Math.min(MAX_LISTED, skipped.size())))
-                            + (skipped.size() > MAX_LISTED ? " and " + (skipped.size() - MAX_LISTED) + " more" : ""));
+                            + Abridged.join(skipped, MAX_LISTED));
         }
         if (file.policies().isEmpty()) {
             throw new IOException(name + " has no NetworkPolicy");

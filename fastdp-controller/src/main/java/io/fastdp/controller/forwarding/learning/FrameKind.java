@@ -2,6 +2,7 @@ package io.fastdp.controller.forwarding.learning;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.netlink.EtherTypes;
 import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowKeys;
 import io.fastdp.odp.FlowMatch;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
  */
 public record FrameKind(ImmutableList<Integer> tags, FlowKey.EtherType type) {
     /** EtherTypes that containers use: IPv4, ARP, IPv6. */
-    public static final ImmutableSet<Integer> USUAL = ImmutableSet.of(0x0800, 0x0806, 0x86dd);
+    public static final ImmutableSet<Integer> USUAL = ImmutableSet.of(EtherTypes.IPV4, EtherTypes.ARP, EtherTypes.IPV6);
 
     /** Without tag or EtherType. */
     public static final FrameKind PLAIN = new FrameKind(ImmutableList.of(), FlowKey.EtherType.ABSENT);

@@ -20,7 +20,7 @@ import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
-import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.InetSocketName;
@@ -29,7 +29,6 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** Runs on the real kernel, in a network namespace of its own. */
@@ -43,12 +42,12 @@ class TunnelTableKernelTest {
     }
 
     private static void inside(Work work) throws IOException {
-        KernelAccess.requireRoot();
+        KernelFeature.VXLAN.require();
         try (NetworkNamespace own = NetworkNamespace.create();
                 RouteNetlink route = RouteNetlink.open(own.kernel())) {
             own.call(() -> {
                 BridgeState bridge = DataPathSelector.of(own.kernel()).select(BRIDGE);
-                Assumptions.assumeTrue(bridge.type() == BridgeType.VXLAN, "needs a kernel with VXLAN");
+                assertThat(bridge.type()).isEqualTo(BridgeType.VXLAN);
                 try (TunnelReader reader = TunnelReader.start(
                                 bridge.routerPort().orElseThrow(), event -> {}, (source, destination, frame) -> {});
                         TunnelSender sender = new TunnelSender()) {

@@ -6,6 +6,7 @@ import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
@@ -56,9 +57,8 @@ class GratuitousArpIT {
                     Lab.COMMAND_LIMIT,
                     agents.get(0)::log,
                     () -> client.run("ip", "neigh", "show", FLOATING).output().contains(next.mac()));
-            Assumptions.assumeTrue(
-                    nodes.get(1).run("nft", "add", "table", "bridge", "probe").succeeded(),
-                    "needs a kernel with nftables for bridges");
+            Assumptions.assumeFalse(
+                    Environment.kernel().equals("uml"), "needs nftables for bridges, which user-mode Linux lacks");
             assertThat(atNext.output()).doesNotContain(next.mac() + " > ff:ff:ff:ff:ff:ff");
         }
     }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests sleeve's sockets across a router with a smaller MTU, and with VLAN tags. */
+@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 class SleeveSocketsIT {
     private static final int PORT = 6783;
     private static final int BUFFER = 1 << 20;

@@ -21,6 +21,7 @@ import java.util.SplittableRandom;
  * A host on the underlay that floods a node with forged UDP packets: random bytes, and captured packets that are
  * replayed, truncated or have bits flipped.
  */
+@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 public final class ForgedUdpSender implements AutoCloseable {
     private static final int POOL = 1024;
     private static final int SLOT = 1500;

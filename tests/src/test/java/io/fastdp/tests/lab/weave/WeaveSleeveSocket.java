@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.OptionalInt;
 
 /** The UDP socket of a simulated Weave Net sleeve overlay. */
+@SuppressWarnings("deprecation") // IPv4 is enough here, and the methods for it must keep working
 final class WeaveSleeveSocket implements AutoCloseable {
     private static final int PORT = 6783;
     private static final int RECEIVE_BYTES = 1 << 20;
