@@ -193,8 +193,7 @@ class KernelTransportTest {
     }
 
     private static int systemNumber(String name) throws IOException {
-        return Integer.parseInt(
-                Files.readString(Path.of("/proc/sys/net/core", name)).strip());
+        return Integer.parseInt(Sysctl.read("core/" + name).orElseThrow());
     }
 
     @Test
@@ -221,7 +220,7 @@ class KernelTransportTest {
 
     @Test
     void datagramLargerThanTheSystemsLimitIsRefusedWithoutRoot() throws IOException {
-        assumeFalse(KernelAccess.isRoot(), "root may send it");
+        assumeFalse(KernelAccess.isRoot(), "needs a user other than root");
         ByteBuffer large = large();
         try (NetlinkTransport transport = open()) {
             assertThatThrownBy(() -> transport.send(large))

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.fastdp.diagnostics.doctor.AgentProcess;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,9 +95,10 @@ public final class HostBundleParts {
         return timeout -> read(path);
     }
 
-    private static String read(Path path) throws IOException {
-        try {
-            return new String(Files.readAllBytes(path), UTF_8);
+    static String read(Path path) throws IOException {
+        // Files.readAllBytes begins with one byte, and a numeric sysctl answers only the first read.
+        try (InputStream in = Files.newInputStream(path)) {
+            return new String(in.readAllBytes(), UTF_8);
         } catch (IOException e) {
             throw new IOException("cannot read " + path + ": " + IoReason.of(e), e);
         }

@@ -321,7 +321,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private void refuse(Policy policy) {
         if (policy.direction() == Direction.OUT) {
             events.post(new AgentEvent.EncryptionRefused(
-                    policy.destination().address(),
+                    policy.destination().first(),
                     "IPsec: this kernel does not offer it (modprobe xfrm_user esp4, then restart the agent)"));
         }
     }

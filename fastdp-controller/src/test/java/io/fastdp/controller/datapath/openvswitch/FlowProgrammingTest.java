@@ -27,6 +27,8 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.testing.FakeRouteKernel;
 import io.fastdp.netlink.testing.RecordingTransport;
+import io.fastdp.netlink.xfrm.Direction;
+import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.DatapathIndex;
 import io.fastdp.odp.Flow;
@@ -41,6 +43,7 @@ import io.fastdp.odp.VportSpec;
 import io.fastdp.odp.testing.Execution;
 import io.fastdp.odp.testing.FakeOvsKernel;
 import io.fastdp.odp.uapi.OvsUapi;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -90,6 +93,21 @@ class FlowProgrammingTest {
         for (AutoCloseable part : open) {
             part.close();
         }
+    }
+
+    @Test
+    void kernelWithoutIpsecRefusesToEncryptToAnIpv6Peer() throws Exception {
+        InetAddress peer = InetAddress.getByName("fd00::2");
+        Policy policy = Policy.between(Direction.OUT, InetAddress.getByName("fd00::1"), peer, 6784, 1);
+        KernelProgrammer programmer = started();
+
+        programmer.want(new KernelPlan(
+                EncryptionPlan.NOTHING.with(ImmutableSet.of(policy)), () -> {}, ReachableEndpoints.NONE));
+        run(programmer, () -> {});
+
+        assertThat(events)
+                .anyMatch(event -> event instanceof AgentEvent.EncryptionRefused refused
+                        && refused.remote().equals(peer));
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.fastdp.controller.bridge.DeviceKeeperKernelTest;
 import io.fastdp.diagnostics.packetpath.PacketFilterKernelTest;
 import io.fastdp.diagnostics.packetpath.RouteSurveyKernelTest;
 import io.fastdp.netlink.KernelFeature;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Thorough;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.FilterResult;
@@ -17,8 +16,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs those kernel tests on Debian's kernel that the minimal kernels of virtual machines skip. */
-@FullKernel
+/** Runs those kernel tests in the lab that the minimal kernels of virtual machines skip. */
 @Thorough
 class OptionalKernelFeaturesIT {
     @Test
