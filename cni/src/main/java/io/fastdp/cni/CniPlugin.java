@@ -2,7 +2,7 @@ package io.fastdp.cni;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.cni.CniException.Code;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
@@ -283,10 +283,10 @@ final class CniPlugin {
         }
     }
 
+    private record Versions(CniVersion cniVersion, List<String> supportedVersions) implements JsonRecord {}
+
     private static CniResponse versions() {
-        return CniResponse.of(new JsonObject()
-                .with("cniVersion", CniVersion.newest().toString())
-                .with("supportedVersions", CniVersion.texts()));
+        return CniResponse.of(new Versions(CniVersion.newest(), CniVersion.texts()));
     }
 
     /** Runs tasks that share a key one at a time, in order. A queued task occupies no thread. Thread-safe. */

@@ -1,6 +1,8 @@
 package io.fastdp.cni;
 
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -19,8 +21,14 @@ record CniResponse(String directive, String text) {
     /** Success without output. */
     static final CniResponse EMPTY = new CniResponse("0", "");
 
-    static CniResponse of(JsonObject json) {
-        return new CniResponse("0", json + "\n");
+    private record Failure(
+            CniVersion cniVersion,
+            int code,
+            String msg,
+            @JsonMember(omitEmpty = true) String details) implements JsonRecord {}
+
+    static CniResponse of(JsonRecord json) {
+        return new CniResponse("0", JsonWriter.compact(json) + "\n");
     }
 
     static CniResponse execute(String plugin, String input) {
@@ -33,14 +41,8 @@ record CniResponse(String directive, String text) {
     }
 
     static CniResponse failed(CniVersion version, CniException failure) {
-        JsonObject json = new JsonObject()
-                .with("cniVersion", version.toString())
-                .with("code", failure.code().number())
-                .with("msg", failure.text());
-        if (!failure.details().isEmpty()) {
-            json.with("details", failure.details());
-        }
-        return new CniResponse("1", json + "\n");
+        Failure json = new Failure(version, failure.code().number(), failure.text(), failure.details());
+        return new CniResponse("1", JsonWriter.compact(json) + "\n");
     }
 
     byte[] encode() {

@@ -1,10 +1,12 @@
 package io.fastdp.cni;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.attach.PodRoute;
 import io.fastdp.ipam.address.Cidr;
@@ -35,7 +37,10 @@ record CniResult(
      * @param mac empty on the host, where it is not needed
      * @param sandbox path of the pod's namespace; empty on the host
      */
-    record Interface(String name, String mac, String sandbox) {}
+    record Interface(
+            String name,
+            @JsonMember(omitEmpty = true) String mac,
+            @JsonMember(omitEmpty = true) String sandbox) implements JsonRecord {}
 
     /**
      * An IP address of the pod.
@@ -130,57 +135,62 @@ record CniResult(
                         .findFirst());
     }
 
-    JsonObject toJson(CniVersion version) {
-        JsonObject json = new JsonObject().with("cniVersion", version.toString());
-        if (version.isBefore(CniVersion.V0_3_0)) {
-            addFamily(json, "ip4", false);
-            addFamily(json, "ip6", true);
-        } else {
-            json.withListUnlessEmpty("interfaces", Lists.transform(interfaces, CniResult::interfaceJson))
-                    .with("ips", Lists.transform(ips, ip -> addressJson(ip, version)))
-                    .withListUnlessEmpty("routes", Lists.transform(routes, CniResult::routeJson));
-        }
-        return json.with("dns", dns);
-    }
+    /** The format since version 0.3.0. */
+    private record Current(
+            CniVersion cniVersion,
+            @JsonMember(omitEmpty = true) List<Interface> interfaces,
+            List<Address> ips,
+            @JsonMember(omitEmpty = true) List<Route> routes,
+            Map<String, Object> dns)
+            implements JsonRecord {}
+
+    private record Address(
+            Optional<String> version,
+            @JsonMember("interface") Optional<Integer> index,
+            String address,
+            Optional<InetAddress> gateway)
+            implements JsonRecord {}
 
     /** Early versions allow one address of each family. */
-    private void addFamily(JsonObject json, String name, boolean ipv6) {
-        ips.stream().filter(ip -> ip.isIpv6() == ipv6).findFirst().ifPresent(ip -> {
-            JsonObject family = new JsonObject().with("ip", Ip.text(ip.address()));
-            ip.gateway().ifPresent(via -> family.with("gateway", Ip.text(via)));
-            family.withListUnlessEmpty(
-                    "routes",
-                    routes.stream()
-                            .filter(route -> route.isIpv6() == ipv6)
-                            .map(CniResult::routeJson)
-                            .toList());
-            json.with(name, family);
-        });
-    }
+    private record Early(CniVersion cniVersion, Optional<Family> ip4, Optional<Family> ip6, Map<String, Object> dns)
+            implements JsonRecord {}
 
-    private static JsonObject interfaceJson(Interface link) {
-        JsonObject json = new JsonObject().with("name", link.name());
-        return link.sandbox().isEmpty() ? json : json.with("mac", link.mac()).with("sandbox", link.sandbox());
-    }
+    private record Family(
+            String ip,
+            Optional<InetAddress> gateway,
+            @JsonMember(omitEmpty = true) List<Route> routes) implements JsonRecord {}
 
-    private JsonObject addressJson(Ip ip, CniVersion version) {
-        JsonObject json = new JsonObject();
-        if (version.isBefore(CniVersion.V1_0_0)) {
-            json.with("version", ip.isIpv6() ? "6" : "4");
+    private record Route(String dst, Optional<InetAddress> gw) implements JsonRecord {
+        static Route of(PodRoute route) {
+            return new Route(Ip.text(route.destination()), route.gateway());
         }
-        for (int i = 0; i < interfaces.size(); i++) {
-            if (!interfaces.get(i).sandbox().isEmpty()) {
-                json.with("interface", i);
-            }
-        }
-        json.with("address", Ip.text(ip.address()));
-        ip.gateway().ifPresent(via -> json.with("gateway", Ip.text(via)));
-        return json;
     }
 
-    private static JsonObject routeJson(PodRoute route) {
-        JsonObject json = new JsonObject().with("dst", Ip.text(route.destination()));
-        route.gateway().ifPresent(via -> json.with("gw", Ip.text(via)));
-        return json;
+    JsonRecord toJson(CniVersion version) {
+        if (version.isBefore(CniVersion.V0_3_0)) {
+            return new Early(version, family(false), family(true), dns);
+        }
+        List<Address> addresses = Lists.transform(ips, ip -> address(ip, version));
+        return new Current(version, interfaces, addresses, Lists.transform(routes, Route::of), dns);
+    }
+
+    private Optional<Family> family(boolean ipv6) {
+        List<Route> own = routes.stream()
+                .filter(route -> route.isIpv6() == ipv6)
+                .map(Route::of)
+                .toList();
+        return ips.stream()
+                .filter(ip -> ip.isIpv6() == ipv6)
+                .findFirst()
+                .map(ip -> new Family(Ip.text(ip.address()), ip.gateway(), own));
+    }
+
+    private Address address(Ip ip, CniVersion version) {
+        int inPod = Iterables.indexOf(interfaces, link -> !link.sandbox().isEmpty());
+        return new Address(
+                Optional.of(ip.isIpv6() ? "6" : "4").filter(any -> version.isBefore(CniVersion.V1_0_0)),
+                Optional.of(inPod).filter(index -> index >= 0),
+                Ip.text(ip.address()),
+                ip.gateway());
     }
 }

@@ -3,7 +3,7 @@ package io.fastdp.cni;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import io.fastdp.base.concurrent.Transaction;
-import io.fastdp.base.json.JsonObject;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.cni.CniException.Code;
 import io.fastdp.controller.attach.AttachRequest;
 import io.fastdp.controller.attach.Attachment;
@@ -326,7 +326,7 @@ final class ContainerOperation {
                 config.dns());
     }
 
-    private JsonObject result(InterfaceRequest pod, Attached created, CniResult ipamResult) {
+    private JsonRecord result(InterfaceRequest pod, Attached created, CniResult ipamResult) {
         Attachment link = created.attachment();
         return new CniResult(
                         ImmutableList.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonWriter;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +19,7 @@ class CniResultTest {
 
     @Test
     void writtenResultsAreRead() {
-        assertThat(read(WHOLE).toJson(CniVersion.V1_1_0).toString()).isEqualTo(json(WHOLE));
+        assertThat(JsonWriter.compact(read(WHOLE).toJson(CniVersion.V1_1_0))).isEqualTo(json(WHOLE));
     }
 
     /** A runtime returns the result of an ADD in the version of its configuration. */
@@ -27,7 +28,7 @@ class CniResultTest {
     void addressesGatewayAndRoutesAreReadInEachVersion(CniVersion version) {
         CniResult whole = read(WHOLE);
 
-        CniResult again = read(whole.toJson(version).toString());
+        CniResult again = read(JsonWriter.compact(whole.toJson(version)));
 
         assertThat(again.ips()).isEqualTo(whole.ips());
         assertThat(again.routes()).isEqualTo(whole.routes());
@@ -40,7 +41,7 @@ class CniResultTest {
         CniResult result = read("{'ips':[{'address':'10.32.0.1/12'},{'address':'fd00::1/64','gateway':'fd00::2'}],"
                 + "'routes':[{'dst':'::/0'}]}");
 
-        CniResult again = read(result.toJson(version).toString());
+        CniResult again = read(JsonWriter.compact(result.toJson(version)));
 
         assertThat(again.ipv4()).hasToString("[10.32.0.1/12]");
         assertThat(again.ipv6()).extracting(CniResult.Ip::text).containsExactly("fd00::1/64");

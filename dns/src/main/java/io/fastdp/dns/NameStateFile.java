@@ -1,15 +1,17 @@
 package io.fastdp.dns;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +42,17 @@ final class NameStateFile {
         static final Content EMPTY = new Content(List.of(), false);
     }
 
+    private record Saved(
+            @JsonMember(lenient = true) int version,
+            List<SavedName> names,
+            List<SavedName> removed,
+            @JsonMember(lenient = true) boolean peersHaveNames)
+            implements JsonRecord {}
+
+    private record SavedName(
+            String name, String container, String address, Optional<Long> version, Optional<Long> tombstone)
+            implements JsonRecord {}
+
     NameStateFile(String dbPrefix) {
         file = new StateFile(Path.of(dbPrefix + FILE));
     }
@@ -50,41 +63,34 @@ final class NameStateFile {
             return Content.EMPTY;
         }
         try {
-            Map<String, Object> saved = Json.read(content.get());
-            List<NameEntry> entries = new ArrayList<>();
-            for (String list : List.of("names", "removed")) {
-                for (Map<String, Object> each : Json.objects(saved, list)) {
-                    entries.add(entry(self, each));
-                }
-            }
-            return new Content(entries, Boolean.TRUE.equals(saved.get("peersHaveNames")));
+            Saved saved = JsonField.parse(content.get()).as(Saved.class);
+            List<NameEntry> entries = Stream.concat(saved.names().stream(), saved.removed().stream())
+                    .map(each -> entry(self, each))
+                    .toList();
+            return new Content(entries, saved.peersHaveNames());
         } catch (IOException | IllegalArgumentException e) {
             file.reject(String.valueOf(e.getMessage()));
             return Content.EMPTY;
         }
     }
 
-    private static NameEntry entry(PeerName self, Map<String, Object> fields) throws IOException {
-        String name = Json.text(fields, "name");
-        if (!DomainNames.isValid(name)) {
-            throw new IOException("\"" + name + "\" is not a valid DNS name");
+    private static NameEntry entry(PeerName self, SavedName saved) {
+        if (!DomainNames.isValid(saved.name())) {
+            throw new IllegalArgumentException("\"" + saved.name() + "\" is not a valid DNS name");
         }
         return new NameEntry(
-                name,
+                saved.name(),
                 self,
-                Json.text(fields, "container"),
-                Cidr.parseAddress(Json.text(fields, "address")),
-                Long.parseLong(String.valueOf(fields.getOrDefault("version", "0"))),
-                Long.parseLong(String.valueOf(fields.getOrDefault("tombstone", "0"))));
+                saved.container(),
+                Cidr.parseAddress(saved.address()),
+                saved.version().orElse(0L),
+                saved.tombstone().orElse(0L));
     }
 
     void save(Content content) {
         try {
-            file.write(Json.write(Map.of(
-                    "version", Json.numeral(FORMAT),
-                    "names", fields(content, true),
-                    "removed", fields(content, false),
-                    "peersHaveNames", content.peersHaveNames())));
+            file.write(Json.write(
+                    new Saved(FORMAT, names(content, true), names(content, false), content.peersHaveNames())));
         } catch (IOException e) {
             LOG.warn(
                     "Cannot save DNS names to {}, so a restart will lose those added with 'dns-add': {}",
@@ -93,15 +99,15 @@ final class NameStateFile {
         }
     }
 
-    private static List<Map<String, Object>> fields(Content content, boolean live) {
+    private static List<SavedName> names(Content content, boolean live) {
         return content.entries().stream()
                 .filter(each -> each.isLive() == live)
-                .map(each -> Map.of(
-                        "name", each.hostname(),
-                        "container", each.container(),
-                        "address", each.address().getHostAddress(),
-                        "version", Json.numeral(each.version()),
-                        "tombstone", Json.numeral(each.tombstone())))
+                .map(each -> new SavedName(
+                        each.hostname(),
+                        each.container(),
+                        each.address().getHostAddress(),
+                        Optional.of(each.version()),
+                        Optional.of(each.tombstone())))
                 .toList();
     }
 }

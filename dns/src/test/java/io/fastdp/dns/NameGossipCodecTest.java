@@ -2,7 +2,7 @@ package io.fastdp.dns;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.ProtocolException;
@@ -22,23 +22,26 @@ import org.junit.jupiter.params.provider.MethodSource;
 class NameGossipCodecTest {
     static List<Map<String, Object>> recorded() throws IOException {
         String all = Files.readString(Path.of("src/test/resources/vectors/nameserver.json"));
-        return Json.objects(Json.read(("{\"all\":" + all + "}").getBytes(StandardCharsets.UTF_8)), "all");
+        return JsonField.parse(("{\"all\":" + all + "}").getBytes(StandardCharsets.UTF_8))
+                .get("all")
+                .list(JsonField::members);
     }
 
     @ParameterizedTest
     @MethodSource("recorded")
     void messagesMatchThoseOfWeaveNet(Map<String, Object> vector) throws ProtocolException {
-        Map<String, Object> inputs = Json.object(vector, "inputs");
-        List<NameEntry> entries = Json.objects(inputs, "entries_unsorted").stream()
-                .map(each -> new NameEntry(
-                        Json.text(each, "hostname"),
-                        PeerName.parse(Json.text(each, "origin")),
-                        Json.text(each, "container"),
-                        Cidr.parseAddress(Json.text(each, "address")),
-                        number(each, "version"),
-                        number(each, "tombstone")))
-                .toList();
-        byte[] octets = HexFormat.of().parseHex(Json.text(vector, "hex"));
+        Map<String, Object> inputs = JsonField.root(vector).get("inputs").members();
+        List<NameEntry> entries =
+                JsonField.root(inputs).get("entries_unsorted").listOrEmpty(JsonField::members).stream()
+                        .map(each -> new NameEntry(
+                                (String) each.get("hostname"),
+                                PeerName.parse((String) each.get("origin")),
+                                (String) each.get("container"),
+                                Cidr.parseAddress((String) each.get("address")),
+                                number(each, "version"),
+                                number(each, "tombstone")))
+                        .toList();
+        byte[] octets = HexFormat.of().parseHex((String) vector.get("hex"));
 
         assertThat(NameGossipCodec.decode(octets)).containsExactlyInAnyOrderElementsOf(entries);
         assertThat(NameGossipCodec.encode(entries, number(inputs, "timestamp")))
@@ -51,7 +54,7 @@ class NameGossipCodecTest {
 
     @Test
     void mutatedMessagesAreDecodedOrRejected() throws IOException {
-        byte[] whole = HexFormat.of().parseHex(Json.text(recorded().get(3), "hex"));
+        byte[] whole = HexFormat.of().parseHex((String) recorded().get(3).get("hex"));
         Random random = new Random(1);
         int refused = 0;
         for (int round = Integer.getInteger("fastdp.fuzz.iterations", 3000); round > 0; round--) {

@@ -3,7 +3,7 @@ package io.fastdp.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.gossip.GossipData;
@@ -219,7 +219,7 @@ class NameTableTest {
         restarted(folder);
 
         byte[] saved = new StateFile(folder.resolve("names")).read().orElseThrow();
-        assertThat(Json.objects(Json.read(saved), "names"))
+        assertThat(JsonField.parse(saved).get("names").list(JsonField::members))
                 .singleElement()
                 .satisfies(each -> assertThat(each)
                         .containsEntry("name", WEB)

@@ -1,7 +1,6 @@
 package io.fastdp.docker;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
@@ -76,12 +75,13 @@ final class AddressReserver {
      * @param networks Docker's list
      * @param held the addresses that the allocator has reserved on this node
      */
-    synchronized void reconcile(List<Map<String, Object>> networks, Set<Inet4Address> held) {
+    synchronized void reconcile(List<DockerNetwork> networks, Set<Inet4Address> held) {
         listed.clear();
         networks.stream()
-                .map(network -> Json.object(network, "IPAM"))
-                .filter(ipam -> DockerIntegration.DRIVERS.contains(Json.text(ipam, "Driver")))
-                .flatMap(ipam -> Json.objects(ipam, "Config").stream())
+                .map(DockerNetwork::ipam)
+                .filter(ipam -> DockerIntegration.DRIVERS.contains(ipam.driver()))
+                .flatMap(ipam -> ipam.config().stream())
+                .filter(DockerNetwork.Pool::isIpv4)
                 .flatMap(AddressReserver::ofPool)
                 .forEach(each -> listed.put(each.address(), each));
         requested.keySet().removeAll(listed.keySet());
@@ -89,16 +89,10 @@ final class AddressReserver {
         listed.keySet().stream().filter(each -> !held.contains(each)).forEach(this::claim);
     }
 
-    private static Stream<Cidr> ofPool(Map<String, Object> pool) {
-        String subnet = Json.text(pool, "Subnet");
-        if (!subnet.matches("[0-9.]+/\\d+")) {
-            return Stream.of();
-        }
-        int length = Cidr.parse(subnet).prefixLength();
-        return Stream.concat(
-                        Stream.of(Json.text(pool, "Gateway")),
-                        Json.object(pool, "AuxiliaryAddresses").values().stream())
-                .map(each -> String.valueOf(each).replaceFirst("/.*", ""))
+    private static Stream<Cidr> ofPool(DockerNetwork.Pool pool) {
+        int length = Cidr.parse(pool.subnet()).prefixLength();
+        return Stream.concat(Stream.of(pool.gateway()), pool.auxiliaryAddresses().values().stream())
+                .map(each -> each.replaceFirst("/.*", ""))
                 .filter(each -> InetAddresses.isInetAddress(each) && !each.contains(":"))
                 .map(each -> new Cidr(Cidr.parseAddress(each), length))
                 .filter(each -> !each.isNetwork());

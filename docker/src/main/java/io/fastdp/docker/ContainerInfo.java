@@ -1,6 +1,7 @@
 package io.fastdp.docker;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.dns.DomainNames;
 import java.util.List;
@@ -11,58 +12,69 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The result of {@code docker inspect} for a container. Immutable.
- *
- * @param fields the parsed JSON response
- */
-record ContainerInfo(Map<String, Object> fields) {
+/** The result of {@code docker inspect} for a container. Immutable. */
+public record ContainerInfo(
+        String id, String name, State state, Config config, HostConfig hostConfig, NetworkSettings networkSettings)
+        implements Capitalized {
     private static final String VARIABLE = "WEAVE_CIDR=";
 
-    private static final String DRIVER = "(" + String.join("|", DockerIntegration.DRIVERS) + ")";
+    /**
+     * The shorter form in which Docker lists containers.
+     *
+     * @param names each starts with a slash
+     */
+    public record Summary(
+            String id, List<String> names, String state, HostConfig hostConfig, NetworkSettings networkSettings)
+            implements Capitalized {}
 
-    /** Matches the error that Docker stores if the plugin or the agent was unavailable. */
-    private static final Pattern PLUGIN_UNAVAILABLE = Pattern.compile(
-            NetworkPlugin.NOT_READY + "|plugin \"?" + DRIVER + "\\b|plugins(/|%2F)" + DRIVER + "\\.sock");
+    /** The error says why the last start failed. */
+    record State(int pid, String error) implements Capitalized {}
 
-    String id() {
-        return Json.text(fields, "Id");
+    record Config(String hostname, String domainname, List<String> env) implements Capitalized {}
+
+    /** A mode of {@code container:ID} shares that container's namespace. */
+    public record HostConfig(String networkMode, String ipcMode, String pidMode, RestartPolicy restartPolicy)
+            implements Capitalized {}
+
+    record RestartPolicy(String name) implements Capitalized {}
+
+    /** The container's endpoint on each network, by the network's name. An endpoint may be {@code null} in JSON. */
+    public record NetworkSettings(Map<String, Optional<Endpoint>> networks) implements Capitalized {
+        public List<Endpoint> endpoints() {
+            return networks.values().stream().flatMap(Optional::stream).toList();
+        }
     }
 
-    String name() {
-        return Json.text(fields, "Name").replaceFirst("^/", "");
+    /** The container's interface on one network. */
+    public record Endpoint(
+            @JsonMember("EndpointID") String id,
+            @JsonMember("NetworkID") String networkId,
+            @JsonMember("IPAddress") String address,
+            List<String> aliases)
+            implements Capitalized {}
+
+    public ContainerInfo {
+        name = name.replaceFirst("^/", "");
     }
 
     /** Returns the process id, or 0 if the container is not running. */
-    int pid() {
-        return Json.number(Json.object(fields, "State"), "Pid");
+    public int pid() {
+        return Math.max(0, state.pid());
     }
 
-    /** Whether the container has a restart policy, but failed to start because the plugin was unavailable. */
-    boolean awaitsPlugin() {
-        String policy = Json.text(Json.object(Json.object(fields, "HostConfig"), "RestartPolicy"), "Name");
+    /** Whether the container has a restart policy, but failed to start with such an error. */
+    boolean awaitsRestartAfter(Pattern error) {
         return pid() == 0
-                && !List.of("", "no").contains(policy)
-                && PLUGIN_UNAVAILABLE
-                        .matcher(Json.text(Json.object(fields, "State"), "Error"))
-                        .find();
-    }
-
-    /** Returns the container's endpoints, one for each network. */
-    List<Map<String, Object>> endpoints() {
-        Map<String, Object> networks = Json.object(Json.object(fields, "NetworkSettings"), "Networks");
-        return networks.keySet().stream()
-                .map(network -> Json.object(networks, network))
-                .toList();
+                && !List.of("", "no").contains(hostConfig.restartPolicy().name())
+                && error.matcher(state.error()).find();
     }
 
     /** Returns the container's name, host name and aliases at an endpoint, as far as they are valid DNS names. */
-    Set<String> names(Map<String, Object> endpoint, String domain) {
-        Map<String, Object> config = Json.object(fields, "Config");
-        String host = Json.text(config, "Hostname");
-        String fqdn = host + "." + Json.text(config, "Domainname");
+    Set<String> names(List<String> aliases, String domain) {
+        String host = config.hostname();
+        String fqdn = host + "." + config.domainname();
         Stream<String> own = Stream.of(name(), DomainNames.isIn(fqdn, domain) ? fqdn : host);
-        return Stream.concat(own, Json.texts(endpoint, "Aliases").stream())
+        return Stream.concat(own, aliases.stream())
                 .map(name -> DomainNames.qualified(name, domain))
                 .filter(DomainNames::isValid)
                 .collect(Collectors.toSet());
@@ -74,14 +86,14 @@ record ContainerInfo(Map<String, Object> fields) {
      * @throws IllegalArgumentException if the value or the network mode is unsuitable, with a message for the operator
      */
     List<RequestedAddress> requestedAddresses() {
-        Optional<String> value = Json.texts(Json.object(fields, "Config"), "Env").stream()
+        Optional<String> value = config.env().stream()
                 .filter(each -> each.startsWith(VARIABLE))
                 .map(each -> each.substring(VARIABLE.length()).strip())
                 .reduce((first, last) -> last);
         if (value.isEmpty() || value.get().equals("none")) {
             return List.of();
         }
-        String mode = Json.text(Json.object(fields, "HostConfig"), "NetworkMode");
+        String mode = hostConfig.networkMode();
         if (!List.of("", "none", "default", "bridge").contains(mode)) {
             throw new IllegalArgumentException(
                     "Leaving container alone because the container has '--net=" + mode + "'");

@@ -2,7 +2,6 @@ package io.fastdp.docker;
 
 import com.google.common.collect.Sets;
 import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.json.Json;
 import io.fastdp.controller.attach.AttachRequest;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.InterfaceOptions;
@@ -133,10 +132,9 @@ final class ContainerLifecycle {
     /** Reconciles with the running containers, after events may have been missed. */
     void resync() throws IOException {
         isOurNetwork.clear();
-        // Podman leaves paused containers out of the default list.
-        Set<String> live = docker.list("/containers/json?all=true").stream()
-                .filter(each -> LIVE_STATES.contains(Json.text(each, "State")))
-                .map(each -> Json.text(each, "Id"))
+        Set<String> live = docker.allContainers().stream()
+                .filter(each -> LIVE_STATES.contains(each.state()))
+                .map(ContainerInfo.Summary::id)
                 .collect(Collectors.toSet());
         Set.copyOf(running.keySet()).stream().filter(id -> !live.contains(id)).forEach(this::stopped);
         removeNames(each -> each.isOfDocker() && !live.contains(each.container()));
@@ -176,9 +174,7 @@ final class ContainerLifecycle {
 
     /** Handles a container that has started or changed: attaches it if it is new, and updates its DNS names. */
     private void inspect(String id) throws IOException {
-        Optional<ContainerInfo> found = docker.object("/containers/" + id + "/json")
-                .map(ContainerInfo::new)
-                .filter(each -> each.pid() != 0);
+        Optional<ContainerInfo> found = docker.container(id).filter(each -> each.pid() != 0);
         Running run = running.get(id);
         if (found.isEmpty()
                 || (run != null && run.container.pid() != found.get().pid())) {
@@ -188,8 +184,8 @@ final class ContainerLifecycle {
         if (found.isEmpty()) {
             return;
         }
-        for (Map<String, Object> endpoint : found.get().endpoints()) {
-            readNetwork(Json.text(endpoint, "NetworkID"));
+        for (ContainerInfo.Endpoint endpoint : found.get().networkSettings().endpoints()) {
+            readNetwork(endpoint.networkId());
         }
         if (run == null) {
             run = new Running(found.get());
@@ -213,11 +209,7 @@ final class ContainerLifecycle {
 
     private void readNetwork(String id) throws IOException {
         if (!id.isEmpty() && !isOurNetwork.containsKey(id)) {
-            isOurNetwork.put(
-                    id,
-                    docker.object("/networks/" + id)
-                            .filter(found -> DockerIntegration.DRIVERS.contains(Json.text(found, "Driver")))
-                            .isPresent());
+            isOurNetwork.put(id, docker.isOurNetwork(id));
         }
     }
 
@@ -277,13 +269,13 @@ final class ContainerLifecycle {
         String domain = names.get().domain();
         Set<Name> wanted = new HashSet<>();
         run.attached.forEach(
-                address -> container.names(Map.of(), domain).forEach(name -> wanted.add(new Name(name, address))));
-        for (Map<String, Object> endpoint : container.endpoints()) {
-            String address = Json.text(endpoint, "IPAddress");
-            String id = Json.text(endpoint, "NetworkID");
+                address -> container.names(List.of(), domain).forEach(name -> wanted.add(new Name(name, address))));
+        for (ContainerInfo.Endpoint endpoint : container.networkSettings().endpoints()) {
+            String address = endpoint.address();
+            String id = endpoint.networkId();
             if (!address.isEmpty() && isOurNetwork.getOrDefault(id, false) && !run.left.contains(id)) {
                 container
-                        .names(endpoint, domain)
+                        .names(endpoint.aliases(), domain)
                         .forEach(name -> wanted.add(new Name(name, Cidr.parseAddress(address))));
             }
         }

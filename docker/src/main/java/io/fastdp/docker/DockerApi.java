@@ -1,12 +1,15 @@
 package io.fastdp.docker;
 
 import io.fastdp.base.http.HttpCall;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
+import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -15,13 +18,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A client for the Docker Engine API on its Unix socket. Stateless; all methods block. */
+/**
+ * A client for the Docker Engine API on its Unix socket. Docker and Podman omit what does not apply, or send
+ * {@code null}, so such members read as empty. Stateless; all methods block.
+ */
 public final class DockerApi {
     /** Long, because Docker blocks the inspection of a container while it starts. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     private static final int MAX_BODY = 32 << 20;
     private static final String CLOSED = "Docker closed the connection";
+    private static final String EVENTS = "/events?filters="
+            + URLEncoder.encode(
+                    "{\"type\":[\"container\",\"network\"],\"event\":[\"create\",\"start\",\"die\",\"destroy\",\"remove\",\"rename\",\"connect\",\"disconnect\"]}",
+                    StandardCharsets.UTF_8);
 
     private final Path socket;
     private final Duration timeout;
@@ -35,24 +45,48 @@ public final class DockerApi {
         this.timeout = timeout;
     }
 
-    /** Fetches an object; empty if Docker responds with 404. */
-    public Optional<Map<String, Object>> object(String path) throws IOException {
+    /** Inspects the container with this name or id; empty if there is none. */
+    public Optional<ContainerInfo> container(String reference) throws IOException {
+        String escaped = URLEncoder.encode(reference, StandardCharsets.UTF_8);
+        return object("/containers/" + escaped + "/json", ContainerInfo.class);
+    }
+
+    /** Podman leaves paused containers out of this list. */
+    public List<ContainerInfo.Summary> runningContainers() throws IOException {
+        return list("/containers/json", ContainerInfo.Summary.class);
+    }
+
+    List<ContainerInfo.Summary> allContainers() throws IOException {
+        return list("/containers/json?all=true", ContainerInfo.Summary.class);
+    }
+
+    void start(String containerId) throws IOException {
+        request("POST", "/containers/" + containerId + "/start");
+    }
+
+    public List<DockerNetwork> networks() throws IOException {
+        return list("/networks", DockerNetwork.class);
+    }
+
+    /** Whether the network exists and uses fastdp's plugin. */
+    boolean isOurNetwork(String id) throws IOException {
+        return object("/networks/" + id, DockerNetwork.class)
+                .filter(DockerNetwork::isOurs)
+                .isPresent();
+    }
+
+    private <T> Optional<T> object(String path, Class<T> type) throws IOException {
         Optional<String> body = request("GET", path);
-        return body.isPresent() ? Optional.of(parse(body.get())) : Optional.empty();
+        return body.isPresent() ? Optional.of(parse(body.get()).asLenient(type)) : Optional.empty();
     }
 
-    /** Fetches a list of objects. */
-    public List<Map<String, Object>> list(String path) throws IOException {
+    private <T> List<T> list(String path, Class<T> type) throws IOException {
         String body = request("GET", path).orElseThrow(() -> new IOException("Docker returned 404 for " + path));
-        return Json.objects(parse("{\"all\":" + body + "}"), "all");
+        return parse("{\"all\":" + body + "}").get("all").asLenientList(type);
     }
 
-    void post(String path) throws IOException {
-        request("POST", path);
-    }
-
-    private static Map<String, Object> parse(String json) throws IOException {
-        return Json.read(json.getBytes(StandardCharsets.UTF_8));
+    private static JsonField parse(String json) throws IOException {
+        return JsonField.parse(json.getBytes(StandardCharsets.UTF_8));
     }
 
     private Optional<String> request(String method, String path) throws IOException {
@@ -67,12 +101,12 @@ public final class DockerApi {
         }
     }
 
-    /** Opens a stream of JSON objects, one per line, without a timeout. */
-    EventStream stream(String path) throws IOException {
-        HttpCall call = send("GET", path, Optional.empty());
+    /** Opens the stream of the events of containers and networks, without a timeout. */
+    EventStream events() throws IOException {
+        HttpCall call = send("GET", EVENTS, Optional.empty());
         if (call.status() != 200) {
             call.close();
-            throw new IOException("Docker rejected " + path + " with status " + call.status());
+            throw new IOException("Docker rejected " + EVENTS + " with status " + call.status());
         }
         return new EventStream(call);
     }
@@ -88,16 +122,21 @@ public final class DockerApi {
         }
     }
 
-    /** A streamed response. */
+    /** Something that happened to a container or a network, which is the actor. */
+    record Event(String type, String action, Actor actor) implements Capitalized {}
+
+    record Actor(@JsonMember("ID") String id, Map<String, String> attributes) implements Capitalized {}
+
+    /** A streamed response with one event on each line. */
     record EventStream(HttpCall call) implements Closeable {
         /**
          * Blocks until the next object arrives or the thread is interrupted.
          *
          * @throws EOFException if Docker has closed the stream
          */
-        Map<String, Object> next() throws IOException {
+        Event next() throws IOException {
             try {
-                return parse(call.readLine());
+                return parse(call.readLine()).asLenient(Event.class);
             } catch (EOFException e) {
                 throw new EOFException(CLOSED);
             }

@@ -13,7 +13,6 @@ import io.fastdp.ipam.service.AllocatorService;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
@@ -24,7 +23,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -56,11 +54,6 @@ public final class DockerIntegration implements Closeable {
 
     /** The socket to which {@code fastdp-docker} forwards plugin calls. */
     public static final Path CALLS = Path.of("/run/fastdp/docker.sock");
-
-    private static final String EVENTS = "/events?filters="
-            + URLEncoder.encode(
-                    "{\"type\":[\"container\",\"network\"],\"event\":[\"create\",\"start\",\"die\",\"destroy\",\"remove\",\"rename\",\"connect\",\"disconnect\"]}",
-                    StandardCharsets.UTF_8);
 
     private static final int THREADS = 32;
     private static final int MAX_REQUEST_BYTES = 1 << 20;
@@ -146,9 +139,8 @@ public final class DockerIntegration implements Closeable {
             byte[] message = Channels.newInputStream(call).readNBytes(MAX_REQUEST_BYTES);
             int end = Math.max(0, Bytes.indexOf(message, (byte) '\n'));
             String[] head = (new String(message, 0, end, StandardCharsets.UTF_8) + " ").split(" ", -1);
-            Map<String, Object> response =
-                    plugin.handle(head[0], head[1], Arrays.copyOfRange(message, end, message.length));
-            String failure = Json.text(response, "Err") + Json.text(response, "Error");
+            PluginResponse response = plugin.handle(head[0], head[1], Arrays.copyOfRange(message, end, message.length));
+            String failure = response instanceof PluginResponse.Failure failed ? failed.message() : "";
             if (!failure.isEmpty()) {
                 LOG.warn("Docker plugin call {} failed: {}", head[1], failure);
             }
@@ -165,7 +157,7 @@ public final class DockerIntegration implements Closeable {
     private void watchEvents() {
         while (!thread.isShutdown()) {
             Optional<FileTime> daemon = Optional.empty();
-            try (DockerApi.EventStream stream = docker.stream(EVENTS)) {
+            try (DockerApi.EventStream stream = docker.events()) {
                 onDockerChange.run();
                 daemon = daemonStart();
                 await(containers::resync);
@@ -175,7 +167,7 @@ public final class DockerIntegration implements Closeable {
                 calls.execute(() -> runBestEffort(this::retryFailedStarts));
                 scheduleStartRetry(); // Docker may not have recorded a failure yet
                 while (true) {
-                    Map<String, Object> event = stream.next();
+                    DockerApi.Event event = stream.next();
                     await(() -> handle(event));
                 }
             } catch (IOException | RejectedExecutionException e) {
@@ -216,11 +208,11 @@ public final class DockerIntegration implements Closeable {
         runBestEffort(() -> endpoints.readNetworks(docker));
     }
 
-    private void handle(Map<String, Object> event) throws IOException {
-        Map<String, Object> actor = Json.object(event, "Actor");
-        boolean ofNetwork = Json.text(event, "Type").equals("network");
-        String id = ofNetwork ? Json.text(Json.object(actor, "Attributes"), "container") : Json.text(actor, "ID");
-        String action = Json.text(event, "Action");
+    private void handle(DockerApi.Event event) throws IOException {
+        DockerApi.Actor actor = event.actor();
+        boolean ofNetwork = event.type().equals("network");
+        String id = ofNetwork ? actor.attributes().getOrDefault("container", "") : actor.id();
+        String action = event.action();
         if (ofNetwork && (action.equals("create") || action.equals("destroy"))) {
             onDockerChange.run();
             readNetworks();
@@ -229,7 +221,7 @@ public final class DockerIntegration implements Closeable {
             return;
         }
         if (action.equals("disconnect")) {
-            containers.disconnected(id, Json.text(actor, "ID"));
+            containers.disconnected(id, actor.id());
         } else {
             containers.handle(action, id);
         }

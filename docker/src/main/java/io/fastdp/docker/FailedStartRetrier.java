@@ -1,11 +1,9 @@
 package io.fastdp.docker;
 
-import io.fastdp.base.json.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -20,6 +18,11 @@ import org.slf4j.LoggerFactory;
  */
 final class FailedStartRetrier {
     private static final String SHARED = "container:";
+    private static final String DRIVER = "(" + String.join("|", DockerIntegration.DRIVERS) + ")";
+
+    /** Matches the error that Docker stores if the plugin or the agent was unavailable. */
+    private static final Pattern PLUGIN_UNAVAILABLE = Pattern.compile(
+            NetworkPlugin.NOT_READY + "|plugin \"?" + DRIVER + "\\b|plugins(/|%2F)" + DRIVER + "\\.sock");
 
     /**
      * Matches the error that Docker stores if the container that owns a shared namespace is not running. The wording
@@ -38,11 +41,11 @@ final class FailedStartRetrier {
     /** Starts the containers one at a time, so that threads remain free for the resulting plugin calls. */
     void retry() throws IOException {
         List<ContainerInfo> sidecars = new ArrayList<>();
-        for (Map<String, Object> listed : docker.list("/containers/json?all=1")) {
-            if (!Json.text(listed, "State").equals("running")) {
-                Optional<ContainerInfo> stopped = inspect(Json.text(listed, "Id"));
-                stopped.filter(ContainerInfo::awaitsPlugin).ifPresent(this::start);
-                stopped.filter(FailedStartRetrier::awaitsOwner).ifPresent(sidecars::add);
+        for (ContainerInfo.Summary listed : docker.allContainers()) {
+            if (!listed.state().equals("running")) {
+                Optional<ContainerInfo> stopped = docker.container(listed.id());
+                stopped.filter(it -> it.awaitsRestartAfter(PLUGIN_UNAVAILABLE)).ifPresent(this::start);
+                stopped.filter(it -> it.awaitsRestartAfter(OWNER_WAS_DOWN)).ifPresent(sidecars::add);
             }
         }
         // A sidecar may have sidecars of its own.
@@ -50,14 +53,6 @@ final class FailedStartRetrier {
             sidecars.remove(next.get());
             start(next.get());
         }
-    }
-
-    private static boolean awaitsOwner(ContainerInfo container) {
-        String policy = Json.text(Json.object(hostConfig(container), "RestartPolicy"), "Name");
-        String error = Json.text(Json.object(container.fields(), "State"), "Error");
-        return container.pid() == 0
-                && !List.of("", "no").contains(policy)
-                && OWNER_WAS_DOWN.matcher(error).find();
     }
 
     private Optional<ContainerInfo> firstReady(List<ContainerInfo> sidecars) throws IOException {
@@ -76,7 +71,7 @@ final class FailedStartRetrier {
     private boolean hasRunningOwnerOnOurNetwork(ContainerInfo sidecar, Set<String> visited) throws IOException {
         boolean isOurs = false;
         for (String reference : owners(sidecar)) {
-            Optional<ContainerInfo> owner = inspect(reference).filter(found -> found.pid() != 0);
+            Optional<ContainerInfo> owner = docker.container(reference).filter(found -> found.pid() != 0);
             if (owner.isEmpty()) {
                 return false;
             }
@@ -87,35 +82,26 @@ final class FailedStartRetrier {
     }
 
     private static List<String> owners(ContainerInfo container) {
-        return Stream.of("NetworkMode", "IpcMode", "PidMode")
-                .map(namespace -> Json.text(hostConfig(container), namespace))
+        ContainerInfo.HostConfig config = container.hostConfig();
+        return Stream.of(config.networkMode(), config.ipcMode(), config.pidMode())
                 .filter(mode -> mode.startsWith(SHARED))
                 .map(mode -> mode.substring(SHARED.length()))
                 .toList();
     }
 
     private boolean isOnOurNetwork(ContainerInfo container) throws IOException {
-        for (Map<String, Object> endpoint : container.endpoints()) {
-            Optional<Map<String, Object>> network = docker.object("/networks/" + Json.text(endpoint, "NetworkID"));
-            if (network.isPresent() && DockerIntegration.DRIVERS.contains(Json.text(network.get(), "Driver"))) {
+        for (ContainerInfo.Endpoint endpoint : container.networkSettings().endpoints()) {
+            if (docker.isOurNetwork(endpoint.networkId())) {
                 return true;
             }
         }
         return false;
     }
 
-    private static Map<String, Object> hostConfig(ContainerInfo container) {
-        return Json.object(container.fields(), "HostConfig");
-    }
-
-    private Optional<ContainerInfo> inspect(String reference) throws IOException {
-        return docker.object("/containers/" + reference + "/json").map(ContainerInfo::new);
-    }
-
     private void start(ContainerInfo container) {
         LOG.info("Starting container {}, which Docker could not start without its network", container.name());
         try {
-            docker.post("/containers/" + container.id() + "/start");
+            docker.start(container.id());
         } catch (IOException e) {
             LOG.info("Container {} did not start: {}", container.name(), e.getMessage());
         }

@@ -2,7 +2,9 @@ package io.fastdp.docker;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.device.DeviceNames;
@@ -16,7 +18,6 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,37 +69,55 @@ final class NetworkPlugin {
     /** Until this time, another request for the default subnet counts as a retry for the same network. */
     private final AtomicLong defaultUntil = new AtomicLong(System.nanoTime());
 
+    private record PoolRequest(String pool, String subPool, boolean v6) implements Capitalized {}
+
+    private record AddressRequest(@JsonMember("PoolID") String poolId, String address, Map<String, String> options)
+            implements Capitalized {}
+
+    private record NetworkRequest(@JsonMember("IPv4Data") List<NetworkPool> pools) implements Capitalized {}
+
+    private record NetworkPool(String addressSpace, String pool) implements Capitalized {}
+
+    /** Only {@code CreateEndpoint} has the interface, and only {@code Join} has the sandbox. */
+    private record EndpointRequest(
+            @JsonMember("EndpointID") String id,
+            @JsonMember("Interface") Interface link,
+            String sandboxKey) implements Capitalized {}
+
+    private record Interface(String address, String addressIPv6, String macAddress) implements Capitalized {}
+
     NetworkPlugin(PluginEndpoints endpoints, boolean multicast) {
         this.endpoints = endpoints;
         this.multicast = multicast;
     }
 
     /** Handles a call and returns the JSON response for Docker, which also reports failures. */
-    Map<String, Object> handle(String driver, String method, byte[] body) {
+    PluginResponse handle(String driver, String method, byte[] body) {
         try {
-            Map<String, Object> call = Json.read(body);
+            JsonField call = JsonField.parse(body);
             return switch (method) {
-                case "IpamDriver.RequestPool" -> requestPool(call);
-                case "IpamDriver.RequestAddress" -> requestAddress(call);
-                case "NetworkDriver.CreateEndpoint" -> createEndpoint(call);
-                case "NetworkDriver.Join" -> join(call);
+                case "IpamDriver.RequestPool" -> requestPool(call.asLenient(PoolRequest.class));
+                case "IpamDriver.RequestAddress" -> requestAddress(call.asLenient(AddressRequest.class));
+                case "NetworkDriver.CreateEndpoint" -> createEndpoint(call.asLenient(EndpointRequest.class));
+                case "NetworkDriver.Join" -> join(call.asLenient(EndpointRequest.class));
                 default -> {
                     handleWithoutResult(driver, method, call);
-                    yield Map.of();
+                    yield new PluginResponse.Empty();
                 }
             };
         } catch (IOException | IllegalArgumentException e) {
-            return Map.of(method.startsWith("Ipam") ? "Error" : "Err", String.valueOf(e.getMessage()));
+            return PluginResponse.Failure.of(method, String.valueOf(e.getMessage()));
         }
     }
 
     /** Handles the calls whose response is empty. */
-    private void handleWithoutResult(String driver, String method, Map<String, Object> call) throws IOException {
+    private void handleWithoutResult(String driver, String method, JsonField call) throws IOException {
         switch (method) {
-            case "IpamDriver.ReleaseAddress" -> releaseAddress(Json.text(call, "Address"));
-            case "NetworkDriver.CreateNetwork" -> createNetwork(driver, call);
-            case "NetworkDriver.DeleteEndpoint" -> endpoints.delete(id(call));
-            case "NetworkDriver.Leave" -> routed.asMap().values().remove(id(call));
+            case "IpamDriver.ReleaseAddress" ->
+                releaseAddress(call.asLenient(AddressRequest.class).address());
+            case "NetworkDriver.CreateNetwork" -> createNetwork(driver, call.asLenient(NetworkRequest.class));
+            case "NetworkDriver.DeleteEndpoint" -> endpoints.delete(id(call.asLenient(EndpointRequest.class)));
+            case "NetworkDriver.Leave" -> routed.asMap().values().remove(id(call.asLenient(EndpointRequest.class)));
             default -> throw new IOException("fastdp does not support the call " + method);
         }
     }
@@ -110,21 +129,21 @@ final class NetworkPlugin {
         }
     }
 
-    private static String id(Map<String, Object> call) throws IOException {
-        String id = Json.text(call, "EndpointID");
+    private static String id(EndpointRequest call) throws IOException {
+        String id = call.id();
         if (!id.matches("[0-9a-z]{12,64}")) {
             throw new IOException("\"" + id + "\" is not a valid endpoint id");
         }
         return id;
     }
 
-    private Map<String, Object> requestPool(Map<String, Object> call) throws IOException {
-        if (Boolean.TRUE.equals(call.get("V6"))) {
+    private PluginResponse requestPool(PoolRequest call) throws IOException {
+        if (call.v6()) {
             throw new IOException(
                     "omit --ipv6: containers get IPv6 addresses without it if the agent has --ipalloc-range6");
         }
         AllocatorStatus status = endpoints.allocator().status();
-        String given = Json.text(call, "Pool");
+        String given = call.pool();
         long now = System.nanoTime();
         // Docker retries forever while the returned subnet overlaps a host route.
         if (given.isEmpty() && now - defaultUntil.getAndSet(now + SAME_NETWORK_WINDOW.toNanos()) < 0) {
@@ -133,7 +152,7 @@ final class NetworkPlugin {
         }
         Cidr subnet =
                 given.isEmpty() ? status.defaultSubnet() : Cidr.parse(given).network();
-        String part = Json.text(call, "SubPool");
+        String part = call.subPool();
         Cidr range = part.isEmpty() ? subnet : Cidr.parse(part).network();
         if (!status.range().overlaps(range)) {
             throw new IOException(
@@ -142,18 +161,18 @@ final class NetworkPlugin {
         String id = "weave-" + subnet + "-" + range;
         creating.put(id, true);
         // If the response names a gateway, Docker does not allocate an address for one.
-        return Map.of("PoolID", id, "Pool", subnet.toString(), "Data", Map.of(GATEWAY, subnet.toString()));
+        return new PluginResponse.Pool(id, subnet, Map.of(GATEWAY, subnet));
     }
 
-    private Map<String, Object> requestAddress(Map<String, Object> call) throws IOException {
-        Matcher pool = POOL.matcher(Json.text(call, "PoolID"));
+    private PluginResponse requestAddress(AddressRequest call) throws IOException {
+        Matcher pool = POOL.matcher(call.poolId());
         if (!pool.matches()) {
-            throw new IOException("\"" + Json.text(call, "PoolID") + "\" is not a fastdp pool: recreate the network");
+            throw new IOException("\"" + call.poolId() + "\" is not a fastdp pool: recreate the network");
         }
         Cidr subnet = Cidr.parse(pool.group(1));
-        String given = Json.text(call, "Address");
+        String given = call.address();
         Inet4Address address;
-        if (Json.text(Json.object(call, "Options"), "RequestAddressType").equals(GATEWAY)) {
+        if (GATEWAY.equals(call.options().get("RequestAddressType"))) {
             address = given.isEmpty() ? subnet.address() : Cidr.parseAddress(given);
             endpoints.reserve(new Cidr(address, subnet.prefixLength()));
         } else if (given.isEmpty()) {
@@ -164,20 +183,20 @@ final class NetworkPlugin {
         } else {
             address = endpoints.claim(new Cidr(Cidr.parseAddress(given), subnet.prefixLength()));
         }
-        return Map.of("Address", new Cidr(address, subnet.prefixLength()).toString());
+        return new PluginResponse.Address(new Cidr(address, subnet.prefixLength()));
     }
 
     /** Networks of the driver {@code weave} get their addresses from a cluster-wide store. */
-    private void createNetwork(String driver, Map<String, Object> call) throws IOException {
+    private void createNetwork(String driver, NetworkRequest call) throws IOException {
         defaultUntil.set(System.nanoTime());
-        for (Map<String, Object> pool : Json.objects(call, "IPv4Data")) {
-            creating.asMap().keySet().removeIf(id -> id.startsWith("weave-" + Json.text(pool, "Pool") + "-"));
+        for (NetworkPool pool : call.pools()) {
+            creating.asMap().keySet().removeIf(id -> id.startsWith("weave-" + pool.pool() + "-"));
         }
         if (driver.equals("weave")) {
             return;
         }
-        for (Map<String, Object> pool : Json.objects(call, "IPv4Data")) {
-            if (!Json.text(pool, "AddressSpace").equals(ADDRESS_SPACE)) {
+        for (NetworkPool pool : call.pools()) {
+            if (!pool.addressSpace().equals(ADDRESS_SPACE)) {
                 throw new IOException(
                         "Docker would assign the same addresses on each host: run 'docker network create -d " + driver
                                 + " --ipam-driver " + driver + " --subnet "
@@ -186,36 +205,29 @@ final class NetworkPlugin {
         }
     }
 
-    private Map<String, Object> createEndpoint(Map<String, Object> call) throws IOException {
-        Map<String, Object> link = Json.object(call, "Interface");
-        Cidr address = Cidr.parse(Json.text(link, "Address"));
-        String given = Json.text(link, "MacAddress");
+    private PluginResponse createEndpoint(EndpointRequest call) throws IOException {
+        Interface link = call.link();
+        Cidr address = Cidr.parse(link.address());
+        String given = link.macAddress();
         MacAddress mac = given.isEmpty() ? Attachment.macOf(address.address()) : MacAddress.parse(given);
         // Docker rejects a response that repeats a value from its request.
-        Optional<IpPrefix> ipv6 = endpoints
-                .derivedIpv6(address)
-                .filter(any -> Json.text(link, "AddressIPv6").isEmpty());
+        Optional<IpPrefix> ipv6 =
+                endpoints.derivedIpv6(address).filter(any -> link.addressIPv6().isEmpty());
         endpoints.create(id(call), address, ipv6, mac);
-        Map<String, String> assigned = new HashMap<>();
-        ipv6.ifPresent(it -> assigned.put("AddressIPv6", it.toString()));
-        if (given.isEmpty()) {
-            assigned.put("MacAddress", mac.toString());
-        }
-        return assigned.isEmpty() ? Map.of() : Map.of("Interface", assigned);
+        Optional<MacAddress> chosenMac = Optional.of(mac).filter(any -> given.isEmpty());
+        return ipv6.isEmpty() && chosenMac.isEmpty()
+                ? new PluginResponse.Empty()
+                : new PluginResponse.Endpoint(new PluginResponse.Assigned(ipv6, chosenMac));
     }
 
     /** Returns no gateway, so that Docker adds its own bridge for external traffic and published ports. */
-    private Map<String, Object> join(Map<String, Object> call) throws IOException {
+    private PluginResponse join(EndpointRequest call) throws IOException {
         String id = id(call);
-        String sandbox = Json.text(call, "SandboxKey");
+        String sandbox = call.sandboxKey();
         boolean route = multicast && !hasRoute(sandbox) && routed.asMap().putIfAbsent(sandbox, id) == null;
-        return Map.of(
-                "InterfaceName",
-                Map.of("SrcName", DeviceNames.innerOfEndpoint(id), "DstPrefix", InterfaceRequest.DEFAULT_INTERFACE),
-                "StaticRoutes",
-                route
-                        ? List.of(Map.of("Destination", MULTICAST.toString(), "RouteType", Json.numeral(CONNECTED)))
-                        : List.of());
+        return new PluginResponse.Joined(
+                new PluginResponse.InterfaceName(DeviceNames.innerOfEndpoint(id), InterfaceRequest.DEFAULT_INTERFACE),
+                route ? List.of(new PluginResponse.StaticRoute(MULTICAST, CONNECTED)) : List.of());
     }
 
     private static boolean hasRoute(String sandbox) {

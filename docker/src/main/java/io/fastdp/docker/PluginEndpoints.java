@@ -125,7 +125,7 @@ final class PluginEndpoints {
                             .map(Cidr::address)
                             .filter(each -> owner.equals(AttachmentService.reservationOf(each)))
                             .forEach(held::add));
-            reservations.reconcile(docker.list("/networks"), held);
+            reservations.reconcile(docker.networks(), held);
         }
     }
 

@@ -2,6 +2,7 @@ package io.fastdp.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.ipam.address.Cidr;
 import java.util.List;
@@ -17,8 +18,9 @@ class AddressReserverTest {
     private final FakeBridge bridge = new FakeBridge();
     private final AddressReserver reservations = new AddressReserver(Optional.of(bridge));
 
-    private static Map<String, Object> network(String ipamDriver, Map<String, Object> pool) {
-        return Map.of("IPAM", Map.of("Driver", ipamDriver, "Config", List.of(pool)));
+    private static DockerNetwork network(String ipamDriver, Map<String, Object> pool) {
+        return JsonField.root(Map.of("IPAM", Map.of("Driver", ipamDriver, "Config", List.of(pool))))
+                .asLenient(DockerNetwork.class);
     }
 
     @Test
@@ -40,7 +42,7 @@ class AddressReserverTest {
 
     @Test
     void addressStaysReservedUntilItsLastNetworkIsGone() {
-        Map<String, Object> network = network("fastdp", Map.of("Subnet", "10.35.0.0/16", "Gateway", "10.35.0.1"));
+        DockerNetwork network = network("fastdp", Map.of("Subnet", "10.35.0.0/16", "Gateway", "10.35.0.1"));
         reservations.add(GATEWAY);
         reservations.reconcile(List.of(network, network), Set.of(GATEWAY.address()));
 

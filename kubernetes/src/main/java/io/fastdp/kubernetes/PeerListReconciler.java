@@ -6,6 +6,7 @@ import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ClusterNode;
 import io.fastdp.kubernetes.api.NodeList;
 import io.fastdp.kubernetes.api.StoredPeerList;
+import io.fastdp.kubernetes.objects.NodeObject;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.kubernetes.peers.PeerList;
 import io.fastdp.kubernetes.peers.ReclaimRun;
@@ -339,7 +340,7 @@ public final class PeerListReconciler implements Runnable {
         @Override
         public void added(ClusterObject node) {
             String name = node.name().name();
-            present.put(name, ClusterNode.of(node.fields()));
+            present.put(name, ClusterNode.of(node.as(NodeObject.class)));
             if (deleted.remove(name)) {
                 targets = Optional.empty();
             }
@@ -353,7 +354,7 @@ public final class PeerListReconciler implements Runnable {
 
         @Override
         public void changed(ClusterObject node) {
-            ClusterNode now = ClusterNode.of(node.fields());
+            ClusterNode now = ClusterNode.of(node.as(NodeObject.class));
             ClusterNode before = present.put(node.name().name(), now);
             if (before != null && !before.addresses().equals(now.addresses())) {
                 LOG.info(

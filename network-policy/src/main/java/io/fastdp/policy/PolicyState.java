@@ -1,6 +1,9 @@
 package io.fastdp.policy;
 
+import io.fastdp.base.json.JsonField;
 import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.kubernetes.objects.ObjectMeta;
+import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.NodePolicyCompiler.NodeInputs;
@@ -95,11 +98,12 @@ public final class PolicyState {
     }
 
     /** An object was added or changed. */
-    public void changed(Kind kind, Map<String, Object> object) {
+    public void changed(Kind kind, Map<String, Object> fields) {
+        JsonField object = JsonField.root(fields);
         switch (kind) {
-            case NAMESPACE -> cluster.put(PodAndNamespaceReader.namespace(object));
-            case POD -> cluster.put(PodAndNamespaceReader.pod(object));
-            case POLICY -> outdated |= cluster.put(PolicyReader.read(object));
+            case NAMESPACE -> cluster.put(PodAndNamespaceReader.namespace(ObjectMeta.of(object)));
+            case POD -> cluster.put(PodAndNamespaceReader.pod(object.asLenient(PodObject.class)));
+            case POLICY -> outdated |= cluster.put(PolicyReader.read(fields));
         }
     }
 

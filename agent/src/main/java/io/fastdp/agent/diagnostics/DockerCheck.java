@@ -1,14 +1,15 @@
 package io.fastdp.agent.diagnostics;
 
 import com.google.common.net.HostAndPort;
-import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.docker.DaemonSettings;
 import io.fastdp.docker.DockerApi;
 import io.fastdp.docker.DockerIntegration;
+import io.fastdp.docker.DockerNetwork;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
@@ -66,9 +67,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
         }
         Optional<String> server = ours.get().dnsAddress();
         DockerApi docker = new DockerApi(api, TIMEOUT);
-        List<DockerNetwork> networks = isPlugin || server.isPresent()
-                ? docker.list("/networks").stream().map(DockerNetwork::of).toList()
-                : List.of();
+        List<DockerNetwork> networks = isPlugin || server.isPresent() ? docker.networks() : List.of();
         if (server.isPresent()) {
             found.addAll(names(server.get(), networks, docker));
         }
@@ -95,10 +94,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
         HostAndPort address =
                 HostAndPort.fromParts(server.substring(0, colon), Integer.parseInt(server.substring(colon + 1)));
         return new DockerDnsCheck(
-                        address,
-                        servers(root.resolve(DockerDnsCheck.SETTINGS)),
-                        networks,
-                        docker.list("/containers/json"))
+                        address, servers(root.resolve(DockerDnsCheck.SETTINGS)), networks, docker.runningContainers())
                 .findings(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4));
     }
 
@@ -113,7 +109,9 @@ public record DockerCheck(Path root) implements ExternalCheck {
 
     private static List<String> servers(Path settings) throws IOException {
         String text = Files.exists(settings) ? Files.readString(settings) : "";
-        return text.isBlank() ? List.of() : Json.texts(Json.read(text.getBytes(StandardCharsets.UTF_8)), "dns");
+        return text.isBlank()
+                ? List.of()
+                : DaemonSettings.read(text.getBytes(StandardCharsets.UTF_8)).dns();
     }
 
     private static List<Finding> overlaps(List<DockerNetwork> networks, Cidr range) {

@@ -2,7 +2,6 @@ package io.fastdp.agent.diagnostics;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
 import io.fastdp.controller.config.DnsOptions;
 import io.fastdp.controller.device.DockerBridges;
 import io.fastdp.diagnostics.doctor.Finding;
@@ -11,12 +10,13 @@ import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
+import io.fastdp.docker.ContainerInfo;
+import io.fastdp.docker.DockerNetwork;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -35,7 +35,7 @@ record DockerDnsCheck(
         HostAndPort server,
         List<String> configured,
         List<DockerNetwork> networks,
-        List<Map<String, Object>> containers) {
+        List<ContainerInfo.Summary> containers) {
     static final String SETTINGS = "etc/docker/daemon.json";
 
     private static final String DEFAULT_NETWORK = "bridge";
@@ -82,7 +82,7 @@ record DockerDnsCheck(
                 .collect(Collectors.toSet());
         List<String> cutOff = containers.stream()
                 .filter(each -> networksOf(each).contains(name) && internal.containsAll(networksOf(each)))
-                .flatMap(each -> Json.texts(each, "Names").stream().limit(1))
+                .flatMap(each -> each.names().stream().limit(1))
                 .map(each -> each.replaceFirst("^/", ""))
                 .sorted()
                 .toList();
@@ -155,8 +155,7 @@ record DockerDnsCheck(
         return containers.stream().anyMatch(each -> networksOf(each).contains(network));
     }
 
-    private static Set<String> networksOf(Map<String, Object> container) {
-        return Json.object(Json.object(container, "NetworkSettings"), "Networks")
-                .keySet();
+    private static Set<String> networksOf(ContainerInfo.Summary container) {
+        return container.networkSettings().networks().keySet();
     }
 }

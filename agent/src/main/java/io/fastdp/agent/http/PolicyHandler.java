@@ -2,16 +2,19 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Futures;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.kubernetes.objects.ObjectList;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.explain.InvalidQueryException;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.PolicyReport;
+import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -74,17 +77,19 @@ final class PolicyHandler {
     }
 
     /** Parses a list as printed by {@code kubectl get networkpolicies -o json}. */
-    private static List<Map<String, Object>> policies(String json) {
-        List<Map<String, Object>> items;
+    private static List<NetworkPolicy> policies(String json) {
+        List<NetworkPolicy> items;
         try {
-            items = Json.objects(Json.read(json.getBytes(StandardCharsets.UTF_8)), "items");
+            ObjectList list =
+                    JsonField.parse(json.getBytes(StandardCharsets.UTF_8)).asLenient(ObjectList.class);
+            items = list.itemsAs(JsonField.class).stream()
+                    .map(item -> PolicyReader.read(item.members()))
+                    .toList();
         } catch (IOException e) {
             throw new IllegalArgumentException("parameter \"policies\" is not valid JSON: " + e.getMessage(), e);
         }
-        for (Map<String, Object> each : items) {
-            Map<String, Object> metadata = Json.object(each, "metadata");
-            if (Json.text(metadata, "name").isEmpty()
-                    || Json.text(metadata, "namespace").isEmpty()) {
+        for (NetworkPolicy each : items) {
+            if (each.name().name().isEmpty() || each.name().namespace().isEmpty()) {
                 throw new IllegalArgumentException("a policy in \"policies\" lacks a name or a namespace");
             }
         }
@@ -96,8 +101,7 @@ final class PolicyHandler {
 
     private static ApiResponse render(PolicyReport answer, boolean json) {
         return json
-                ? new ApiResponse(
-                        200, "application/json", new String(Json.write(answer.fields()), StandardCharsets.UTF_8) + "\n")
+                ? new ApiResponse(200, "application/json", JsonWriter.compact(answer.fields()) + "\n")
                 : ApiResponse.ok(answer.text());
     }
 

@@ -3,11 +3,11 @@ package io.fastdp.agent.kubernetes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.base.json.Json;
 import io.fastdp.controller.addressing.ServiceRanges;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.kubernetes.api.ApiException;
+import io.fastdp.kubernetes.objects.ServiceCidrObject;
 import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.kubernetes.watch.ObjectName;
@@ -190,13 +190,10 @@ public final class ServiceRangeDiscovery {
 
         @Override
         public void added(ClusterObject object) {
-            objects.put(object.name(), parse(Json.texts(Json.object(object.fields(), "spec"), "cidrs")));
+            objects.put(
+                    object.name(),
+                    parse(object.as(ServiceCidrObject.class).spec().cidrs()));
             publish();
-        }
-
-        @Override
-        public void changed(ClusterObject object) {
-            added(object);
         }
 
         @Override

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.diagnostics.doctor.Finding;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
+import io.fastdp.docker.ContainerInfo;
+import io.fastdp.docker.DockerNetwork;
 import io.fastdp.netlink.testing.FakeRouteKernel;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,8 +54,8 @@ class DockerDnsCheckTest {
         return new DockerDnsCheck(
                         HostAndPort.fromParts(AGENT, 53),
                         asked,
-                        networks.stream().map(DockerNetwork::of).toList(),
-                        containers)
+                        JsonField.root(networks).asLenientList(DockerNetwork.class),
+                        JsonField.root(containers).asLenientList(ContainerInfo.Summary.class))
                 .findings(FirewallSimulator.of(
                         new FakeRouteKernel(), "*filter\n:INPUT ACCEPT [0:0]\n" + input + "COMMIT\n"));
     }

@@ -15,8 +15,7 @@ import java.util.Map;
 /**
  * Parses JSON into maps, lists, strings, booleans, numbers and {@link #NULL}, which are written back without loss.
  *
- * <p>The accessors here are lenient: a missing or mistyped field reads as empty. That suits optional fields of other
- * programs, such as Docker and Kubernetes. Use {@link JsonField} wherever a missing field is an error.
+ * <p>{@link JsonField} gives typed access to the result, and reads it into a {@link JsonRecord}.
  */
 public final class Json {
     /** JSON's {@code null} in parsed and written values. */
@@ -92,48 +91,6 @@ public final class Json {
                         .maxNestingDepth(MAX_STRICT_DEPTH)
                         .build())
                 .build();
-    }
-
-    /** Returns a field that is an object, or else an empty map. */
-    public static Map<String, Object> object(Map<String, Object> of, String field) {
-        return of.get(field) instanceof Map<?, ?> map ? cast(map) : Map.of();
-    }
-
-    /** Returns the objects in a field that is a list, or else an empty list. */
-    public static List<Map<String, Object>> objects(Map<String, Object> of, String field) {
-        List<Map<String, Object>> found = new ArrayList<>();
-        if (of.get(field) instanceof List<?> list) {
-            for (Object each : list) {
-                if (each instanceof Map<?, ?> map) {
-                    found.add(cast(map));
-                }
-            }
-        }
-        return found;
-    }
-
-    /** Returns the elements of a field that is a list as strings, or else an empty list. */
-    public static List<String> texts(Map<String, Object> of, String field) {
-        return of.get(field) instanceof List<?> list
-                ? list.stream().map(String::valueOf).toList()
-                : List.of();
-    }
-
-    /** Returns a field that is a string, or else the empty string. */
-    public static String text(Map<String, Object> of, String field) {
-        return of.get(field) instanceof String text ? text : "";
-    }
-
-    /** Returns a field that is a non-negative integer of up to nine digits, or else 0. */
-    public static int number(Map<String, Object> of, String field) {
-        return of.get(field) instanceof Numeral number && number.text().matches("\\d{1,9}")
-                ? Integer.parseInt(number.text())
-                : 0;
-    }
-
-    /** Returns a number in the form that the parser produces and {@link #number} reads. */
-    public static Object numeral(long value) {
-        return new Numeral(Long.toString(value));
     }
 
     /** Returns a finite number as a value of a tree. A whole number is written without a fraction. */

@@ -98,10 +98,6 @@ public final class JsonField {
         return value instanceof String;
     }
 
-    public boolean isBoolean() {
-        return value instanceof Boolean;
-    }
-
     /** Whether this is an integer within the range of {@code int}. */
     public boolean isInt() {
         return Ints.tryParse(digits()) != null;
@@ -126,6 +122,15 @@ public final class JsonField {
      */
     public <T> T asLenient(Class<T> type) {
         return type.cast(JsonBinder.LENIENT.readRequired(this, type));
+    }
+
+    /** Reads the objects of a list as {@link #asLenient} does. Anything but a list has none. */
+    public <T> List<T> asLenientList(Class<T> type) {
+        List<JsonField> elements = isList() ? list() : List.of();
+        return elements.stream()
+                .filter(JsonField::isObject)
+                .map(each -> each.asLenient(type))
+                .toList();
     }
 
     /** Returns another value with the same path. */

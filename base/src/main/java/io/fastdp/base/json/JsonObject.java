@@ -33,12 +33,6 @@ public final class JsonObject {
         return list.isEmpty() ? withNull(name) : with(name, list);
     }
 
-    /** Adds a list that is not written if it is empty, like Go's {@code omitempty}. {@link #value} still finds it. */
-    public JsonObject withListUnlessEmpty(String name, List<?> list) {
-        (list.isEmpty() ? omitted : members).put(name, list);
-        return this;
-    }
-
     void withOmitted(String name, Object value) {
         omitted.put(name, value);
     }

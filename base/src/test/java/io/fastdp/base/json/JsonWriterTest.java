@@ -11,11 +11,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class JsonWriterTest {
-    private final JsonObject object = new JsonObject()
+    private final JsonObject object = JsonObject.of(new Omitting(List.of()))
             .with("z", 1L)
             .with("list", List.of(1.5, new JsonObject(), List.of()))
-            .withListOrNull("nil", List.of())
-            .withListUnlessEmpty("omitted", List.of());
+            .withListOrNull("nil", List.of());
+
+    private record Omitting(@JsonMember(omitEmpty = true) List<String> omitted) implements JsonRecord {}
 
     @Test
     void membersAreWrittenInInsertionOrder() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class RpcMessageTest {
     private static final Map<String, Object> CONTENT =
-            Map.of("kind", "trace", "arguments", Map.of("ports", List.of(Json.numeral(80)), "to", "10.32.0.1\u001b"));
+            Map.of("kind", "trace", "arguments", Map.of("ports", List.of(Json.decimal(80)), "to", "10.32.0.1\u001b"));
 
     @Test
     void whatWasWrittenIsRead() throws MalformedMessageException {

@@ -26,9 +26,9 @@ class TraceRpcHandlerTest {
             "source", "10.32.0.1",
             "destination", "10.32.0.2",
             "underlay", "172.17.0.11",
-            "protocol", Json.numeral(17),
-            "sourcePort", Json.numeral(61_000),
-            "port", Json.numeral(53),
+            "protocol", Json.decimal(17),
+            "sourcePort", Json.decimal(61_000),
+            "port", Json.decimal(53),
             "mark", "c0ffee"));
 
     private void assertRefused(String reason) {
@@ -40,7 +40,7 @@ class TraceRpcHandlerTest {
 
     @Test
     void packetsOfApplicationsAreNotCaptured() {
-        question.put("sourcePort", Json.numeral(40_000));
+        question.put("sourcePort", Json.decimal(40_000));
 
         assertRefused("does not describe a probe packet");
     }

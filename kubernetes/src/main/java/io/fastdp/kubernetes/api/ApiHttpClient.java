@@ -2,6 +2,9 @@ package io.fastdp.kubernetes.api;
 
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.kubernetes.objects.ApiStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,7 +15,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -53,9 +55,13 @@ final class ApiHttpClient {
      * @param type the media type of the body or, without a body, of the response
      * @param body an object to send
      */
-    record Request(String what, String method, String target, String type, Optional<Map<String, Object>> body) {
+    record Request(String what, String method, String target, String type, Optional<Object> body) {
         static Request get(String what, String target) {
             return new Request(what, "GET", target, JSON, Optional.empty());
+        }
+
+        static Request post(String what, String target, JsonRecord body) {
+            return new Request(what, "POST", target, JSON, Optional.of(body));
         }
 
         /** This request with another {@code Accept} header. */
@@ -155,7 +161,7 @@ final class ApiHttpClient {
     static String reason(byte[] body) {
         String text = new String(body, StandardCharsets.UTF_8);
         try {
-            String message = Json.text(Json.read(body), "message");
+            String message = JsonField.parse(body).asLenient(ApiStatus.class).message();
             text = message.isEmpty() ? text : message;
         } catch (IOException e) {
             text = text.strip(); // from a proxy, for example

@@ -1,8 +1,14 @@
 package io.fastdp.kubernetes.api;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldFilter;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.api.ApiHttpClient.Request;
+import io.fastdp.kubernetes.objects.NodeObject;
+import io.fastdp.kubernetes.objects.ObjectList;
+import io.fastdp.kubernetes.objects.PodObject;
+import io.fastdp.kubernetes.objects.ServiceCidrObject;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -36,12 +42,46 @@ public final class ApiServerClient {
     private static final JsonFieldFilter NODE_FIELDS = JsonFieldFilter.of(Stream.concat(
                     Stream.of("metadata.continue"), ClusterNode.FIELDS.stream().map(field -> "items." + field))
             .toList());
+    private static final JsonFieldFilter POD_FIELDS = JsonFieldFilter.of(
+            "items.metadata.name",
+            "items.metadata.namespace",
+            "items.metadata.uid",
+            "items.spec.hostNetwork",
+            "items.status.phase",
+            "items.status.podIP",
+            "items.status.podIPs.ip",
+            "items.status.startTime");
+
     private static final String MERGE = "application/strategic-merge-patch+json";
 
     private static final int HTTPS = 443;
 
     private final ApiServerConfig config;
     private final ApiHttpClient client;
+
+    private record DaemonSet(DaemonSetSpec spec) implements JsonRecord {}
+
+    private record DaemonSetSpec(PodObject template) implements JsonRecord {}
+
+    private record ConfigMap(Map<String, String> data) implements JsonRecord {}
+
+    /** What every object needs to be created. */
+    record NewObject(String apiVersion, String kind, Name metadata) implements JsonRecord {
+        record Name(String name, String namespace) implements JsonRecord {}
+
+        static NewObject of(String kind, String namespace, String name) {
+            return new NewObject("v1", kind, new Name(name, namespace));
+        }
+    }
+
+    private record NewCondition(
+            String type,
+            String status,
+            String reason,
+            String message,
+            Instant lastTransitionTime,
+            Instant lastHeartbeatTime)
+            implements JsonRecord {}
 
     /**
      * Sends no request.
@@ -73,11 +113,9 @@ public final class ApiServerClient {
         String next = "";
         while (true) {
             String target = NODES + "?limit=" + PAGE + (next.isEmpty() ? "" : "&continue=" + encoded(next));
-            Map<String, Object> page =
-                    read("list nodes", client.execute(Request.get("list nodes", target)), NODE_FIELDS);
-            Json.objects(page, "items").forEach(node -> nodes.add(ClusterNode.of(node)));
-            Map<String, Object> metadata = Json.object(page, "metadata");
-            next = Json.text(metadata, "continue");
+            ObjectList page = get("list nodes", target, NODE_FIELDS, ObjectList.class);
+            page.itemsAs(NodeObject.class).forEach(node -> nodes.add(ClusterNode.of(node)));
+            next = page.metadata().next();
             if (next.isEmpty()) {
                 return new NodeList(nodes);
             }
@@ -99,53 +137,50 @@ public final class ApiServerClient {
 
     /** The names of the containers that the DaemonSet gives a new pod of a node; none if it creates no pods. */
     public List<String> nextContainers() throws ApiException {
-        Map<String, Object> set = find(
-                        "read the DaemonSet", DAEMON_SET, JsonFieldFilter.of("spec.template.spec.containers.name"))
-                .orElse(Map.of());
-        Map<String, Object> template = Json.object(Json.object(set, "spec"), "template");
-        return Json.objects(Json.object(template, "spec"), "containers").stream()
-                .map(container -> Json.text(container, "name"))
-                .toList();
+        JsonFieldFilter wanted = JsonFieldFilter.of("spec.template.spec.containers.name");
+        return find("read the DaemonSet", DAEMON_SET, wanted, DaemonSet.class)
+                .map(set -> set.spec().template().containerNames())
+                .orElse(List.of());
     }
 
     /** The {@code ClusterConfiguration} of kubeadm, which is YAML; empty if kubeadm did not create this cluster. */
     public Optional<String> kubeadmConfiguration() throws ApiException {
-        return find("read the ConfigMap kubeadm-config", CONFIG_MAPS + "/kubeadm-config", JsonFieldFilter.of("data"))
-                .map(map -> Json.text(Json.object(map, "data"), "ClusterConfiguration"));
+        String path = CONFIG_MAPS + "/kubeadm-config";
+        return find("read the ConfigMap kubeadm-config", path, JsonFieldFilter.of("data"), ConfigMap.class)
+                .map(map -> map.data().getOrDefault("ClusterConfiguration", ""));
     }
 
     /** The CIDRs of all ServiceCIDR objects, as written there; empty if the cluster is too old to have such objects. */
     public Optional<List<String>> serviceCidrs() throws ApiException {
-        return find("list servicecidrs", SERVICE_CIDRS, JsonFieldFilter.of("items.spec.cidrs"))
-                .map(list -> Json.objects(list, "items").stream()
-                        .flatMap(item -> Json.texts(Json.object(item, "spec"), "cidrs").stream())
+        return find("list servicecidrs", SERVICE_CIDRS, JsonFieldFilter.of("items.spec.cidrs"), ObjectList.class)
+                .map(list -> list.itemsAs(ServiceCidrObject.class).stream()
+                        .flatMap(item -> item.spec().cidrs().stream())
                         .toList());
     }
 
     /** The pods of a node that have not terminated, as {@code namespace/name}, by their addresses. */
     public Map<String, String> podNames(String node) throws ApiException {
-        String what = "list the pods of node " + node;
-        // With this version the server answers from its cache, which has an index of nodes.
-        String target = "/api/v1/pods?resourceVersion=0&fieldSelector=" + encoded("spec.nodeName=" + node);
-        JsonFieldFilter wanted = JsonFieldFilter.of(
-                "items.metadata.namespace", "items.metadata.name", "items.status.phase", "items.status.podIPs.ip");
         Map<String, String> names = new LinkedHashMap<>();
-        for (Map<String, Object> pod :
-                Json.objects(read(what, client.execute(Request.get(what, target)), wanted), "items")) {
-            Map<String, Object> metadata = Json.object(pod, "metadata");
-            Map<String, Object> status = Json.object(pod, "status");
-            if (!List.of("Succeeded", "Failed").contains(Json.text(status, "phase"))) {
-                String name = Json.text(metadata, "namespace") + "/" + Json.text(metadata, "name");
-                Json.objects(status, "podIPs").forEach(address -> names.put(Json.text(address, "ip"), name));
+        for (PodObject pod : pods("list the pods of node " + node, node)) {
+            if (!pod.hasTerminated()) {
+                String name = pod.metadata().namespace() + "/" + pod.metadata().name();
+                pod.status().podIPs().forEach(address -> names.put(address.ip(), name));
             }
         }
         return names;
     }
 
+    List<PodObject> pods(String what, String node) throws ApiException {
+        // With this version the server answers from its cache, which has an index of nodes.
+        String target = "/api/v1/pods?resourceVersion=0&fieldSelector=" + encoded("spec.nodeName=" + node);
+        return get(what, target, POD_FIELDS, ObjectList.class).itemsAs(PodObject.class);
+    }
+
     /** The peer list; empty if it was never written. */
     public Optional<StoredPeerList> peerList() throws ApiException {
         String what = "read the peer list";
-        Optional<Map<String, Object>> map = find(what, CONFIG_MAPS + "/" + config.peerList(), JsonFieldFilter.ALL);
+        Optional<JsonField> map =
+                find(what, CONFIG_MAPS + "/" + config.peerList(), JsonFieldFilter.ALL, JsonField.class);
         try {
             return map.isPresent() ? Optional.of(StoredPeerList.of(map.get())) : Optional.empty();
         } catch (IOException e) {
@@ -160,17 +195,9 @@ public final class ApiServerClient {
     }
 
     private StoredPeerList create() throws ApiException {
-        Map<String, Object> empty = new LinkedHashMap<>();
-        empty.put("apiVersion", "v1");
-        empty.put("kind", "ConfigMap");
-        empty.put("metadata", Map.of("name", config.peerList(), "namespace", "kube-system"));
+        NewObject empty = NewObject.of("ConfigMap", "kube-system", config.peerList());
         try {
-            client.execute(new Request(
-                    "create the peer list",
-                    "POST",
-                    CONFIG_MAPS + FIELD_MANAGER,
-                    ApiHttpClient.JSON,
-                    Optional.of(empty)));
+            client.execute(Request.post("create the peer list", CONFIG_MAPS + FIELD_MANAGER, empty));
         } catch (ApiException e) {
             if (!e.isConflict()) { // a conflict means that another peer created it first
                 throw e;
@@ -201,15 +228,10 @@ public final class ApiServerClient {
      * @param now for the condition's times
      */
     public void reportNetworkUp(String node, Instant now) throws ApiException {
-        String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
-        Map<String, Object> condition = new LinkedHashMap<>();
-        condition.put("type", ClusterNode.NETWORK);
-        condition.put("status", "False");
-        condition.put("reason", "WeaveIsUp");
-        condition.put("message", "Weave pod has set this");
-        condition.put("lastTransitionTime", time);
-        condition.put("lastHeartbeatTime", time);
-        Map<String, Object> patch = Map.of("status", Map.of("conditions", List.of(condition)));
+        Instant time = now.truncatedTo(ChronoUnit.SECONDS);
+        NewCondition condition =
+                new NewCondition(ClusterNode.NETWORK, "False", "WeaveIsUp", "Weave pod has set this", time, time);
+        Object patch = Map.of("status", Map.of("conditions", List.of(condition)));
         client.execute(new Request(
                 "set the condition of node " + node,
                 "PATCH",
@@ -225,33 +247,27 @@ public final class ApiServerClient {
      * @throws ApiException a conflict if there is such an event already
      */
     public void warn(WarningEvent warning, Instant now) throws ApiException {
-        client.execute(new Request(
-                "create an event on " + warning.object().kind() + " "
-                        + warning.object().namespace() + "/" + warning.object().name(),
-                "POST",
-                "/api/v1/namespaces/" + encoded(warning.object().namespace()) + "/events",
-                ApiHttpClient.JSON,
-                Optional.of(warning.toJson(now))));
+        WarningEvent.Subject object = warning.object();
+        client.execute(Request.post(
+                "create an event on " + object.kind() + " " + object.namespace() + "/" + object.name(),
+                "/api/v1/namespaces/" + encoded(object.namespace()) + "/events",
+                warning.toJson(now)));
     }
 
-    /** Reads an object, with the wanted fields only. */
-    static Map<String, Object> read(String what, byte[] body, JsonFieldFilter wanted) throws ApiException {
+    /** Fetches an object or a list, with the wanted fields only. */
+    <T> T get(String what, String target, JsonFieldFilter wanted, Class<T> type) throws ApiException {
+        byte[] body = client.execute(Request.get(what, target));
         try {
-            return Json.read(body, wanted);
+            return JsonField.root(Json.read(body, wanted)).asLenient(type);
         } catch (IOException e) {
             throw ApiException.unreadable(what, e);
         }
     }
 
-    /** Fetches an object or a list, with the wanted fields only. */
-    Map<String, Object> get(String what, String target, JsonFieldFilter wanted) throws ApiException {
-        return read(what, client.execute(Request.get(what, target)), wanted);
-    }
-
     /** Fetches an object; empty if it does not exist. */
-    private Optional<Map<String, Object>> find(String what, String path, JsonFieldFilter wanted) throws ApiException {
+    private <T> Optional<T> find(String what, String path, JsonFieldFilter wanted, Class<T> type) throws ApiException {
         try {
-            return Optional.of(get(what, path, wanted));
+            return Optional.of(get(what, path, wanted, type));
         } catch (ApiException e) {
             if (e.isNotFound()) {
                 return Optional.empty();

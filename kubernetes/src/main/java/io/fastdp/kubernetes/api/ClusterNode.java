@@ -1,7 +1,6 @@
 package io.fastdp.kubernetes.api;
 
-import io.fastdp.base.json.Json;
-import java.time.DateTimeException;
+import io.fastdp.kubernetes.objects.NodeObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -62,51 +61,31 @@ public record ClusterNode(
         podCidrs = List.copyOf(podCidrs);
     }
 
-    /** Parses a Node object; missing fields are empty. */
-    public static ClusterNode of(Map<String, Object> node) {
-        Map<String, Object> metadata = Json.object(node, "metadata");
-        Map<String, Object> status = Json.object(node, "status");
-        Map<String, Object> ready = condition(status, "Ready");
+    public static ClusterNode of(NodeObject node) {
+        NodeObject.Condition ready = node.condition("Ready");
         return new ClusterNode(
-                Json.text(metadata, "name"),
-                addresses(status),
-                Json.text(condition(status, NETWORK), "status").equals("False"),
-                Json.text(ready, "status"),
-                time(Json.text(ready, "lastTransitionTime")),
-                runsAgents(Json.object(metadata, "labels"), Json.objects(Json.object(node, "spec"), "taints")),
-                Json.texts(Json.object(node, "spec"), "podCIDRs"));
+                node.metadata().name(),
+                addresses(node.status().addresses()),
+                node.condition(NETWORK).status().equals("False"),
+                ready.status(),
+                ready.lastTransitionTime(),
+                runsAgents(node.metadata().labels(), node.spec().taints()),
+                node.spec().podCIDRs());
     }
 
     /** The rule of the manifest's DaemonSet. A node without labels counts: clusters have had them since 1.14 only. */
-    private static boolean runsAgents(Map<String, Object> labels, List<Map<String, Object>> taints) {
-        String system = Json.text(labels, "kubernetes.io/os");
+    private static boolean runsAgents(Map<String, String> labels, List<NodeObject.Taint> taints) {
+        String system = labels.getOrDefault("kubernetes.io/os", "");
         return (system.isEmpty() || system.equals("linux"))
-                && !Json.text(labels, "type").equals("virtual-kubelet")
-                && taints.stream().noneMatch(taint -> Json.text(taint, "key").startsWith("virtual-kubelet.io/"));
+                && !labels.getOrDefault("type", "").equals("virtual-kubelet")
+                && taints.stream().noneMatch(taint -> taint.key().startsWith("virtual-kubelet.io/"));
     }
 
-    static Map<String, Object> condition(Map<String, Object> status, String type) {
-        return Json.objects(status, "conditions").stream()
-                .filter(each -> Json.text(each, "type").equals(type))
-                .findFirst()
-                .orElse(Map.of());
-    }
-
-    static Optional<Instant> time(String text) {
-        try {
-            return text.isEmpty() ? Optional.empty() : Optional.of(Instant.parse(text));
-        } catch (DateTimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static List<String> addresses(Map<String, Object> status) {
-        List<Map<String, Object>> all = Json.objects(status, "addresses");
+    private static List<String> addresses(List<NodeObject.Address> all) {
         return Stream.of(IPV4, IPV6, HOST)
                 .flatMap(form -> Stream.of("InternalIP", "ExternalIP", "InternalDNS", "Hostname", "ExternalDNS")
-                        .flatMap(type -> all.stream()
-                                .filter(each -> Json.text(each, "type").equals(type)))
-                        .map(each -> Json.text(each, "address").strip())
+                        .flatMap(type -> all.stream().filter(each -> each.type().equals(type)))
+                        .map(each -> each.address().strip())
                         .filter(address -> form.matcher(address).matches()))
                 .distinct()
                 .toList();

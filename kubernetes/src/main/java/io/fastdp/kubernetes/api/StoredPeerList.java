@@ -1,11 +1,13 @@
 package io.fastdp.kubernetes.api;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
+import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.kubernetes.peers.PeerList;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,19 +21,22 @@ import java.util.TreeMap;
  *
  * @param configMap the whole object, including its resource version
  */
-public record StoredPeerList(PeerList peerList, Map<String, Object> configMap) {
+public record StoredPeerList(PeerList peerList, JsonField configMap) {
     private static final String PREFIX = "kube-peers.weave.works/";
     private static final String PEERS = PREFIX + "peers";
 
-    static StoredPeerList of(Map<String, Object> configMap) throws IOException {
-        Map<String, Object> annotations = Json.object(Json.object(configMap, "metadata"), "annotations");
+    /** The value of the annotation {@link #PEERS}. */
+    private record Listing(List<ListedPeer> peers) implements JsonRecord.Capitalized {}
+
+    static StoredPeerList of(JsonField configMap) throws IOException {
+        Map<String, String> annotations = ObjectMeta.of(configMap).annotations();
         SortedMap<String, String> locks = new TreeMap<>();
-        annotations.forEach((name, value) -> {
-            if (isLock(name) && value instanceof String holder) {
+        annotations.forEach((name, holder) -> {
+            if (isLock(name)) {
                 locks.put(name.substring(PREFIX.length()), holder);
             }
         });
-        return new StoredPeerList(new PeerList(peers(Json.text(annotations, PEERS)), locks), configMap);
+        return new StoredPeerList(new PeerList(peers(annotations.getOrDefault(PEERS, "")), locks), configMap);
     }
 
     private static boolean isLock(String annotation) {
@@ -39,13 +44,10 @@ public record StoredPeerList(PeerList peerList, Map<String, Object> configMap) {
     }
 
     private static List<ListedPeer> peers(String text) throws IOException {
-        List<ListedPeer> peers = new ArrayList<>();
-        if (!text.isEmpty()) {
-            for (Map<String, Object> each : Json.objects(Json.read(text.getBytes(StandardCharsets.UTF_8)), "Peers")) {
-                peers.add(new ListedPeer(Json.text(each, "PeerName"), Json.text(each, "NodeName")));
-            }
-        }
-        return peers;
+        byte[] json = text.getBytes(StandardCharsets.UTF_8);
+        return text.isEmpty()
+                ? List.of()
+                : JsonField.parse(json).asLenient(Listing.class).peers();
     }
 
     /** The same object with another list. */
@@ -54,26 +56,14 @@ public record StoredPeerList(PeerList peerList, Map<String, Object> configMap) {
     }
 
     /** The object to write. */
-    Map<String, Object> toJson() {
-        Map<String, Object> metadata = new LinkedHashMap<>(Json.object(configMap, "metadata"));
-        Map<String, Object> annotations = new LinkedHashMap<>(Json.object(metadata, "annotations"));
+    JsonField toJson() {
+        Map<String, String> annotations =
+                new LinkedHashMap<>(ObjectMeta.of(configMap).annotations());
         annotations.keySet().removeIf(StoredPeerList::isLock);
-        annotations.put(PEERS, new String(Json.write(Map.of("Peers", listed())), StandardCharsets.UTF_8));
+        annotations.put(PEERS, JsonWriter.compact(new Listing(peerList.peers())));
         peerList.locks().forEach((peer, holder) -> annotations.put(PREFIX + peer, holder));
-        metadata.put("annotations", annotations);
-        Map<String, Object> object = new LinkedHashMap<>(configMap);
-        object.put("metadata", metadata);
-        return object;
-    }
-
-    private List<Map<String, Object>> listed() {
-        return peerList.peers().stream()
-                .map(peer -> {
-                    Map<String, Object> fields = new LinkedHashMap<>();
-                    fields.put("PeerName", peer.peerName());
-                    fields.put("NodeName", peer.nodeName());
-                    return fields;
-                })
-                .toList();
+        JsonField metadata =
+                configMap.get("metadata").isObject() ? configMap.get("metadata") : JsonField.root(Map.of());
+        return configMap.with("metadata", metadata.with("annotations", annotations));
     }
 }

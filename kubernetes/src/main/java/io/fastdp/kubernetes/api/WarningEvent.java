@@ -1,10 +1,10 @@
 package io.fastdp.kubernetes.api;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.kubernetes.api.ApiServerClient.NewObject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * A Kubernetes Event of type Warning about an object, as {@code kubectl get events} shows it in the object's namespace.
@@ -27,30 +27,32 @@ public record WarningEvent(String event, Subject object, String reason, String t
      * @param version its API version, with the group
      * @param uid may be empty if it is not known
      */
-    public record Subject(String version, String kind, String namespace, String name, String uid) {}
+    public record Subject(
+            @JsonMember("apiVersion") String version,
+            String kind,
+            String namespace,
+            String name,
+            @JsonMember(omitEmpty = true) String uid)
+            implements JsonRecord {}
 
-    Map<String, Object> toJson(Instant now) {
-        String time = now.truncatedTo(ChronoUnit.SECONDS).toString();
-        Map<String, Object> about = new LinkedHashMap<>();
-        about.put("apiVersion", object.version());
-        about.put("kind", object.kind());
-        about.put("namespace", object.namespace());
-        about.put("name", object.name());
-        if (!object.uid().isEmpty()) {
-            about.put("uid", object.uid());
-        }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("apiVersion", "v1");
-        json.put("kind", "Event");
-        json.put("metadata", Map.of("name", event, "namespace", object.namespace()));
-        json.put("involvedObject", about);
-        json.put("type", "Warning");
-        json.put("reason", reason);
-        json.put("message", text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH - 1) + "…");
-        json.put("source", Map.of("component", "fastdp", "host", node));
-        json.put("firstTimestamp", time);
-        json.put("lastTimestamp", time);
-        json.put("count", Json.numeral(1));
-        return json;
+    private record Source(String component, String host) implements JsonRecord {}
+
+    private record Event(
+            @JsonMember(inline = true) NewObject header,
+            Subject involvedObject,
+            String type,
+            String reason,
+            String message,
+            Source source,
+            Instant firstTimestamp,
+            Instant lastTimestamp,
+            int count)
+            implements JsonRecord {}
+
+    JsonRecord toJson(Instant now) {
+        Instant time = now.truncatedTo(ChronoUnit.SECONDS);
+        String message = text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH - 1) + "…";
+        NewObject header = NewObject.of("Event", object.namespace(), event);
+        return new Event(header, object, "Warning", reason, message, new Source("fastdp", node), time, time, 1);
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.kubernetes.watch;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.kubernetes.objects.ObjectMeta;
 import java.util.Map;
 
 /**
@@ -8,17 +9,22 @@ import java.util.Map;
  *
  * @param uid changes if an object is deleted and created again with the same name
  * @param version changes whenever the object does
- * @param fields the selected fields, to be read with {@link Json}
+ * @param fields the selected fields, which depend on the kind of object
  */
 public record ClusterObject(ObjectName name, String uid, String version, Map<String, Object> fields) {
     /** Missing fields are empty. */
-    static ClusterObject of(Map<String, Object> fields) {
-        Map<String, Object> metadata = Json.object(fields, "metadata");
+    public static ClusterObject of(JsonField object) {
+        ObjectMeta metadata = ObjectMeta.of(object);
         return new ClusterObject(
-                new ObjectName(Json.text(metadata, "namespace"), Json.text(metadata, "name")),
-                Json.text(metadata, "uid"),
-                Json.text(metadata, "resourceVersion"),
-                fields);
+                new ObjectName(metadata.namespace(), metadata.name()),
+                metadata.uid(),
+                metadata.resourceVersion(),
+                object.isObject() ? object.members() : Map.of());
+    }
+
+    /** Reads the fields as an object of the watched kind. */
+    public <T> T as(Class<T> kind) {
+        return JsonField.root(fields).asLenient(kind);
     }
 
     /** Whether it has a name, a uid and a version. */

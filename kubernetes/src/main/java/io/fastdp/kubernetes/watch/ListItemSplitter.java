@@ -1,10 +1,9 @@
 package io.fastdp.kubernetes.watch;
 
-import io.fastdp.base.json.Json;
-import io.fastdp.base.json.JsonFieldFilter;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.kubernetes.objects.ObjectList;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.Map;
 
 /**
  * Splits a streamed Kubernetes list response into its items, so the whole list is never held in memory. It finds the
@@ -68,10 +67,11 @@ final class ListItemSplitter {
      *
      * @throws IOException if the response is incomplete or not a list
      */
-    Map<String, Object> metadata() throws IOException {
-        Map<String, Object> metadata =
-                Json.object(Json.read(envelope.toByteArray(), JsonFieldFilter.of("metadata")), "metadata");
-        if (Json.text(metadata, "resourceVersion").isEmpty()) {
+    ObjectList.Metadata metadata() throws IOException {
+        ObjectList.Metadata metadata = JsonField.parse(envelope.toByteArray())
+                .asLenient(ObjectList.class)
+                .metadata();
+        if (metadata.resourceVersion().isEmpty()) {
             throw new IOException("it is not a list");
         }
         return metadata;

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.async.ByteArrayFeeder;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldFilter;
 import io.fastdp.base.json.JsonTreeBuilder;
 import java.io.IOException;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +27,14 @@ final class ObjectParser {
 
     /** Receives the parsed objects in order. */
     interface Reader {
-        void object(Map<String, Object> fields);
+        void object(JsonField fields);
 
         /**
          * Reports an object that cannot be parsed.
          *
          * @param partial the fields read so far
          */
-        void unreadable(Map<String, Object> partial, String why);
+        void unreadable(JsonField partial, String why);
     }
 
     private final int maxSize;
@@ -105,7 +105,7 @@ final class ObjectParser {
         if (fault.isEmpty() && !isComplete) {
             fault = "it is truncated";
         }
-        Map<String, Object> fields = object.take();
+        JsonField fields = JsonField.root(object.take());
         String why = fault;
         length = 0;
         isComplete = false;

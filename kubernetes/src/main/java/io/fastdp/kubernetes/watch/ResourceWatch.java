@@ -1,17 +1,19 @@
 package io.fastdp.kubernetes.watch;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.api.ApiBackoff;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ResponseListener;
+import io.fastdp.kubernetes.objects.ApiStatus;
+import io.fastdp.kubernetes.objects.ObjectList;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -219,7 +221,7 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     }
 
     private void endPage() {
-        Map<String, Object> metadata;
+        ObjectList.Metadata metadata;
         try {
             metadata = items.metadata();
         } catch (IOException e) {
@@ -227,9 +229,9 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
             return;
         }
         availability.listSucceeded();
-        next = Json.text(metadata, "continue");
+        next = metadata.next();
         if (next.isEmpty()) {
-            version = Json.text(metadata, "resourceVersion");
+            version = metadata.resourceVersion();
             known.endList();
         }
         sendRequest();
@@ -258,12 +260,12 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     }
 
     @Override
-    public void object(Map<String, Object> fields) {
+    public void object(JsonField fields) {
         if (response == null) {
             return; // left over from a cancelled response
         }
         if (!isListing()) {
-            event(fields);
+            event(fields.asLenient(Event.class));
             return;
         }
         ClusterObject object = ClusterObject.of(fields);
@@ -274,16 +276,18 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
         }
     }
 
-    private void event(Map<String, Object> event) {
-        Map<String, Object> fields = Json.object(event, "object");
-        ClusterObject object = ClusterObject.of(fields);
+    /** The object is of the watched kind, or a Status if the type is {@code ERROR}. */
+    private record Event(String type, JsonField object) implements JsonRecord {}
+
+    private void event(Event event) {
+        ClusterObject object = ClusterObject.of(event.object());
         boolean isOld = isOlder(object.version(), version);
         hasEvents = true;
-        switch (Json.text(event, "type")) {
+        switch (event.type()) {
             case "ERROR" -> {
-                int code = Json.number(fields, "code");
+                ApiStatus status = object.as(ApiStatus.class);
                 failed(ApiException.refused(
-                        what(), code == 0 ? 500 : code, Json.text(fields, "message"), Optional.empty()));
+                        what(), status.code() <= 0 ? 500 : status.code(), status.message(), Optional.empty()));
                 return;
             }
             case "BOOKMARK" -> hasBookmarks = true;
@@ -314,12 +318,13 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     }
 
     @Override
-    public void unreadable(Map<String, Object> partial, String why) {
+    public void unreadable(JsonField partial, String why) {
         if (response == null) {
             return;
         }
-        ClusterObject object = ClusterObject.of(isListing() ? partial : Json.object(partial, "object"));
-        if (Json.text(partial, "type").equals("DELETED")) {
+        Event event = partial.asLenient(Event.class);
+        ClusterObject object = ClusterObject.of(isListing() ? partial : event.object());
+        if (event.type().equals("DELETED")) {
             delete(object, why);
         } else {
             skip(object, why);

@@ -10,8 +10,10 @@ public interface WatchListener {
     /** An object was created, or is reported for the first time. */
     void added(ClusterObject object);
 
-    /** A known object has changed; its uid is the same. */
-    void changed(ClusterObject object);
+    /** A known object has changed; its uid is the same. By default, it is added again. */
+    default void changed(ClusterObject object) {
+        added(object);
+    }
 
     /** A known object was deleted. A new one with the same name is added after that. */
     void deleted(ObjectName name);

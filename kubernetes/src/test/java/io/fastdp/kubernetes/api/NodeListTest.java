@@ -2,9 +2,10 @@ package io.fastdp.kubernetes.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.kubernetes.api.NodeList.LocalNode;
 import io.fastdp.kubernetes.api.NodeList.Others;
+import io.fastdp.kubernetes.objects.NodeObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -150,7 +151,8 @@ class NodeListTest {
     private static ClusterNode parsed(String fields) {
         try {
             return ClusterNode.of(
-                    Json.read(("{" + fields + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
+                    JsonField.parse(("{" + fields + "}").replace('\'', '"').getBytes(StandardCharsets.UTF_8))
+                            .asLenient(NodeObject.class));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

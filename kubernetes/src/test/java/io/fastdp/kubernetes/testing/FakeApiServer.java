@@ -160,9 +160,9 @@ public final class FakeApiServer implements Closeable {
     public synchronized boolean isNetworkUp(String node) {
         Map<String, Object> found =
                 objects.get(NODES, FakeObjects.key("", node)).orElse(Map.of());
-        return Json.objects(Json.object(found, "status"), "conditions").stream()
-                .anyMatch(each -> Json.text(each, "type").equals("NetworkUnavailable")
-                        && Json.text(each, "status").equals("False"));
+        return JsonTrees.objects(JsonTrees.object(found, "status"), "conditions").stream()
+                .anyMatch(each -> JsonTrees.text(each, "type").equals("NetworkUnavailable")
+                        && JsonTrees.text(each, "status").equals("False"));
     }
 
     /** Removes a node. */
@@ -252,7 +252,7 @@ public final class FakeApiServer implements Closeable {
     public synchronized Map<String, Object> annotations() {
         Map<String, Object> found = objects.get(CONFIG_MAPS, FakeObjects.key("kube-system", "weave-net"))
                 .orElse(Map.of());
-        return Json.object(Json.object(found, "metadata"), "annotations");
+        return JsonTrees.object(JsonTrees.object(found, "metadata"), "annotations");
     }
 
     private void answer(HttpExchange exchange) throws IOException {
@@ -317,8 +317,8 @@ public final class FakeApiServer implements Closeable {
     }
 
     private void create(HttpExchange exchange, String resource, Map<String, Object> object) throws IOException {
-        Map<String, Object> metadata = Json.object(object, "metadata");
-        String key = FakeObjects.key(Json.text(metadata, "namespace"), Json.text(metadata, "name"));
+        Map<String, Object> metadata = JsonTrees.object(object, "metadata");
+        String key = FakeObjects.key(JsonTrees.text(metadata, "namespace"), JsonTrees.text(metadata, "name"));
         if (objects.get(resource, key).isPresent()) {
             reply(exchange, 409, status(409, resource + " \"" + key + "\" already exists"));
         } else {
@@ -352,15 +352,15 @@ public final class FakeApiServer implements Closeable {
     }
 
     private static String version(Map<String, Object> object) {
-        return Json.text(Json.object(object, "metadata"), "resourceVersion");
+        return JsonTrees.text(JsonTrees.object(object, "metadata"), "resourceVersion");
     }
 
     /** The object with the patch's conditions. */
     private static Map<String, Object> patched(Map<String, Object> object, Map<String, Object> patch) {
-        Map<String, Object> status = new LinkedHashMap<>(Json.object(object, "status"));
-        List<Map<String, Object>> conditions = new ArrayList<>(Json.objects(status, "conditions"));
-        for (Map<String, Object> changed : Json.objects(Json.object(patch, "status"), "conditions")) {
-            conditions.removeIf(each -> Json.text(each, "type").equals(Json.text(changed, "type")));
+        Map<String, Object> status = new LinkedHashMap<>(JsonTrees.object(object, "status"));
+        List<Map<String, Object>> conditions = new ArrayList<>(JsonTrees.objects(status, "conditions"));
+        for (Map<String, Object> changed : JsonTrees.objects(JsonTrees.object(patch, "status"), "conditions")) {
+            conditions.removeIf(each -> JsonTrees.text(each, "type").equals(JsonTrees.text(changed, "type")));
             conditions.add(changed);
         }
         status.put("conditions", conditions);
@@ -434,7 +434,7 @@ public final class FakeApiServer implements Closeable {
     }
 
     private static Map<String, Object> status(int code, String message) {
-        return Map.of("kind", "Status", "status", "Failure", "code", Json.numeral(code), "message", message);
+        return Map.of("kind", "Status", "status", "Failure", "code", Json.decimal(code), "message", message);
     }
 
     private static void reply(HttpExchange exchange, int status, Map<String, Object> object) throws IOException {

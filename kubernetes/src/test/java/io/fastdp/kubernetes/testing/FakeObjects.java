@@ -44,11 +44,11 @@ final class FakeObjects {
 
     /** Adds an object, or changes the one of its name. */
     Change put(String resource, Map<String, Object> object) {
-        Map<String, Object> metadata = Json.object(object, "metadata");
-        String key = key(Json.text(metadata, "namespace"), Json.text(metadata, "name"));
+        Map<String, Object> metadata = JsonTrees.object(object, "metadata");
+        String key = key(JsonTrees.text(metadata, "namespace"), JsonTrees.text(metadata, "name"));
         Optional<Map<String, Object>> before = get(resource, key);
         revision++;
-        String uid = before.map(known -> Json.text(Json.object(known, "metadata"), "uid"))
+        String uid = before.map(known -> JsonTrees.text(JsonTrees.object(known, "metadata"), "uid"))
                 .orElse(new UUID(0, revision).toString());
         Map<String, Object> stored = identified(object, uid);
         all(resource).put(key, stored);
@@ -59,7 +59,7 @@ final class FakeObjects {
     Optional<Change> delete(String resource, String key) {
         return Optional.ofNullable(all(resource).remove(key)).map(object -> {
             revision++;
-            String uid = Json.text(Json.object(object, "metadata"), "uid");
+            String uid = JsonTrees.text(JsonTrees.object(object, "metadata"), "uid");
             return noted(new Change(resource, revision, "DELETED", identified(object, uid)));
         });
     }
@@ -71,7 +71,7 @@ final class FakeObjects {
 
     /** The object with the current version, and with its metadata first, as a server sends it. */
     private Map<String, Object> identified(Map<String, Object> object, String uid) {
-        Map<String, Object> given = Json.object(object, "metadata");
+        Map<String, Object> given = JsonTrees.object(object, "metadata");
         Map<String, Object> metadata = new LinkedHashMap<>();
         for (String field : List.of("name", "namespace")) {
             if (given.containsKey(field)) {
@@ -144,7 +144,7 @@ final class FakeObjects {
             String next = resource + "-" + page.revision() + "-" + left.size();
             pages.put(next, new Page(page.revision(), left));
             metadata.put("continue", next);
-            metadata.put("remainingItemCount", Json.numeral(left.size()));
+            metadata.put("remainingItemCount", Json.decimal(left.size()));
         }
         Map<String, Object> list = new LinkedHashMap<>();
         list.put("kind", "List");

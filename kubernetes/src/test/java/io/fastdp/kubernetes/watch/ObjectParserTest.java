@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldFilter;
+import io.fastdp.kubernetes.testing.JsonTrees;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,12 +33,12 @@ class ObjectParserTest {
     private final List<String> skipped = new ArrayList<>();
     private final ObjectParser.Reader reader = new ObjectParser.Reader() {
         @Override
-        public void object(Map<String, Object> fields) {
-            objects.add(fields);
+        public void object(JsonField fields) {
+            objects.add(fields.members());
         }
 
         @Override
-        public void unreadable(Map<String, Object> begun, String why) {
+        public void unreadable(JsonField begun, String why) {
             skipped.add(ClusterObject.of(begun).name() + ": " + why);
         }
     };
@@ -61,7 +63,8 @@ class ObjectParserTest {
                         + "\"pod-template-generation\":\"1\"}},"
                         + "\"spec\":{\"containers\":[{\"name\":\"box\"}]},"
                         + "\"status\":{\"phase\":\"Running\",\"podIPs\":[{\"ip\":\"10.32.0.2\"}]}}");
-        assertThat(list.metadata()).containsEntry("resourceVersion", "490").containsKey("continue");
+        assertThat(list.metadata().resourceVersion()).isEqualTo("490");
+        assertThat(list.metadata().next()).isNotEmpty();
     }
 
     @ParameterizedTest
@@ -73,16 +76,17 @@ class ObjectParserTest {
 
         assertThat(skipped).isEmpty();
         assertThat(objects)
-                .extracting(event -> Json.text(event, "type") + " "
-                        + ClusterObject.of(Json.object(event, "object")).name() + " "
-                        + ClusterObject.of(Json.object(event, "object")).version())
+                .extracting(event -> JsonTrees.text(event, "type") + " "
+                        + ClusterObject.of(JsonField.root(event).get("object")).name() + " "
+                        + ClusterObject.of(JsonField.root(event).get("object")).version())
                 .containsExactly(
                         "ADDED watch-test/first 495",
                         "MODIFIED watch-test/first 512",
                         "DELETED watch-test/second 516",
                         "BOOKMARK  516",
                         "ERROR  ");
-        assertThat(Json.number(Json.object(objects.get(4), "object"), "code")).isEqualTo(410);
+        assertThat(JsonField.root(objects.get(4)).get("object").get("code").intValue())
+                .isEqualTo(410);
         assertThat(text(objects.get(0)))
                 .contains("\"ports\":[{\"name\":\"http\",\"containerPort\":80,\"protocol\":\"TCP\"}]");
     }
@@ -119,7 +123,7 @@ class ObjectParserTest {
 
         assertThat(objects).hasSize(4);
         assertThat(skipped).hasSize(2).allMatch(each -> each.startsWith("bad: it "));
-        assertThat(list.metadata()).containsEntry("resourceVersion", "]");
+        assertThat(list.metadata().resourceVersion()).isEqualTo("]");
     }
 
     @ParameterizedTest
@@ -152,7 +156,7 @@ class ObjectParserTest {
 
             list.read(answer, answer.length);
 
-            assertThat(list.metadata()).containsEntry("resourceVersion", "7");
+            assertThat(list.metadata().resourceVersion()).isEqualTo("7");
         }
         assertThat(objects).isEmpty();
         assertThat(skipped).isEmpty();

@@ -2,6 +2,7 @@ package io.fastdp.kubernetes.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.json.JsonField;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
 import io.fastdp.kubernetes.testing.AcceleratedScheduler;
@@ -104,6 +105,7 @@ class WatchSimulationTest {
     private static Map<String, String> truth(FakeApiServer server, String resource) {
         Map<String, String> versions = new TreeMap<>();
         server.objects(resource).stream()
+                .map(JsonField::root)
                 .map(ClusterObject::of)
                 .forEach(object -> versions.put(object.name().toString(), object.version()));
         return versions;

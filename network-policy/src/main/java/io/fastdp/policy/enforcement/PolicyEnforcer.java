@@ -1,6 +1,8 @@
 package io.fastdp.policy.enforcement;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.kubernetes.objects.PodObject;
+import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
 import io.fastdp.netlink.route.IpPrefix;
@@ -17,7 +19,6 @@ import io.fastdp.policy.blocked.DroppedPacket;
 import io.fastdp.policy.conntrack.ConntrackCleaner;
 import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
 import io.fastdp.policy.model.NamespacedName;
-import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PodAndNamespaceReader;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.table.Ranges.Range;
@@ -133,20 +134,20 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     }
 
     /** Adds or updates an object. */
-    void changed(Kind kind, NamespacedName name, Map<String, Object> object) {
+    void changed(Kind kind, NamespacedName name, ClusterObject object) {
         isDirty = true;
         if (kind == Kind.POD) {
-            Pod pod = PodAndNamespaceReader.pod(object);
-            if (pod.node().equals(node)) {
-                containers.put(pod);
-                handover.put(name, PodContainerCheck.isRunning(object, PolicyAgent.OTHER_CONTROLLER));
+            PodObject pod = object.as(PodObject.class);
+            if (pod.spec().nodeName().equals(node)) {
+                containers.put(PodAndNamespaceReader.pod(pod));
+                handover.put(name, !pod.hasTerminated() && pod.containerNames().contains(PolicyAgent.OTHER_CONTROLLER));
             }
         } else if (kind == Kind.POLICY) {
-            policies.put(name, Json.text(Json.object(object, "metadata"), "uid"));
+            policies.put(name, object.uid());
             errors.changed();
             writer.changed(name);
         }
-        state.changed(kind, object);
+        state.changed(kind, object.fields());
     }
 
     /** Removes an object. */
@@ -178,14 +179,9 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         if (policies.containsKey(policy)) {
             errors.unreadable(policy, why, policies);
         } else if (!policy.name().isEmpty()) {
-            changed(
-                    Kind.POLICY,
-                    policy,
-                    Map.of(
-                            "metadata",
-                            Map.of("namespace", policy.namespace(), "name", policy.name()),
-                            "spec",
-                            Map.of("podSelector", "unreadable", "policyTypes", List.of("Ingress", "Egress"))));
+            Object metadata = Map.of("namespace", policy.namespace(), "name", policy.name());
+            Object spec = Map.of("podSelector", "unreadable", "policyTypes", List.of("Ingress", "Egress"));
+            changed(Kind.POLICY, policy, ClusterObject.of(JsonField.root(Map.of("metadata", metadata, "spec", spec))));
         }
     }
 

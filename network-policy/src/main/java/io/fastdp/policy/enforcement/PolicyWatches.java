@@ -1,6 +1,6 @@
 package io.fastdp.policy.enforcement;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.kubernetes.objects.NodeObject;
 import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.kubernetes.watch.ObjectName;
@@ -12,7 +12,6 @@ import io.fastdp.policy.model.NamespacedName;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -43,7 +42,8 @@ final class PolicyWatches {
         }
         watchesPods = true;
         watch.watch(WatchedResource.namespaces(fields(Kind.NAMESPACE)), new Objects(Kind.NAMESPACE));
-        watch.watch(WatchedResource.pods(fields(Kind.POD, PodContainerCheck.FIELD)), new Objects(Kind.POD));
+        // The containers' names show whether Weave Net's policy controller runs on this node.
+        watch.watch(WatchedResource.pods(fields(Kind.POD, "spec.containers.name")), new Objects(Kind.POD));
         watch.watch(WatchedResource.nodes("status.addresses"), new Nodes());
     }
 
@@ -60,12 +60,7 @@ final class PolicyWatches {
 
         @Override
         public void added(ClusterObject object) {
-            inbox.put(() -> enforcer.changed(kind, name(object.name()), object.fields()));
-        }
-
-        @Override
-        public void changed(ClusterObject object) {
-            added(object);
+            inbox.put(() -> enforcer.changed(kind, name(object.name()), object));
         }
 
         @Override
@@ -103,16 +98,12 @@ final class PolicyWatches {
     private final class Nodes implements WatchListener {
         @Override
         public void added(ClusterObject node) {
-            List<Map<String, Object>> addresses = Json.objects(Json.object(node.fields(), "status"), "addresses");
+            List<NodeObject.Address> addresses =
+                    node.as(NodeObject.class).status().addresses();
             List<InetAddress> all = parse(addresses.stream());
-            List<InetAddress> internal = parse(
-                    addresses.stream().filter(each -> Json.text(each, "type").equals("InternalIP")));
+            List<InetAddress> internal =
+                    parse(addresses.stream().filter(each -> each.type().equals("InternalIP")));
             inbox.put(() -> enforcer.node(node.name().name(), all, internal));
-        }
-
-        @Override
-        public void changed(ClusterObject node) {
-            added(node);
         }
 
         @Override
@@ -120,9 +111,9 @@ final class PolicyWatches {
             inbox.put(() -> enforcer.node(node.name(), List.of(), List.of()));
         }
 
-        private static List<InetAddress> parse(Stream<Map<String, Object>> addresses) {
+        private static List<InetAddress> parse(Stream<NodeObject.Address> addresses) {
             return addresses
-                    .flatMap(each -> AddressParser.address(Json.text(each, "address")).stream())
+                    .flatMap(each -> AddressParser.address(each.address()).stream())
                     .toList();
         }
 

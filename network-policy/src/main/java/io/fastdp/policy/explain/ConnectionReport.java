@@ -1,6 +1,6 @@
 package io.fastdp.policy.explain;
 
-import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Reason;
@@ -12,9 +12,7 @@ import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -29,6 +27,23 @@ final class ConnectionReport {
     private final AttemptedConnection flow;
     private final Port port;
     private final List<String> notes = new ArrayList<>();
+
+    private record Explanation(
+            Verdict verdict,
+            End source,
+            End destination,
+            String port,
+            Decision egress,
+            Decision ingress,
+            List<String> notes)
+            implements JsonRecord {}
+
+    private record End(InetAddress address, Optional<NamespacedName> pod, Optional<String> node)
+            implements JsonRecord {}
+
+    private record Decision(
+            Verdict verdict, String reason, List<NamespacedName> isolatedBy, Optional<String> rule, List<String> misses)
+            implements JsonRecord {}
 
     private ConnectionReport(
             PolicyEvaluator evaluator,
@@ -88,17 +103,14 @@ final class ConnectionReport {
                         verdict == Verdict.UNKNOWN
                                 ? "unknown: policies forbid " + connection + ", but are not in force on this node"
                                 : verdict + ": " + connection);
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("verdict", verdict.toString());
-        fields.put("source", end(source, flow.source()));
-        fields.put("destination", end(destination, flow.destination()));
-        fields.put("port", port.toString());
-        fields.put("egress", side(found.egress(), source, page));
-        fields.put("ingress", side(found.ingress(), destination, page));
+        Decision egress = side(found.egress(), source, page);
+        Decision ingress = side(found.ingress(), destination, page);
         note(found);
         notes.forEach(page::line);
-        fields.put("notes", notes);
-        return new PolicyReport(page.toString(), fields);
+        End from = end(source, flow.source());
+        End to = end(destination, flow.destination());
+        return new PolicyReport(
+                page.toString(), new Explanation(verdict, from, to, port.toString(), egress, ingress, notes));
     }
 
     private Verdict verdict(ConnectionVerdict found) {
@@ -114,18 +126,12 @@ final class ConnectionReport {
         return end.pod().filter(pod -> !pod.node().equals(evaluator.node())).isPresent();
     }
 
-    private static Map<String, Object> end(ConnectionEndpoint end, InetAddress address) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("address", InetAddresses.toAddrString(address));
-        end.pod().ifPresent(pod -> {
-            fields.put("pod", pod.name().toString());
-            fields.put("node", pod.node());
-        });
-        return fields;
+    private static End end(ConnectionEndpoint end, InetAddress address) {
+        return new End(address, end.pod().map(Pod::name), end.pod().map(Pod::node));
     }
 
     /** Explains one end of the connection: appends text to the page, and returns the JSON fields. */
-    private Map<String, Object> side(Side side, ConnectionEndpoint end, TextPage page) {
+    private Decision side(Side side, ConnectionEndpoint end, TextPage page) {
         String reason = reason(side, end);
         page.line(1, side.type() + ": " + reason);
         List<String> misses = new ArrayList<>();
@@ -136,15 +142,8 @@ final class ConnectionReport {
                     .forEach(policy -> misses.addAll(RuleMismatches.lines(evaluator, policy, side.type(), flow)));
         }
         misses.forEach(line -> page.line(2, line));
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("verdict", (side.reason().allowed() ? Verdict.ALLOWED : Verdict.BLOCKED).toString());
-        fields.put("reason", reason);
-        fields.put(
-                "isolatedBy",
-                side.isolating().stream().map(NamespacedName::toString).toList());
-        side.rule().ifPresent(rule -> fields.put("rule", rule.toString()));
-        fields.put("misses", misses);
-        return fields;
+        Verdict verdict = side.reason().allowed() ? Verdict.ALLOWED : Verdict.BLOCKED;
+        return new Decision(verdict, reason, side.isolating(), side.rule().map(Object::toString), misses);
     }
 
     private String reason(Side side, ConnectionEndpoint end) {

@@ -1,25 +1,33 @@
 package io.fastdp.policy.explain;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.enforcement.PolicyStatus;
+import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PolicyType;
+import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Builds the report of {@code fastdp policy}: the network policies that isolate each pod of this node. Stateless. */
 final class PodIsolationReport {
+    private record Listing(String node, String status, Optional<String> obstacle, List<Isolation> pods)
+            implements JsonRecord {}
+
+    private record Isolation(NamespacedName pod, List<InetAddress> addresses, List<String> ingress, List<String> egress)
+            implements JsonRecord {}
+
     private PodIsolationReport() {}
 
     /** @param all whether the text also names pods that no policy isolates */
     static PolicyReport answer(boolean all, PolicyEvaluator evaluator, PolicyStatus status) {
         TextPage page = new TextPage().line("Network policies on node " + evaluator.node() + ": " + status.described());
         status.problems().forEach(page::line);
-        List<Map<String, Object>> pods = new ArrayList<>();
+        List<Isolation> pods = new ArrayList<>();
         List<Pod> open = new ArrayList<>();
         for (Pod pod : evaluator.pods()) {
             if (!pod.active()
@@ -29,7 +37,7 @@ final class PodIsolationReport {
             }
             List<String> ingress = names(evaluator, pod, PolicyType.INGRESS);
             List<String> egress = names(evaluator, pod, PolicyType.EGRESS);
-            pods.add(fields(pod, ingress, egress));
+            pods.add(new Isolation(pod.name(), pod.addresses(), ingress, egress));
             if (ingress.isEmpty() && egress.isEmpty()) {
                 open.add(pod);
             } else {
@@ -39,12 +47,8 @@ final class PodIsolationReport {
             }
         }
         open(page, open, all, pods.size());
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("node", evaluator.node());
-        fields.put("status", status.summary());
-        status.obstacle().ifPresent(why -> fields.put("obstacle", why));
-        fields.put("pods", pods);
-        return new PolicyReport(page.toString(), fields);
+        return new PolicyReport(
+                page.toString(), new Listing(evaluator.node(), status.summary(), status.obstacle(), pods));
     }
 
     private static List<String> names(PolicyEvaluator evaluator, Pod pod, PolicyType type) {
@@ -74,16 +78,5 @@ final class PodIsolationReport {
     private static String shown(Pod pod) {
         return pod.name() + " ("
                 + pod.addresses().stream().map(InetAddresses::toAddrString).collect(Collectors.joining(", ")) + ")";
-    }
-
-    private static Map<String, Object> fields(Pod pod, List<String> ingress, List<String> egress) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("pod", pod.name().toString());
-        fields.put(
-                "addresses",
-                pod.addresses().stream().map(InetAddresses::toAddrString).toList());
-        fields.put("ingress", ingress);
-        fields.put("egress", egress);
-        return fields;
     }
 }

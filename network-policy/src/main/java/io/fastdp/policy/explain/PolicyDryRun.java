@@ -1,6 +1,6 @@
 package io.fastdp.policy.explain;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Side;
@@ -10,18 +10,17 @@ import io.fastdp.policy.explain.PortArgument.Port;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.Pod;
+import io.fastdp.policy.model.PolicyType;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The dry run of {@code fastdp policy check}: finds the existing connections that new or changed network policies would
@@ -39,10 +38,22 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
      * Connections that are allowed now and would be blocked.
      *
      * @param source its pod with the address, or the address
-     * @param count number of such connections
-     * @param blocked the first end without a matching rule
+     * @param connections number of such connections
+     * @param direction that of the first end without a matching rule
+     * @param isolatedBy the policies that isolate that end
      */
-    record BlockedFlow(String source, String destination, Port port, int count, Side blocked) {}
+    record BlockedFlow(
+            String source,
+            String destination,
+            Port port,
+            int connections,
+            PolicyType direction,
+            List<NamespacedName> isolatedBy)
+            implements JsonRecord {}
+
+    private record Outcome(
+            Verdict verdict, int connections, List<BlockedFlow> blocked, boolean complete, List<String> problems)
+            implements JsonRecord {}
 
     /** The addresses of all pods in the policies' namespaces. */
     Set<InetAddress> affectedAddresses(PolicyEvaluator evaluator) {
@@ -87,7 +98,8 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
                         shown(flow.destination(), names),
                         new Port(flow.protocol(), flow.port()),
                         each.getValue(),
-                        blocked.get()));
+                        blocked.get().type(),
+                        blocked.get().isolating()));
             }
         }
         return next;
@@ -127,7 +139,7 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
      * @param isTruncated whether the list of connections was truncated
      */
     PolicyReport answer(List<BlockedFlow> cuts, int evaluated, boolean isTruncated) {
-        int count = cuts.stream().mapToInt(BlockedFlow::count).sum();
+        int count = cuts.stream().mapToInt(BlockedFlow::connections).sum();
         List<String> problems = policies.stream()
                 .flatMap(policy -> policy.problems().stream())
                 .map(Object::toString)
@@ -153,13 +165,7 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
         if (!cuts.isEmpty()) {
             page.line("Established connections continue; new connections like these are refused.");
         }
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("verdict", verdict.toString());
-        fields.put("connections", Json.numeral(evaluated));
-        fields.put("blocked", sorted.stream().map(PolicyDryRun::fields).toList());
-        fields.put("complete", !isTruncated);
-        fields.put("problems", problems);
-        return new PolicyReport(page.toString(), fields);
+        return new PolicyReport(page.toString(), new Outcome(verdict, evaluated, sorted, !isTruncated, problems));
     }
 
     private String summary(int count, int evaluated) {
@@ -181,26 +187,11 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
 
     private static String line(BlockedFlow cut) {
         return cut.source() + " to " + cut.destination() + ", " + cut.port().shown()
-                + (cut.count() == 1 ? "" : ": " + cut.count() + " connections");
+                + (cut.connections() == 1 ? "" : ": " + cut.connections() + " connections");
     }
 
     private static String reason(BlockedFlow cut) {
-        return cut.blocked().type() + ": no rule matches, isolated by "
-                + names(cut).collect(Collectors.joining(", "));
-    }
-
-    private static Stream<String> names(BlockedFlow cut) {
-        return cut.blocked().isolating().stream().map(NamespacedName::toString);
-    }
-
-    private static Map<String, Object> fields(BlockedFlow cut) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("source", cut.source());
-        fields.put("destination", cut.destination());
-        fields.put("port", cut.port().toString());
-        fields.put("connections", Json.numeral(cut.count()));
-        fields.put("direction", cut.blocked().type().toString());
-        fields.put("isolatedBy", names(cut).toList());
-        return fields;
+        return cut.direction() + ": no rule matches, isolated by "
+                + cut.isolatedBy().stream().map(NamespacedName::toString).collect(Collectors.joining(", "));
     }
 }

@@ -6,7 +6,7 @@ import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.explain.PolicyDryRun.BlockedFlow;
-import io.fastdp.policy.model.PolicyReader;
+import io.fastdp.policy.model.NetworkPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,11 +62,10 @@ public final class PolicyQueries {
     /**
      * Lists existing connections of this node that these policies would block.
      *
-     * @param objects NetworkPolicies as JSON trees; each replaces an existing one with its name
+     * @param changed each policy replaces an existing one with its name
      */
-    public CompletionStage<PolicyReport> change(List<Map<String, Object>> objects) {
-        PolicyDryRun change =
-                new PolicyDryRun(objects.stream().map(PolicyReader::read).toList());
+    public CompletionStage<PolicyReport> change(List<NetworkPolicy> changed) {
+        PolicyDryRun change = new PolicyDryRun(changed);
         return ask(change::affectedAddresses)
                 .thenCompose(policies::tracked)
                 .thenCompose(tracked -> cuts(change, List.copyOf(tracked.entrySet()), 0, new ArrayList<>())

@@ -1,6 +1,7 @@
 package io.fastdp.policy.model;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.kubernetes.objects.ObjectMeta;
+import io.fastdp.kubernetes.objects.PodObject;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,10 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/**
- * Parses Kubernetes pods and namespaces from JSON trees, in which objects are {@code Map<String, Object>} and arrays
- * are {@code List<Object>}. Missing or malformed fields count as empty. Stateless.
- */
+/** Reduces Kubernetes pods and namespaces to what network policies depend on. Stateless. */
 public final class PodAndNamespaceReader {
     /** Annotation on the API server's copy of a static pod: the uid that the node uses for the pod. */
     private static final String MIRROR = "kubernetes.io/config.mirror";
@@ -38,75 +36,63 @@ public final class PodAndNamespaceReader {
     private PodAndNamespaceReader() {}
 
     /** The name of any object; the namespace is blank if its kind has none. */
-    static NamespacedName name(Map<String, Object> object) {
-        Map<String, Object> metadata = Json.object(object, "metadata");
-        return new NamespacedName(Json.text(metadata, "namespace").intern(), Json.text(metadata, "name"));
+    static NamespacedName name(ObjectMeta metadata) {
+        return new NamespacedName(metadata.namespace().intern(), metadata.name());
     }
 
     /** Reads {@link #NAMESPACE_FIELDS}. */
-    public static Namespace namespace(Map<String, Object> object) {
-        Map<String, Object> metadata = Json.object(object, "metadata");
-        String name = Json.text(metadata, "name").intern();
+    public static Namespace namespace(ObjectMeta metadata) {
+        String name = metadata.name().intern();
         Map<String, String> labels = labels(metadata);
         labels.put(Namespace.NAME_LABEL, name);
         return new Namespace(name, labels);
     }
 
     /** Reads {@link #POD_FIELDS}. */
-    public static Pod pod(Map<String, Object> object) {
-        Map<String, Object> metadata = Json.object(object, "metadata");
-        Map<String, Object> spec = Json.object(object, "spec");
-        Map<String, Object> status = Json.object(object, "status");
-        String phase = Json.text(status, "phase");
-        String mirrored = Json.text(Json.object(metadata, "annotations"), MIRROR);
+    public static Pod pod(PodObject pod) {
+        ObjectMeta metadata = pod.metadata();
+        String mirrored = metadata.annotations().getOrDefault(MIRROR, "");
         return new Pod(
-                name(object),
-                mirrored.isEmpty() ? Json.text(metadata, "uid") : mirrored,
+                name(metadata),
+                mirrored.isEmpty() ? metadata.uid() : mirrored,
                 labels(metadata),
-                addresses(status),
-                Json.text(spec, "nodeName").intern(),
-                !Boolean.TRUE.equals(spec.get("hostNetwork")) && !phase.equals("Succeeded") && !phase.equals("Failed"),
-                has(metadata, "deletionTimestamp"),
-                ports(spec));
-    }
-
-    private static boolean has(Map<String, Object> object, String field) {
-        return !Json.NULL.equals(object.getOrDefault(field, Json.NULL));
+                addresses(pod.status()),
+                pod.spec().nodeName().intern(),
+                !pod.spec().hostNetwork() && !pod.hasTerminated(),
+                metadata.deletionTimestamp().isPresent(),
+                ports(pod.spec()));
     }
 
     /** The strings are interned, because many objects carry the same labels. */
-    private static Map<String, String> labels(Map<String, Object> metadata) {
+    private static Map<String, String> labels(ObjectMeta metadata) {
         Map<String, String> labels = new HashMap<>();
-        Json.object(metadata, "labels").forEach((key, value) -> {
-            if (value instanceof String text) {
-                labels.put(key.intern(), text.intern());
-            }
-        });
+        metadata.labels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
         return labels;
     }
 
-    private static List<InetAddress> addresses(Map<String, Object> status) {
-        return Stream.concat(
-                        Stream.of(Json.text(status, "podIP")),
-                        Json.objects(status, "podIPs").stream().map(each -> Json.text(each, "ip")))
+    private static List<InetAddress> addresses(PodObject.Status status) {
+        return Stream.concat(Stream.of(status.podIP()), status.podIPs().stream().map(PodObject.Address::ip))
                 .flatMap(each -> AddressParser.address(each).stream())
                 .distinct()
                 .toList();
     }
 
     /** Returns the named ports of containers and sidecars. If a name occurs twice, the first port wins. */
-    private static List<Pod.Port> ports(Map<String, Object> spec) {
+    private static List<Pod.Port> ports(PodObject.Spec spec) {
         Map<PortName, Pod.Port> ports = new LinkedHashMap<>();
         Stream.concat(
-                        Json.objects(spec, "containers").stream(),
-                        Json.objects(spec, "initContainers").stream()
-                                .filter(each -> Json.text(each, "restartPolicy").equals("Always")))
-                .flatMap(container -> Json.objects(container, "ports").stream())
+                        spec.containers().stream(),
+                        spec.initContainers().stream()
+                                .filter(each -> each.restartPolicy().equals("Always")))
+                .flatMap(container -> container.ports().stream())
                 .forEach(port -> {
-                    String name = Json.text(port, "name").intern();
-                    int number = Json.number(port, "containerPort");
+                    String name = port.name().intern();
+                    int number = port.containerPort();
                     if (!name.isEmpty() && number > 0 && number <= PolicyRule.PortRange.LAST) {
-                        Protocol.parse(has(port, "protocol") ? Json.text(port, "protocol") : Protocol.TCP.name())
+                        Protocol.parse(
+                                        port.protocol().isMissing()
+                                                ? Protocol.TCP.name()
+                                                : port.protocol().value().toString())
                                 .map(of -> new PortName(of, name))
                                 .ifPresent(key -> ports.putIfAbsent(key, new Pod.Port(key, number)));
                     }

@@ -2,6 +2,7 @@ package io.fastdp.policy.model;
 
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
+import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.LabelSelector.Operator;
 import io.fastdp.policy.model.LabelSelector.Requirement;
@@ -44,8 +45,8 @@ public final class PolicyReader {
 
     /** Never fails: errors are in {@link NetworkPolicy#problems}. */
     public static NetworkPolicy read(Map<String, Object> object) {
-        return new PolicyReader(PodAndNamespaceReader.name(object))
-                .policy(JsonField.root(object).get("spec"));
+        JsonField root = JsonField.root(object);
+        return new PolicyReader(PodAndNamespaceReader.name(ObjectMeta.of(root))).policy(root.get("spec"));
     }
 
     private NetworkPolicy policy(JsonField spec) {
@@ -120,14 +121,8 @@ public final class PolicyReader {
     private void rule(JsonField rule, int place, String peers, List<PolicyRule> to) {
         try {
             rule.rejectUnknown(Set.of(peers, "ports"));
-            List<PolicyPeer> readPeers = new ArrayList<>();
-            for (JsonField each : rule.get(peers).listOrEmpty()) {
-                readPeers.add(peer(each));
-            }
-            List<PolicyRule.Ports> ports = new ArrayList<>();
-            for (JsonField each : rule.get("ports").listOrEmpty()) {
-                ports.add(ports(each));
-            }
+            List<PolicyPeer> readPeers = rule.get(peers).listOrEmpty(this::peer);
+            List<PolicyRule.Ports> ports = rule.get("ports").listOrEmpty(PolicyReader::ports);
             to.add(new PolicyRule(place, readPeers, ports));
         } catch (JsonFieldException e) {
             report(e, CLOSED);
@@ -154,10 +149,7 @@ public final class PolicyReader {
 
     private static IpBlock block(JsonField block) {
         block.rejectUnknown(Set.of("cidr", "except"));
-        List<IpPrefix> except = new ArrayList<>();
-        for (JsonField each : block.get("except").listOrEmpty()) {
-            except.add(prefix(each));
-        }
+        List<IpPrefix> except = block.get("except").listOrEmpty(PolicyReader::prefix);
         return new IpBlock(prefix(block.get("cidr")), except);
     }
 
@@ -173,19 +165,15 @@ public final class PolicyReader {
             requirements.add(new Requirement(
                     key.intern(), Operator.IN, List.of(labels.get(key).string().intern())));
         }
-        for (JsonField each : selector.get("matchExpressions").listOrEmpty()) {
-            requirements.add(requirement(each));
-        }
+        requirements.addAll(selector.get("matchExpressions").listOrEmpty(PolicyReader::requirement));
         return new LabelSelector(requirements);
     }
 
     private static Requirement requirement(JsonField expression) {
         expression.rejectUnknown(Set.of("key", "operator", "values"));
         String key = expression.get("key").string().intern();
-        List<String> values = new ArrayList<>();
-        for (JsonField each : expression.get("values").listOrEmpty()) {
-            values.add(each.string().intern());
-        }
+        List<String> values =
+                expression.get("values").listOrEmpty(each -> each.string().intern());
         JsonField operator = expression.get("operator");
         Operator read = switch (stringOrEmpty(operator)) {
             case "In" -> Operator.IN;

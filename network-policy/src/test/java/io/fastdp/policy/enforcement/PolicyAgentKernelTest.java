@@ -5,12 +5,12 @@ import static io.fastdp.policy.enforcement.Objects.namespace;
 import static io.fastdp.policy.enforcement.Objects.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.base.json.Json;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.kubernetes.api.ApiServerConfig;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.kubernetes.testing.FakeApiServer.Fault;
+import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -191,16 +191,17 @@ class PolicyAgentKernelTest {
 
         Map<String, Object> event = server.objects("events").iterator().next();
         String uid = server.objects("networkpolicies").stream()
-                .map(policy -> Json.object(policy, "metadata"))
-                .filter(metadata -> Json.text(metadata, "name").equals("wrong"))
-                .map(metadata -> Json.text(metadata, "uid"))
+                .map(policy -> JsonTrees.object(policy, "metadata"))
+                .filter(metadata -> JsonTrees.text(metadata, "name").equals("wrong"))
+                .map(metadata -> JsonTrees.text(metadata, "uid"))
                 .findFirst()
                 .orElseThrow();
-        assertThat(Json.object(event, "involvedObject"))
+        assertThat(JsonTrees.object(event, "involvedObject"))
                 .containsEntry("kind", "NetworkPolicy")
                 .containsEntry("name", "wrong")
                 .containsEntry("uid", uid);
-        assertThat(Json.text(event, "message")).contains("endPort", "below the port 80", "The rule allows nothing");
+        assertThat(JsonTrees.text(event, "message"))
+                .contains("endPort", "below the port 80", "The rule allows nothing");
         assertThat(isIsolated("10.32.0.2")).as("the rest of it holds").isTrue();
     }
 

@@ -7,8 +7,10 @@ import static io.fastdp.policy.enforcement.Objects.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fastdp.base.json.Json;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.kubernetes.testing.JsonTrees;
+import io.fastdp.kubernetes.watch.ClusterObject;
+import io.fastdp.kubernetes.watch.ObjectName;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.FieldValue;
@@ -154,9 +156,12 @@ class PolicyEnforcerTest {
     }
 
     private void put(Kind kind, Map<String, Object> object) {
-        Map<String, Object> metadata = Json.object(object, "metadata");
+        Map<String, Object> metadata = JsonTrees.object(object, "metadata");
+        ObjectName name = new ObjectName(JsonTrees.text(metadata, "namespace"), JsonTrees.text(metadata, "name"));
         enforcer.changed(
-                kind, new NamespacedName(Json.text(metadata, "namespace"), Json.text(metadata, "name")), object);
+                kind,
+                new NamespacedName(name.namespace(), name.name()),
+                new ClusterObject(name, JsonTrees.text(metadata, "uid"), "1", object));
     }
 
     /** A pod without policies, and one that only {@code web} reaches. */

@@ -3,6 +3,7 @@ package io.fastdp.policy.explain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.policy.conntrack.ConntrackReader;
 import io.fastdp.policy.explain.PolicyDryRun.BlockedFlow;
 import io.fastdp.policy.model.PolicyReader;
@@ -28,7 +29,7 @@ class PolicyQueriesTest {
     }
 
     private PolicyReport check(String name, String spec) {
-        return answer(questions.change(List.of(KnownCluster.policyTree(name, spec))));
+        return answer(questions.change(List.of(PolicyReader.read(KnownCluster.policyTree(name, spec)))));
     }
 
     @Test
@@ -66,11 +67,11 @@ class PolicyQueriesTest {
 
     @Test
     void errorsInAPolicyToBeCheckedComeFirst() {
-        PolicyReport answer = answer(questions.change(List.of(KnownCluster.policyTree(
-                "wrong", "{'podSelector':{'matchLabels':{'app':'none'}},'ingress':[{'ports':[{'port':'HTTP'}]}]}"))));
+        PolicyReport answer = answer(questions.change(List.of(PolicyReader.read(KnownCluster.policyTree(
+                "wrong", "{'podSelector':{'matchLabels':{'app':'none'}},'ingress':[{'ports':[{'port':'HTTP'}]}]}")))));
 
         assertThat(answer.text()).startsWith("blocked: there are errors").contains("ports[0].port", "\nallowed: ");
-        assertThat(answer.fields()).containsEntry("verdict", "blocked");
+        assertThat(JsonWriter.compact(answer.fields())).startsWith("{\"verdict\":\"blocked\"");
     }
 
     /** Only that node knows whether its policies are in force. */
@@ -201,7 +202,7 @@ class PolicyQueriesTest {
                     ingress: no rule matches, isolated by shop/web
                 Established connections continue; new connections like these are refused.
                 """);
-        assertThat(answer.fields()).containsEntry("verdict", "blocked");
+        assertThat(JsonWriter.compact(answer.fields())).startsWith("{\"verdict\":\"blocked\"");
     }
 
     @Test
@@ -258,7 +259,8 @@ class PolicyQueriesTest {
                 "{'podSelector':{'matchLabels':{'app':'db'}},'ingress':[{'from':[{'ipBlock':{'cidr':'10.0.0.1/32'}}]}]}");
         cluster.policy("db", "{'podSelector':{'matchLabels':{'app':'db'}},'ingress':[{}]}");
 
-        assertThat(answer(questions.change(List.of(before))).text()).startsWith("allowed: ");
+        assertThat(answer(questions.change(List.of(PolicyReader.read(before)))).text())
+                .startsWith("allowed: ");
         assertThat(check(
                                 "db",
                                 "{'podSelector':{'matchLabels':{'app':'db'}},'ingress':[{'from':[{'ipBlock':{'cidr':"

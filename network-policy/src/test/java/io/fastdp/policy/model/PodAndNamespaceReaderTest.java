@@ -2,6 +2,9 @@ package io.fastdp.policy.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.json.JsonField;
+import io.fastdp.kubernetes.objects.ObjectMeta;
+import io.fastdp.kubernetes.objects.PodObject;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -9,11 +12,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PodAndNamespaceReaderTest {
+    private static Pod read(Map<String, Object> tree) {
+        return PodAndNamespaceReader.pod(JsonField.root(tree).asLenient(PodObject.class));
+    }
 
     private static Pod pod(String spec, String status) {
-        return PodAndNamespaceReader.pod(
-                Trees.tree("{'metadata': {'namespace': 'shop', 'name': 'web', 'uid': 'u'}, 'spec': " + spec
-                        + ", 'status': " + status + "}"));
+        return read(Trees.tree("{'metadata': {'namespace': 'shop', 'name': 'web', 'uid': 'u'}, 'spec': " + spec
+                + ", 'status': " + status + "}"));
     }
 
     @Test
@@ -59,7 +64,7 @@ class PodAndNamespaceReaderTest {
 
     @Test
     void podWithoutFieldsIsRead() {
-        Pod pod = PodAndNamespaceReader.pod(Map.of("spec", List.of(), "status", "x"));
+        Pod pod = read(Map.of("spec", List.of(), "status", "x"));
 
         assertThat(pod.name()).isEqualTo(new NamespacedName("", ""));
         assertThat(pod.addresses()).isEmpty();
@@ -67,8 +72,8 @@ class PodAndNamespaceReaderTest {
 
     @Test
     void namespaceAlwaysHasItsNameAsLabel() {
-        Namespace namespace = PodAndNamespaceReader.namespace(
-                Trees.tree("{'metadata': {'name': 'shop', 'labels': {'team': 'blue'}}}"));
+        Namespace namespace = PodAndNamespaceReader.namespace(ObjectMeta.of(
+                JsonField.root(Trees.tree("{'metadata': {'name': 'shop', 'labels': {'team': 'blue'}}}"))));
 
         assertThat(namespace.labels()).isEqualTo(Map.of("team", "blue", "kubernetes.io/metadata.name", "shop"));
     }

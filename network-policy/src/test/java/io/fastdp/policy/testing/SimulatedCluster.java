@@ -225,7 +225,7 @@ public final class SimulatedCluster {
         List<Object> ports = new ArrayList<>();
         for (Map<String, Object> port : objects(pod, "ports")) {
             Map<String, Object> served = new HashMap<>(port);
-            served.put("containerPort", Json.numeral(Long.parseLong(String.valueOf(port.getOrDefault("port", 0)))));
+            served.put("containerPort", Json.decimal(Integer.parseInt(String.valueOf(port.getOrDefault("port", 0)))));
             ports.add(served);
         }
         Map<String, Object> status = new HashMap<>(Map.of("phase", text(pod, "phase")));

@@ -7,8 +7,8 @@ import io.fastdp.agent.cli.help.HelpFormatter;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.base.json.Json;
 import io.fastdp.dns.DomainNames;
+import io.fastdp.docker.ContainerInfo;
 import io.fastdp.docker.DockerApi;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -100,8 +100,8 @@ public final class DnsCommands {
         return socket.isEmpty()
                 ? container
                 : new DockerApi(socket.get())
-                        .object("/containers/" + escaped(container) + "/json")
-                        .map(found -> Json.text(found, "Id"))
+                        .container(container)
+                        .map(ContainerInfo::id)
                         .orElse(container);
     }
 

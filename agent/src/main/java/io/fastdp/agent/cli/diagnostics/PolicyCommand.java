@@ -7,7 +7,9 @@ import io.fastdp.agent.cli.manifest.PolicyFile;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
-import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.policy.explain.PolicyQueries;
@@ -110,7 +112,7 @@ public final class PolicyCommand {
             throw new IOException(name + " has no NetworkPolicy");
         }
         Map<String, List<String>> form = json(options);
-        form.put("policies", List.of(new String(Json.write(Map.of("items", file.policies())), StandardCharsets.UTF_8)));
+        form.put("policies", List.of(JsonWriter.compact(Map.of("items", file.policies()))));
         if (AgentClient.encoded(form).length() > PolicyQueries.MAX_REQUEST_SIZE) {
             throw tooLarge(name);
         }
@@ -132,12 +134,16 @@ public final class PolicyCommand {
         return form;
     }
 
+    private record Answer(String verdict) implements JsonRecord {}
+
     private int printVerdict(Reply reply, boolean isJson) throws IOException {
         if (!reply.isSuccess()) {
             return printError(reply);
         }
         String verdict = isJson
-                ? Json.text(Json.read(reply.body().getBytes(StandardCharsets.UTF_8)), "verdict")
+                ? JsonField.parse(reply.body().getBytes(StandardCharsets.UTF_8))
+                        .asLenient(Answer.class)
+                        .verdict()
                 : reply.body().replaceFirst("(?s):.*", "");
         return print(
                 reply,

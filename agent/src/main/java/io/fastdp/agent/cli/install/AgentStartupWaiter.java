@@ -2,9 +2,9 @@ package io.fastdp.agent.cli.install;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.base.json.Json;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.docker.DaemonSettings;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -88,7 +88,8 @@ final class AgentStartupWaiter {
 
     private List<String> dockerNameServers() {
         try {
-            return Json.texts(Json.read(Files.readAllBytes(host.path(DOCKER_SETTINGS))), "dns");
+            return DaemonSettings.read(Files.readAllBytes(host.path(DOCKER_SETTINGS)))
+                    .dns();
         } catch (IOException e) {
             return List.of(); // Docker uses no servers from a missing or malformed file either.
         }

@@ -1,15 +1,14 @@
 package io.fastdp.agent.cli.manifest;
 
+import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.model.PolicyReader;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -71,11 +70,9 @@ final class PolicyValidator {
 
     /** Rules must be valid even if {@code policyTypes} does not list their direction. */
     private static void rulesOfBothDirections(JsonField policy) {
-        Map<String, Object> spec = new HashMap<>(policy.get("spec").members());
-        spec.remove("policyTypes");
-        List<PolicyError> errors = PolicyReader.read(
-                        Map.of("metadata", policy.get("metadata").value(), "spec", spec))
-                .problems();
+        JsonField spec = policy.get("spec").with("policyTypes", Json.NULL);
+        List<PolicyError> errors =
+                PolicyReader.read(policy.with("spec", spec.value()).members()).problems();
         if (!errors.isEmpty()) {
             throw policy.get(errors.get(0).field()).invalid(errors.get(0).text());
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -50,8 +51,8 @@ class PolicyFileTest {
 
     private static List<String> names(PolicyFile file) {
         return file.policies().stream()
-                .map(policy -> Json.object(policy, "metadata"))
-                .map(metadata -> Json.text(metadata, "namespace") + "/" + Json.text(metadata, "name"))
+                .map(policy -> JsonTrees.object(policy, "metadata"))
+                .map(metadata -> JsonTrees.text(metadata, "namespace") + "/" + JsonTrees.text(metadata, "name"))
                 .toList();
     }
 
@@ -59,7 +60,7 @@ class PolicyFileTest {
     void policyIsReadWithItsValuesAsTheyAreWritten() throws IOException {
         Map<String, Object> policy = read(POLICY).policies().get(0);
 
-        assertThat(new String(Json.write(Json.object(policy, "spec")), StandardCharsets.UTF_8))
+        assertThat(new String(Json.write(JsonTrees.object(policy, "spec")), StandardCharsets.UTF_8))
                 .isEqualTo("{\"podSelector\":{\"matchLabels\":{\"app\":\"db\",\"since\":\"2024-01-01\"}},"
                         + "\"ingress\":[{\"ports\":[{\"port\":5432}]}]}");
         assertThat(names(read(POLICY))).containsExactly("shop/db");

@@ -216,7 +216,7 @@ class PolicyBench {
             return list.stream().map(each -> json(node, each)).toList();
         }
         if (value instanceof Integer number) {
-            return Json.numeral(number);
+            return Json.decimal(number);
         }
         return value.equals(LargeCluster.HERE) ? node : value;
     }

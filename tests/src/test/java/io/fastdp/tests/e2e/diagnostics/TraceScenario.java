@@ -3,6 +3,8 @@ package io.fastdp.tests.e2e.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonField;
+import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
@@ -130,7 +132,7 @@ record TraceScenario(
             System.out.println("not seen: " + traced.get("notSeen"));
         }
         boolean fits = Boolean.TRUE.equals(traced.get("agrees"))
-                && Json.objects(traced, "steps").stream().allMatch(this::isCounted)
+                && JsonTrees.objects(traced, "steps").stream().allMatch(this::isCounted)
                 && traced.get("status").equals(arrives ? 0 : 1);
         return fits
                 ? Optional.empty()
@@ -143,9 +145,21 @@ record TraceScenario(
         boolean refuses = step.get("verdict").equals("stops")
                 && List.of("iptables", "firewall", "policies").contains(step.get("name"));
         return refuses
-                ? Json.number(step, "dropped") > 0
+                ? JsonField.root(step)
+                                .get("dropped")
+                                .optional(JsonField::longValue)
+                                .orElse(0L)
+                        > 0
                 : !Boolean.TRUE.equals(step.get("there"))
-                        || Json.number(step, "passed") + Json.number(step, "dropped") > 0;
+                        || JsonField.root(step)
+                                                .get("passed")
+                                                .optional(JsonField::longValue)
+                                                .orElse(0L)
+                                        + JsonField.root(step)
+                                                .get("dropped")
+                                                .optional(JsonField::longValue)
+                                                .orElse(0L)
+                                > 0;
     }
 
     @Override

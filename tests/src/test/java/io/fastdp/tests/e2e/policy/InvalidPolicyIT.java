@@ -2,7 +2,7 @@ package io.fastdp.tests.e2e.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
@@ -112,12 +112,12 @@ class InvalidPolicyIT {
                 Lab.COMMAND_LIMIT,
                 () -> kubernetes.api().objects("events") + agent.log(),
                 () -> kubernetes.api().objects("events").stream()
-                        .map(event -> Json.text(involved(event), "name"))
+                        .map(event -> JsonTrees.text(involved(event), "name"))
                         .collect(Collectors.toSet())
                         .equals(Set.of("port", "range", "block", "many", "text", "large")));
     }
 
     private static Map<String, Object> involved(Map<String, Object> event) {
-        return Json.object(event, "involvedObject");
+        return JsonTrees.object(event, "involvedObject");
     }
 }

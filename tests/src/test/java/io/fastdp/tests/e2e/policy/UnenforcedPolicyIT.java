@@ -1,6 +1,6 @@
 package io.fastdp.tests.e2e.policy;
 
-import io.fastdp.base.json.Json;
+import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
@@ -28,9 +28,9 @@ class UnenforcedPolicyIT {
                     Lab.COMMAND_LIMIT,
                     agent::log,
                     () -> kubernetes.api().objects("events").stream()
-                            .anyMatch(event -> Json.text(Json.object(event, "involvedObject"), "name")
+                            .anyMatch(event -> JsonTrees.text(JsonTrees.object(event, "involvedObject"), "name")
                                             .equals("db")
-                                    && Json.text(event, "message")
+                                    && JsonTrees.text(event, "message")
                                             .startsWith("not in force on node "
                                                     + kubernetes.node().name() + ": " + REASON)));
             kubernetes.awaitStatus("Status: not in force");

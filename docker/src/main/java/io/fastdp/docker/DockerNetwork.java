@@ -1,0 +1,44 @@
+package io.fastdp.docker;
+
+import io.fastdp.base.json.JsonMember;
+import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.ipam.address.Cidr;
+import java.util.List;
+import java.util.Map;
+/** A network, as Docker's API lists or inspects it. Immutable. */
+public record DockerNetwork(
+        String id,
+        String name,
+        String driver,
+        boolean internal,
+        Map<String, String> options,
+        @JsonMember("IPAM") Ipam ipam)
+        implements Capitalized {
+    record Ipam(String driver, List<Pool> config) implements Capitalized {}
+
+    /** The gateway may have a prefix length. */
+    record Pool(String subnet, String gateway, Map<String, String> auxiliaryAddresses) implements Capitalized {
+        boolean isIpv4() {
+            return subnet.matches("[0-9.]+/\\d+");
+        }
+    }
+
+    /** Whether it uses fastdp's network plugin. */
+    public boolean isOurs() {
+        return DockerIntegration.DRIVERS.contains(driver);
+    }
+
+    /** Returns the name of its Linux bridge, if its driver is {@code bridge}. */
+    public String bridge() {
+        String bridge = options.getOrDefault("com.docker.network.bridge.name", "");
+        return bridge.isEmpty() ? String.format("br-%.12s", id) : bridge;
+    }
+
+    /** Returns its IPv4 subnets. */
+    public List<Cidr> subnets() {
+        return ipam.config().stream()
+                .filter(Pool::isIpv4)
+                .map(pool -> Cidr.parse(pool.subnet()))
+                .toList();
+    }
+}

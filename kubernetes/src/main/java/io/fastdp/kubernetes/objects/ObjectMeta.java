@@ -1,0 +1,22 @@
+package io.fastdp.kubernetes.objects;
+
+import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
+import java.util.Map;
+import java.util.Optional;
+
+/** The metadata of a Kubernetes object. Immutable. */
+public record ObjectMeta(
+        String namespace,
+        String name,
+        String uid,
+        String resourceVersion,
+        Map<String, String> labels,
+        Map<String, String> annotations,
+        Optional<String> deletionTimestamp)
+        implements JsonRecord {
+    /** Reads the metadata of an object of any kind. */
+    public static ObjectMeta of(JsonField object) {
+        return object.get("metadata").asLenient(ObjectMeta.class);
+    }
+}
