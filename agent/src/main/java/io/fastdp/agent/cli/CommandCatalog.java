@@ -9,6 +9,8 @@ import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.help.MeshHelp;
 import io.fastdp.agent.cli.help.NodeHelp;
 import io.fastdp.agent.cli.launch.LaunchUsage;
+import io.fastdp.agent.cli.terminal.Command;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -25,63 +27,21 @@ final class CommandCatalog {
             """;
 
     /** Commands under one heading. */
-    record Group(String title, List<CommandHelp> commands) {
-        Group(String title, CommandHelp... commands) {
-            this(title, List.of(commands));
-        }
-    }
+    record Group(String title, List<CommandHelp> commands) {}
 
     private CommandCatalog() {}
 
     static List<Group> groups() {
+        List<CommandHelp> node = new ArrayList<>(NodeHelp.COMMANDS);
+        node.add(0, LaunchUsage.help());
         return List.of(
-                new Group(
-                        "Run a node",
-                        LaunchUsage.help(),
-                        NodeHelp.START,
-                        NodeHelp.STOP,
-                        NodeHelp.NEW_PASSWORD,
-                        NodeHelp.RESET,
-                        NodeHelp.HAND_BACK),
-                new Group(
-                        "Status and connections", MeshHelp.STATUS, MeshHelp.REPORT, MeshHelp.CONNECT, MeshHelp.FORGET),
-                new Group(
-                        "Containers and bridges",
-                        ContainerHelp.ATTACH,
-                        ContainerHelp.DETACH,
-                        ContainerHelp.PS,
-                        ContainerHelp.EXPOSE,
-                        ContainerHelp.HIDE,
-                        ContainerHelp.ATTACH_BRIDGE,
-                        ContainerHelp.DETACH_BRIDGE,
-                        ContainerHelp.BRIDGE_TYPE,
-                        ContainerHelp.DOCKER_BRIDGE_IP),
-                new Group(
-                        "Addresses and names",
-                        AddressHelp.IP,
-                        AddressHelp.PRIME,
-                        AddressHelp.RMPEER,
-                        AddressHelp.DNS_ADD,
-                        AddressHelp.DNS_REMOVE,
-                        AddressHelp.DNS_LOOKUP,
-                        AddressHelp.DNS_ARGS),
-                new Group(
-                        "Troubleshooting",
-                        DiagnosticsHelp.DOCTOR,
-                        DiagnosticsHelp.VERIFY,
-                        DiagnosticsHelp.TRACE,
-                        DiagnosticsHelp.CAPTURE,
-                        DiagnosticsHelp.EVENTS,
-                        DiagnosticsHelp.BUNDLE,
-                        DiagnosticsHelp.DATAPATH),
-                new Group(
-                        "Kubernetes and CNI",
-                        KubernetesHelp.POLICY,
-                        KubernetesHelp.SETUP_CNI,
-                        KubernetesHelp.KUBE_INIT,
-                        KubernetesHelp.KUBE_LAUNCH,
-                        KubernetesHelp.KUBE_REMOVE),
-                new Group("About this program", NodeHelp.VERSION, NodeHelp.COMPLETION, NodeHelp.HELP));
+                new Group("Run a node", node),
+                new Group("Status and connections", MeshHelp.COMMANDS),
+                new Group("Containers and bridges", ContainerHelp.COMMANDS),
+                new Group("Addresses and names", AddressHelp.COMMANDS),
+                new Group("Troubleshooting", DiagnosticsHelp.COMMANDS),
+                new Group("Kubernetes and CNI", KubernetesHelp.COMMANDS),
+                new Group("About this program", NodeHelp.PROGRAM));
     }
 
     static List<CommandHelp> commands() {
@@ -105,9 +65,8 @@ final class CommandCatalog {
         if (command.equals("launch")) {
             return Optional.of(LaunchUsage.text());
         }
-        String name = command.equals("setup") ? KubernetesHelp.SETUP_CNI.name() : command;
         return commands().stream()
-                .filter(each -> each.name().equals(name))
+                .filter(each -> Command.named(command).equals(Optional.of(each.command())))
                 .findFirst()
                 .map(HelpFormatter::help);
     }

@@ -22,7 +22,6 @@ import io.fastdp.agent.cli.diagnostics.PolicyCommand;
 import io.fastdp.agent.cli.diagnostics.TraceCommand;
 import io.fastdp.agent.cli.diagnostics.VerifyCommand;
 import io.fastdp.agent.cli.help.BashCompletion;
-import io.fastdp.agent.cli.help.NodeHelp;
 import io.fastdp.agent.cli.install.BootstrapCommand;
 import io.fastdp.agent.cli.kubernetes.HostKernelModules;
 import io.fastdp.agent.cli.kubernetes.KubeInitCommand;
@@ -42,7 +41,9 @@ import io.fastdp.agent.cli.node.MulticastStatusCommand;
 import io.fastdp.agent.cli.node.NewPasswordCommand;
 import io.fastdp.agent.cli.node.ResetCommand;
 import io.fastdp.agent.cli.node.ServiceCommand;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.KubernetesIntegration;
@@ -109,7 +110,7 @@ public final class Main {
         String command = arguments.isEmpty() ? "" : arguments.get(0);
         List<String> rest = arguments.isEmpty() ? List.of() : arguments.subList(1, arguments.size());
         if (command.equals("launch")) {
-            return new LaunchCommand(environment, console.out(), console.err(), Main::launch).run(rest);
+            return launch(rest); // It has its own grammar, which includes --help.
         }
         if (UnknownCommands.isWeaveNetOnly(command)) {
             // Checked before the help flags, because -h sets a host name in these commands.
@@ -117,9 +118,9 @@ public final class Main {
             return Console.FAILED;
         }
         // As in Weave Net, -h followed by a name registers that name in DNS.
-        boolean named = List.of("expose", "dns-add", "dns-remove").contains(command)
-                && rest.indexOf("-h") >= 0
-                && rest.indexOf("-h") + 1 < rest.size();
+        boolean named = rest.contains("-h")
+                && rest.indexOf("-h") + 1 < rest.size()
+                && Command.named(command).filter(Main::takesDnsName).isPresent();
         boolean asksForHelp = rest.contains("--help") || (rest.contains("-h") && !named);
         if (asksForHelp || List.of("--help", "-h").contains(command)) {
             console.out().print(CommandCatalog.help(command).orElseGet(CommandCatalog::overview));
@@ -135,11 +136,19 @@ public final class Main {
         }
     }
 
+    private static boolean takesDnsName(Command command) {
+        return command.options().contains(Option.DNS_NAME) || command.options().contains(Option.EXPOSED_NAME);
+    }
+
+    private int launch(List<String> arguments) {
+        return new LaunchCommand(environment, console.out(), console.err(), Main::runAgent).run(arguments);
+    }
+
     /**
      * Launches the agent. An overlap with the host's routes is fatal for the default range and for a secondary network,
      * and otherwise a warning.
      */
-    private static int launch(LaunchConfig config) {
+    private static int runAgent(LaunchConfig config) {
         try {
             RoleCheck.require(config.role(), config.identity().hostRoot());
         } catch (IOException e) {
@@ -168,75 +177,86 @@ public final class Main {
         return AgentLifecycle.runOnHost(config, SystemdService::notifyReady);
     }
 
-    private int dispatch(String command, List<String> arguments) throws UsageException, IOException {
-        return switch (command) {
-            case "status" -> status(arguments);
-            case "report" -> agent().report(arguments);
-            case "connect" -> agent().connect(arguments);
-            case "forget" -> agent().forget(arguments);
-            case "attach" -> new AttachCommand(client(), names().ofNode(), console).run(arguments);
-            case "detach" -> new DetachCommand(client(), names().ofNode(), console).run(arguments);
-            case "expose" -> new AttachCommand(client(), names().ofNode(), console).expose(arguments);
-            case "hide" -> new DetachCommand(client(), names().ofNode(), console).hide(arguments);
-            case "attach-bridge" -> new AttachBridgeCommand(client(), console).attach(arguments, environment);
-            case "detach-bridge" -> new AttachBridgeCommand(client(), console).detach(arguments, environment);
-            case "dns-add", "dns-remove", "dns-lookup", "dns-args" ->
-                new DnsCommands(client(), environment, console).run(command, arguments);
+    /** Runs what the help does not list, or else the command of this name. */
+    private int dispatch(String name, List<String> arguments) throws UsageException, IOException {
+        return switch (name) {
+            case "" -> throw new UsageException(CommandCatalog.overview().stripTrailing());
+            case "--version" -> dispatch(Command.VERSION, arguments);
             case "env", "config" -> withoutProxy();
-            case "ip" -> new IpCommand(addresses(), console).run(arguments);
-            case "policy" -> new PolicyCommand(this::client, System.in, console).run(arguments);
-            case "ps" ->
+            case "bootstrap" -> new BootstrapCommand(console).run(arguments);
+            default -> dispatch(Command.named(name).orElseThrow(() -> unknown(name)), arguments);
+        };
+    }
+
+    private int dispatch(Command command, List<String> arguments) throws UsageException, IOException {
+        return switch (command) {
+            case LAUNCH -> launch(arguments);
+            case STATUS -> status(arguments);
+            case REPORT -> agent().report(arguments);
+            case CONNECT -> agent().connect(arguments);
+            case FORGET -> agent().forget(arguments);
+            case ATTACH -> new AttachCommand(client(), names().ofNode(), console).run(arguments);
+            case DETACH -> new DetachCommand(client(), names().ofNode(), console).run(arguments);
+            case EXPOSE -> new AttachCommand(client(), names().ofNode(), console).expose(arguments);
+            case HIDE -> new DetachCommand(client(), names().ofNode(), console).hide(arguments);
+            case ATTACH_BRIDGE -> new AttachBridgeCommand(client(), console).attach(arguments, environment);
+            case DETACH_BRIDGE -> new AttachBridgeCommand(client(), console).detach(arguments, environment);
+            case DNS_ADD, DNS_REMOVE, DNS_LOOKUP, DNS_ARGS ->
+                new DnsCommands(client(), environment, console).run(command, arguments);
+            case IP -> new IpCommand(addresses(), console).run(arguments);
+            case POLICY -> new PolicyCommand(this::client, System.in, console).run(arguments);
+            case PS ->
                 new PsCommand(addresses(), AttachedInterfaces.ofHost(), names().ofNode(), console).run(arguments);
-            case "prime" -> new IpamRingCommands(addresses(), console).prime(arguments);
-            case "rmpeer" -> new IpamRingCommands(addresses(), console).removePeers(arguments);
-            case "version", "--version" -> agent().version(arguments);
-            case "doctor" ->
+            case PRIME -> new IpamRingCommands(addresses(), console).prime(arguments);
+            case RMPEER -> new IpamRingCommands(addresses(), console).removePeers(arguments);
+            case VERSION -> agent().version(arguments);
+            case DOCTOR ->
                 new DoctorCommand(environment, agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
-            case "verify" -> new VerifyCommand(agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
-            case "capture" -> new CaptureCommand(client(), names(), console).run(arguments);
-            case "trace" -> new TraceCommand(client(), names(), console).run(arguments);
-            case "datapath" -> new DatapathCommand(NetlinkKernel.host(), console).run(arguments);
-            case "setup", "setup-cni" -> setupCni(arguments);
-            case "kube-init" -> kubeInit(arguments);
-            case "kube-launch" -> kubeLaunch(arguments);
-            case "kube-remove" -> kubeRemove(arguments);
-            case "new-password" -> new NewPasswordCommand(console).run(arguments);
-            case "help" -> help(arguments);
-            case "completion" -> completion(arguments);
-            case "stop" -> new ServiceCommand(command, console).run(arguments);
-            case "start" -> start(arguments);
-            case "bundle" ->
+            case VERIFY -> new VerifyCommand(agentAddress(), console, DoctorCommand.isTerminal()).run(arguments);
+            case CAPTURE -> new CaptureCommand(client(), names(), console).run(arguments);
+            case TRACE -> new TraceCommand(client(), names(), console).run(arguments);
+            case DATAPATH -> new DatapathCommand(NetlinkKernel.host(), console).run(arguments);
+            case SETUP_CNI -> setupCni(arguments);
+            case KUBE_INIT -> kubeInit(arguments);
+            case KUBE_LAUNCH -> kubeLaunch(arguments);
+            case KUBE_REMOVE -> kubeRemove(arguments);
+            case NEW_PASSWORD -> new NewPasswordCommand(console).run(arguments);
+            case HELP -> help(arguments);
+            case COMPLETION -> completion(arguments);
+            case STOP -> new ServiceCommand(command.toString(), console).run(arguments);
+            case START -> start(arguments);
+            case BUNDLE ->
                 new BundleCommand(client(), environment, Path.of(SetupCniCommand.CONFIG_DIRECTORY), console)
                         .run(arguments);
-            case "events" -> new EventsCommand(client(), console).run(arguments);
-            case "hand-back" -> new HandBackCommand(client(), console).run(arguments);
-            case "bootstrap" -> new BootstrapCommand(console).run(arguments);
-            case "reset" -> reset(arguments);
-            case "" -> throw new UsageException(CommandCatalog.overview().stripTrailing());
-            case "bridge-type" -> new BridgeInfoCommands(console).type(arguments);
-            case "docker-bridge-ip" -> new BridgeInfoCommands(console).dockerAddress(arguments, environment);
-            default -> throw new UsageException(UnknownCommands.message(command));
+            case EVENTS -> new EventsCommand(client(), console).run(arguments);
+            case HAND_BACK -> new HandBackCommand(client(), console).run(arguments);
+            case RESET -> reset(arguments);
+            case BRIDGE_TYPE -> new BridgeInfoCommands(console).type(arguments);
+            case DOCKER_BRIDGE_IP -> new BridgeInfoCommands(console).dockerAddress(arguments, environment);
         };
+    }
+
+    private static UsageException unknown(String command) {
+        return new UsageException(UnknownCommands.message(command));
     }
 
     private int help(List<String> arguments) throws UsageException {
         if (arguments.size() > 1) {
-            throw new UsageException(NodeHelp.HELP.usage());
+            throw new UsageException(Command.HELP.usage());
         }
         String topic = String.join("", arguments);
-        String text = switch (topic) {
-            case "" -> CommandCatalog.overview();
-            case "--all" -> CommandCatalog.helpOfAll();
-            default -> CommandCatalog.help(topic).orElseThrow(() -> new UsageException(UnknownCommands.message(topic)));
-        };
-        console.out().print(text);
+        if (topic.isEmpty()) {
+            console.out().print(CommandCatalog.overview());
+        } else if (topic.equals(Option.ALL_COMMANDS.toString())) {
+            console.out().print(CommandCatalog.helpOfAll());
+        } else {
+            console.out().print(CommandCatalog.help(topic).orElseThrow(() -> unknown(topic)));
+        }
         return Console.OK;
     }
 
     private int completion(List<String> arguments) throws UsageException {
-        if (!arguments.isEmpty()) {
-            throw new UsageException(NodeHelp.COMPLETION.usage());
-        }
+        Command.COMPLETION.requireNoArguments(arguments);
         console.out().print(BashCompletion.script(CommandCatalog.commands()));
         return Console.OK;
     }
@@ -250,7 +270,7 @@ public final class Main {
     /** Starts the service. With an argument, Weave Net's command started a container, which fastdp does not support. */
     private int start(List<String> arguments) throws UsageException, IOException {
         if (!arguments.isEmpty()) {
-            throw new UsageException(UnknownCommands.message("start"));
+            throw unknown("start");
         }
         return new ServiceCommand("start", console).run(arguments);
     }

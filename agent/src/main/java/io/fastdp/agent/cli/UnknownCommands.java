@@ -1,8 +1,9 @@
 package io.fastdp.agent.cli;
 
-import io.fastdp.agent.cli.help.CommandHelp;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
+import java.util.stream.Stream;
 
 /**
  * Builds the error message for a command that fastdp does not have. For a Weave Net command, the message says what to
@@ -23,8 +24,8 @@ final class UnknownCommands {
                 ? "Unknown fastdp command '" + command + "'"
                         + SpellingSuggestion.of(
                                 command,
-                                CommandCatalog.commands().stream()
-                                        .map(CommandHelp::name)
+                                Stream.of(Command.values())
+                                        .map(Command::toString)
                                         .toList(),
                                 "'fastdp help' lists them")
                 : "fastdp has no command '" + command + "': " + instead;

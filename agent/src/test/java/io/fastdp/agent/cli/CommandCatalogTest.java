@@ -4,11 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.help.CommandHelp;
+import io.fastdp.agent.cli.terminal.Command;
+import io.fastdp.agent.cli.terminal.UsageFormatter;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -22,8 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The list of commands, the help of each, and the completion in bash. */
 class CommandCatalogTest {
-    private static final Path SOURCES = Path.of("src/main/java/io/fastdp/agent/cli");
-
     static List<String> names() {
         return CommandCatalog.commands().stream().map(CommandHelp::name).toList();
     }
@@ -55,16 +52,8 @@ class CommandCatalogTest {
     }
 
     @Test
-    void theCatalogHasTheCommandsThatTheProgramRuns() throws IOException {
-        String main = Files.readString(SOURCES.resolve("Main.java"));
-        String dispatch = main.substring(main.indexOf("int dispatch("), main.indexOf("default -> throw"));
-        List<String> aliasesAndInternal = List.of("setup", "--version", "env", "config", "bootstrap");
-
-        Stream<String> dispatched = matches("case .* ->", dispatch)
-                .flatMap(labels -> matches("(?<=\")[a-z-]+(?=\")", labels))
-                .filter(name -> !aliasesAndInternal.contains(name));
-
-        assertThat(Stream.concat(Stream.of("launch"), dispatched)).containsExactlyInAnyOrderElementsOf(names());
+    void theCatalogHasTheCommandsThatTheProgramRuns() {
+        assertThat(CommandCatalog.commands()).map(CommandHelp::command).containsExactly(Command.values());
     }
 
     @ParameterizedTest
@@ -77,7 +66,8 @@ class CommandCatalogTest {
                 .flatMap(entry -> matches(option, entry.term()));
 
         assertThat(explained)
-                .containsAll(matches(option, String.join(" ", command.forms())).toList());
+                .containsAll(matches(option, UsageFormatter.synopsis(command.command()))
+                        .toList());
     }
 
     @Test

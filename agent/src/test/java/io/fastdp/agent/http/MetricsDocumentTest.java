@@ -25,9 +25,9 @@ class MetricsDocumentTest {
     private static final Pattern LISTED = Pattern.compile(
             "`((?:weave_connection|weave_dns|weave_flows|weave_ip|weave_max_ips|weavenpc_|fastdp_|process_)[a-z_]*)[`{]");
 
-    /** The cells are the name with its labels, the type, the meaning, and when to look. */
+    /** The cells are one or more names with their labels, the type, the meaning, and optionally when to look. */
     private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| `([a-z_]+)(?:\\{[a-z_,]+})?` \\| ([a-z]+) \\| [^|\\n]+ \\| [^|\\n]+ \\|$");
+            Pattern.compile("(?m)^\\| (`[^|\\n]+`) \\| ([a-z]+) \\| [^|\\n]+ \\|[^|\\n]+\\|$");
 
     private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE ([a-z_]+) ([a-z]+)$");
 
@@ -42,8 +42,11 @@ class MetricsDocumentTest {
     }
 
     @Test
-    void eachMetricHasOneRowWithItsTypeAndMeaningAndWhenToLook() throws IOException {
-        List<String> rows = namesWithTypes(ROW, Files.readString(PAGE));
+    void eachMetricHasOneRowWithItsTypeAndMeaning() throws IOException {
+        List<String> rows = ROW.matcher(Files.readString(PAGE))
+                .results()
+                .flatMap(row -> LISTED.matcher(row.group(1)).results().map(name -> name.group(1) + " " + row.group(2)))
+                .toList();
 
         assertThat(rows)
                 .isNotEmpty()

@@ -17,6 +17,10 @@ public record HostResourceNames(
         String bridge,
         String datapath,
         @JsonMember("DBPrefix") String dbPrefix) implements JsonRecord.Capitalized {
+    public static final String DEFAULT_BRIDGE = "weave";
+    public static final String DEFAULT_DATAPATH = "datapath";
+    public static final String DEFAULT_DB_PREFIX = "/weavedb/weave";
+
     /** The names that an agent with this configuration uses. */
     public static HostResourceNames of(LaunchConfig config) {
         DatapathOptions names = config.datapath();

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.client;
 
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,11 +44,11 @@ public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Ru
      * @throws UsageException for any other text, and for zero
      */
     public static Optional<Duration> limit(Optional<String> text) throws UsageException {
-        return parseDuration("--timeout", text);
+        return parseDuration(Option.TIMEOUT, text);
     }
 
     /** Parses a duration like {@link #limit(Optional)}, for another option. */
-    public static Optional<Duration> parseDuration(String option, Optional<String> text) throws UsageException {
+    public static Optional<Duration> parseDuration(Option option, Optional<String> text) throws UsageException {
         if (text.isEmpty()) {
             return Optional.empty();
         }

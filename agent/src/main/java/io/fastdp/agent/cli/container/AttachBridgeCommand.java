@@ -2,7 +2,7 @@ package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
-import io.fastdp.agent.cli.help.ContainerHelp;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import java.io.IOException;
@@ -23,11 +23,11 @@ public final class AttachBridgeCommand {
     }
 
     public int attach(List<String> arguments, Map<String, String> environment) throws UsageException, IOException {
-        return post("/attach-bridge", arguments, environment, ContainerHelp.ATTACH_BRIDGE.usage());
+        return post("/attach-bridge", arguments, environment, Command.ATTACH_BRIDGE.usage());
     }
 
     public int detach(List<String> arguments, Map<String, String> environment) throws UsageException, IOException {
-        return post("/detach-bridge", arguments, environment, ContainerHelp.DETACH_BRIDGE.usage());
+        return post("/detach-bridge", arguments, environment, Command.DETACH_BRIDGE.usage());
     }
 
     private int post(String path, List<String> arguments, Map<String, String> environment, String usage)

@@ -4,9 +4,10 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.help.ContainerHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.RequestedAddress;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp attach} and {@code fastdp expose}: connect a container, or the host itself, to the network. Each sends
@@ -28,33 +28,28 @@ public final class AttachCommand extends AttachCommandBase {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read =
-                // Weave Net's --without-dns is accepted, but has no effect.
-                Arguments.parse(
-                        arguments,
-                        Set.of("--ifname", "--id", "--weave-bridge", "--timeout", "--add-host"),
-                        Set.of("--without-dns", "--no-multicast-route", "--rewrite-hosts"),
-                        ContainerHelp.ATTACH.usage());
-        if (read.has("--rewrite-hosts") || read.option("--add-host").isPresent()) {
+        Arguments read = Command.ATTACH.parse(arguments);
+        if (read.has(Option.REWRITE_HOSTS) || read.option(Option.ADD_HOST).isPresent()) {
             console.err().println("the container's /etc/hosts is not modified");
         }
-        Optional<Duration> limit = ResponseTimeout.limit(read.option("--timeout"));
+        Optional<Duration> limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         return guarded(() -> {
-            AttachTarget target = AttachTarget.ContainerInterface.of(read, ContainerHelp.ATTACH.usage(), directory);
+            AttachTarget target = AttachTarget.ContainerInterface.of(read, directory);
             return attach(target, wanted(read.words().subList(0, read.words().size() - 1)), limit);
         });
     }
 
     /** {@code fastdp expose}: gives this host an address on the network. */
     public int expose(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(
-                arguments, Set.of("--timeout", "-h"), Set.of("--without-masquerade"), ContainerHelp.EXPOSE.usage());
-        Optional<Duration> limit = ResponseTimeout.limit(read.option("--timeout"));
+        Arguments read = Command.EXPOSE.parse(arguments);
+        Optional<Duration> limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         return guarded(() -> {
-            Reply exposed = new AttachTarget.Host(!read.has("--without-masquerade"))
+            Reply exposed = new AttachTarget.Host(!read.has(Option.WITHOUT_MASQUERADE))
                     .attach(agent, wanted(read.words()), addresses.timeout(limit));
-            if (exposed.isSuccess() && read.option("-h").isPresent()) {
-                registerName(exposed.body().lines().toList(), read.option("-h").get());
+            if (exposed.isSuccess() && read.option(Option.EXPOSED_NAME).isPresent()) {
+                registerName(
+                        exposed.body().lines().toList(),
+                        read.option(Option.EXPOSED_NAME).get());
             }
             return answers.printIpam(exposed);
         });

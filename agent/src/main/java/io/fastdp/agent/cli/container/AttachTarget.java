@@ -4,6 +4,7 @@ import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.InterfaceRequest;
@@ -91,22 +92,20 @@ sealed interface AttachTarget {
          * @throws IllegalArgumentException if the namespace or the id is invalid
          * @throws IOException if the argument matches several containers, or one that is not running here
          */
-        static AttachTarget of(Arguments read, String usage, ContainerDirectory directory)
-                throws UsageException, IOException {
+        static AttachTarget of(Arguments read, ContainerDirectory directory) throws UsageException, IOException {
             List<String> words = read.words();
             String last = words.isEmpty() ? "" : words.get(words.size() - 1);
             if (last.isEmpty() || (words.size() == 1 && isAddress(last))) {
-                throw new UsageException(usage);
+                throw read.misuse();
             }
-            String interfaceName = read.option("--ifname").orElse(InterfaceRequest.DEFAULT_INTERFACE);
-            Optional<String> id = read.option("--id").map(IpCommand::checked);
-            ResolvedContainer found =
-                    ResolvedContainer.find(last, read.option("--weave-bridge").orElse("weave"), directory);
+            String interfaceName = read.value(Option.IFNAME);
+            Optional<String> id = read.option(Option.ID).map(IpCommand::checked);
+            ResolvedContainer found = ResolvedContainer.find(last, read.value(Option.BRIDGE), directory);
             return new ContainerInterface(
                     found.namespace(),
                     interfaceName,
                     id.or(found::id),
-                    !read.has("--no-multicast-route"),
+                    !read.has(Option.NO_MULTICAST_ROUTE),
                     found.identifier(interfaceName).filter(any -> id.isEmpty()));
         }
 

@@ -1,8 +1,9 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.help.ContainerHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.datapath.selection.DataPathSelector;
 import io.fastdp.controller.device.DeviceAddress;
@@ -12,7 +13,6 @@ import java.net.Inet4Address;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp bridge-type} and {@code fastdp docker-bridge-ip}: print facts about this host's bridges for scripts.
@@ -27,16 +27,10 @@ public final class BridgeInfoCommands {
 
     /** Prints {@code none}, or one of the bridge types that {@code launch} logs. */
     public int type(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(
-                arguments, Set.of("--weave-bridge", "--datapath"), Set.of(), ContainerHelp.BRIDGE_TYPE.usage());
-        if (!read.words().isEmpty()) {
-            throw new UsageException(ContainerHelp.BRIDGE_TYPE.usage());
-        }
+        Arguments read = Command.BRIDGE_TYPE.parse(arguments).requireWords(0, 0);
         console.out()
                 .println(DataPathSelector.of(NetlinkKernel.host())
-                        .detect(
-                                read.option("--weave-bridge").orElse("weave"),
-                                read.option("--datapath").orElse("datapath")));
+                        .detect(read.value(Option.BRIDGE), read.value(Option.DATAPATH_NAME)));
         return Console.OK;
     }
 
@@ -48,9 +42,7 @@ public final class BridgeInfoCommands {
     /** Prints the host's IPv4 address on Docker's default bridge. */
     public int dockerAddress(List<String> arguments, Map<String, String> environment)
             throws UsageException, IOException {
-        if (!arguments.isEmpty()) {
-            throw new UsageException(ContainerHelp.DOCKER_BRIDGE_IP.usage());
-        }
+        Command.DOCKER_BRIDGE_IP.requireNoArguments(arguments);
         String bridge = dockerBridge(environment);
         Optional<Inet4Address> address = DeviceAddress.of(bridge);
         if (address.isEmpty()) {

@@ -2,8 +2,8 @@ package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
-import io.fastdp.agent.cli.help.ContainerHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.attach.RequestedAddress;
@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp detach} and {@code fastdp hide}: remove addresses from a container or the host's bridge, and then
@@ -26,17 +25,16 @@ public final class DetachCommand extends AttachCommandBase {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(
-                arguments, Set.of("--ifname", "--id", "--weave-bridge"), Set.of(), ContainerHelp.DETACH.usage());
+        Arguments read = Command.DETACH.parse(arguments);
         return guarded(() -> {
-            AttachTarget target = AttachTarget.ContainerInterface.of(read, ContainerHelp.DETACH.usage(), directory);
+            AttachTarget target = AttachTarget.ContainerInterface.of(read, directory);
             return detach(target, read.words().subList(0, read.words().size() - 1));
         });
     }
 
     /** {@code fastdp hide}: removes addresses that {@code expose} gave this host. */
     public int hide(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of(), Set.of(), ContainerHelp.HIDE.usage());
+        Arguments read = Command.HIDE.parse(arguments);
         return guarded(() -> detach(new AttachTarget.Host(true), read.words()));
     }
 

@@ -2,11 +2,12 @@ package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.help.AddressHelp;
-import io.fastdp.agent.cli.help.HelpFormatter;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.agent.cli.terminal.UsageFormatter;
 import io.fastdp.dns.DomainNames;
 import io.fastdp.docker.ContainerInfo;
 import io.fastdp.docker.DockerApi;
@@ -18,15 +19,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp dns-add}, {@code dns-remove}, {@code dns-lookup} and {@code dns-args}: manage and query the records of
  * the agent's DNS server. Stateless.
  */
 public final class DnsCommands {
-    private static final String USAGE = HelpFormatter.usage(
-            List.of(AddressHelp.DNS_ADD, AddressHelp.DNS_REMOVE, AddressHelp.DNS_LOOKUP, AddressHelp.DNS_ARGS));
+    private static final String USAGE =
+            UsageFormatter.usage(Command.DNS_ADD, Command.DNS_REMOVE, Command.DNS_LOOKUP, Command.DNS_ARGS);
 
     /** The container id of records that belong to no container. */
     private static final String EXTERN = "weave:extern";
@@ -41,17 +41,17 @@ public final class DnsCommands {
         this.console = console;
     }
 
-    public int run(String command, List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of("-h"), Set.of(), USAGE);
+    public int run(Command command, List<String> arguments) throws UsageException, IOException {
+        Arguments read = Arguments.parse(arguments, Command.DNS_ADD.options(), USAGE);
         List<String> words = read.words();
-        boolean named = read.option("-h").isPresent();
-        if (command.equals("dns-args") && words.isEmpty()) {
+        boolean named = read.option(Option.DNS_NAME).isPresent();
+        if (command == Command.DNS_ARGS && words.isEmpty()) {
             console.out()
                     .print("--dns=" + text(agent.get("/dns-address")) + " --dns-search=" + text(agent.get("/domain")));
-        } else if (command.equals("dns-lookup") && words.size() == 1) {
+        } else if (command == Command.DNS_LOOKUP && words.size() == 1) {
             console.out().print(text(agent.get("/name?" + AgentClient.encoded(Map.of("fqdn", words)))));
-        } else if (!words.isEmpty() && (command.equals("dns-remove") || (command.equals("dns-add") && named))) {
-            change(command.equals("dns-add") ? "PUT" : "DELETE", words, read.option("-h"));
+        } else if (!words.isEmpty() && (command == Command.DNS_REMOVE || (command == Command.DNS_ADD && named))) {
+            change(command == Command.DNS_ADD ? "PUT" : "DELETE", words, read.option(Option.DNS_NAME));
         } else {
             throw new UsageException(USAGE);
         }

@@ -5,9 +5,10 @@ import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.help.AddressHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.diagnostics.report.AllocatedAddresses;
@@ -16,15 +17,12 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp ip}: manages the IP addresses that the agent has allocated to container ids. It can allocate any free
  * address, claim a specific one, and look up, release or list addresses. Stateless.
  */
 public final class IpCommand {
-    private static final String USAGE = AddressHelp.IP.usage();
-
     private static final List<String> ACTIONS = List.of("allocate", "claim", "lookup", "free", "list");
 
     private final IpamApiClient client;
@@ -38,17 +36,17 @@ public final class IpCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of("--timeout"), Set.of("--later", "--json"), USAGE);
+        Arguments read = Command.IP.parse(arguments);
         List<String> words = read.words();
         String action = words.isEmpty() ? "" : words.get(0);
         try {
             return switch (action) {
-                case "allocate" -> allocate(identifier(words, 2, 3), read);
-                case "claim" -> claim(identifier(words, 3, 3), read);
-                case "lookup" -> answers.printIpam(client.lookup(identifier(words, 2, 3), subnet(words)));
-                case "free" -> free(identifier(words, 2, 3), words);
-                case "list" -> list(words, read.has("--json"));
-                default -> throw new UsageException(unknown(action) + USAGE);
+                case "allocate" -> allocate(identifier(read, 2, 3), read);
+                case "claim" -> claim(identifier(read, 3, 3), read);
+                case "lookup" -> answers.printIpam(client.lookup(identifier(read, 2, 3), subnet(words)));
+                case "free" -> free(identifier(read, 2, 3), words);
+                case "list" -> list(read.requireWords(1, 1).has(Option.JSON));
+                default -> throw new UsageException(unknown(action) + Command.IP.usage());
             };
         } catch (IllegalArgumentException e) {
             return console.failed(String.valueOf(e.getMessage()));
@@ -63,7 +61,7 @@ public final class IpCommand {
     }
 
     private int allocate(String identifier, Arguments read) throws UsageException, IOException {
-        var limit = ResponseTimeout.limit(read.option("--timeout"));
+        var limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         try {
             return answers.printIpam(client.allocate(identifier, subnet(read.words()), limit));
         } catch (AgentTimeoutException e) {
@@ -72,10 +70,10 @@ public final class IpCommand {
     }
 
     private int claim(String identifier, Arguments read) throws UsageException, IOException {
-        var limit = ResponseTimeout.limit(read.option("--timeout"));
+        var limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         Cidr address = Cidr.parse(read.words().get(2));
         try {
-            return answers.printIpam(client.claim(identifier, address, read.has("--later"), limit));
+            return answers.printIpam(client.claim(identifier, address, read.has(Option.LATER), limit));
         } catch (AgentTimeoutException e) {
             return console.failed(timeoutMessage(address + " is not claimed", read));
         }
@@ -83,7 +81,7 @@ public final class IpCommand {
 
     private String timeoutMessage(String what, Arguments read) {
         String state = client.state();
-        return what + " after " + read.option("--timeout").orElse("") + (state.isEmpty() ? "" : ": " + state);
+        return what + " after " + read.value(Option.TIMEOUT) + (state.isEmpty() ? "" : ": " + state);
     }
 
     private int free(String identifier, List<String> words) throws IOException {
@@ -95,10 +93,7 @@ public final class IpCommand {
         return answers.printIpam(client.free(identifier, address));
     }
 
-    private int list(List<String> words, boolean json) throws UsageException, IOException {
-        if (words.size() != 1) {
-            throw new UsageException(USAGE);
-        }
+    private int list(boolean json) throws IOException {
         Reply reply = client.list();
         if (json || !reply.isSuccess()) {
             return answers.printIpam(reply);
@@ -119,11 +114,8 @@ public final class IpCommand {
         return String.join(" ", addresses.stream().map(Cidr::toString).toList());
     }
 
-    private static String identifier(List<String> words, int min, int max) throws UsageException {
-        if (words.size() < min || words.size() > max) {
-            throw new UsageException(USAGE);
-        }
-        return checked(words.get(1));
+    private static String identifier(Arguments read, int min, int max) throws UsageException {
+        return checked(read.requireWords(min, max).words().get(1));
     }
 
     /** Validates an identifier, which becomes a segment of a URL path. */

@@ -5,9 +5,10 @@ import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.container.AttachedInterfaces.Port;
-import io.fastdp.agent.cli.help.ContainerHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
@@ -33,8 +34,6 @@ import java.util.stream.Stream;
  * allocated address are listed last. Used once.
  */
 public final class PsCommand {
-    private static final String USAGE = ContainerHelp.PS.usage();
-
     private final IpamApiClient client;
     private final AttachedInterfaces interfaces;
     private final ContainerDirectory directory;
@@ -51,7 +50,7 @@ public final class PsCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of("--weave-bridge"), Set.of("--names"), USAGE);
+        Arguments read = Command.PS.parse(arguments);
         Reply list = client.list();
         boolean off = list.status() == 404;
         if (!off && !list.isSuccess()) {
@@ -61,7 +60,7 @@ public final class PsCommand {
         int status = off ? answers.ipamDisabled() : Console.OK;
         List<Port> ports = List.of();
         try {
-            ports = interfaces.list(read.option("--weave-bridge").orElse("weave"));
+            ports = interfaces.list(read.value(Option.BRIDGE));
         } catch (IOException e) {
             status = console.failed("cannot read MAC addresses: " + e.getMessage());
         }
@@ -87,7 +86,8 @@ public final class PsCommand {
                 read.words().stream().flatMap(word -> find(word, all)).collect(Collectors.toSet());
         for (Row row : rows) {
             if (isSelected(row.key(), read.words()) || named.contains(row.local())) {
-                console.out().println((read.has("--names") ? directory.name(row.local()) : id(row)) + " " + row.rest());
+                console.out()
+                        .println((read.has(Option.NAMES) ? directory.name(row.local()) : id(row)) + " " + row.rest());
             }
         }
     }

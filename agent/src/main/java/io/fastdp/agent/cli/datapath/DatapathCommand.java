@@ -1,6 +1,6 @@
 package io.fastdp.agent.cli.datapath;
 
-import io.fastdp.agent.cli.help.DiagnosticsHelp;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.datapath.openvswitch.TunnelVports;
@@ -15,8 +15,6 @@ import java.util.List;
  * {@code fastdp datapath}: opens the kernel's openvswitch interface and dispatches to the subcommands. Not thread-safe.
  */
 public final class DatapathCommand {
-    private static final String USAGE = DiagnosticsHelp.DATAPATH.usage();
-
     private final NetlinkKernel kernel;
     private final Console console;
 
@@ -33,7 +31,7 @@ public final class DatapathCommand {
      */
     public int run(List<String> arguments) throws UsageException, IOException {
         if (arguments.isEmpty()) {
-            throw new UsageException(USAGE);
+            throw new UsageException(Command.DATAPATH.usage());
         }
         try (OdpClient odp = OdpClient.open(kernel);
                 RouteNetlink route = RouteNetlink.open(kernel)) {
@@ -54,15 +52,15 @@ public final class DatapathCommand {
             case "delete" -> datapaths.delete(words(rest, 1, 1).get(0));
             case "monitor" ->
                 new DatapathMonitor(kernel, odp, console).run(words(rest, 1, 1).get(0));
-            case "vport" -> new VportSubcommands(odp, tunnels, console).run(rest, USAGE);
-            case "flow" -> new FlowSubcommands(odp, console).run(rest, USAGE);
-            default -> throw new UsageException(USAGE);
+            case "vport" -> new VportSubcommands(odp, tunnels, console).run(rest);
+            case "flow" -> new FlowSubcommands(odp, console).run(rest);
+            default -> throw new UsageException(Command.DATAPATH.usage());
         };
     }
 
     private static List<String> words(List<String> words, int min, int max) throws UsageException {
         if (words.size() < min || words.size() > max || words.stream().anyMatch(word -> word.startsWith("-"))) {
-            throw new UsageException(USAGE);
+            throw new UsageException(Command.DATAPATH.usage());
         }
         return words;
     }

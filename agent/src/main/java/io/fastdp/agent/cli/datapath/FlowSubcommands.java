@@ -1,7 +1,9 @@
 package io.fastdp.agent.cli.datapath;
 
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.Flow;
@@ -16,7 +18,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -35,20 +36,17 @@ final class FlowSubcommands {
         this.console = console;
     }
 
-    int run(List<String> arguments, String usage) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of(), Set.of("-m", "--all"), usage);
-        List<String> words = read.words();
-        if (words.size() < 2) {
-            throw new UsageException(usage);
-        }
+    int run(List<String> arguments) throws UsageException, IOException {
+        Arguments read = Command.DATAPATH.parse("flow", arguments);
+        List<String> words = read.requireWords(2, Integer.MAX_VALUE).words();
         Datapath datapath = DatapathSubcommands.named(odp, words.get(1));
         String action = words.get(0) + (words.size() - 2);
         return switch (action) {
-            case "dump0" -> dump(datapath, read.has("-m"));
+            case "dump0" -> dump(datapath, read.has(Option.FLOW_DETAILS));
             case "add2" -> add(datapath, words.get(2), words.get(3));
-            case "delete0" -> deleteAll(datapath, read, usage);
+            case "delete0" -> deleteAll(datapath, read);
             case "delete1" -> delete(datapath, words.get(2));
-            default -> throw new UsageException(usage);
+            default -> throw read.misuse();
         };
     }
 
@@ -110,9 +108,9 @@ final class FlowSubcommands {
         return line.substring(0, line.indexOf(COUNTERS)).strip();
     }
 
-    private int deleteAll(Datapath datapath, Arguments read, String usage) throws UsageException, IOException {
-        if (!read.has("--all")) {
-            throw new UsageException(usage);
+    private int deleteAll(Datapath datapath, Arguments read) throws UsageException, IOException {
+        if (!read.has(Option.ALL_FLOWS)) {
+            throw read.misuse();
         }
         odp.flows().flush(datapath.index());
         return Console.OK;

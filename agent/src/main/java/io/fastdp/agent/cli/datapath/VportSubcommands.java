@@ -1,21 +1,20 @@
 package io.fastdp.agent.cli.datapath;
 
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.datapath.openvswitch.TunnelVports;
-import io.fastdp.mesh.MeshConfig;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.odp.Vport;
 import io.fastdp.odp.VportSpec;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 
 /** {@code fastdp datapath vport list|add|delete}: manages the vports of an openvswitch datapath. Not thread-safe. */
 final class VportSubcommands {
-    private static final String DEFAULT_UDP_PORT = String.valueOf(MeshConfig.DEFAULT_PORT + 1);
     /** Port id 0: misses are dropped. */
     private static final List<Integer> NO_RECEIVER = List.of(0);
 
@@ -29,20 +28,20 @@ final class VportSubcommands {
         this.console = console;
     }
 
-    int run(List<String> arguments, String usage) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of("--type", "--udp-port"), Set.of(), usage);
+    int run(List<String> arguments) throws UsageException, IOException {
+        Arguments read = Command.DATAPATH.parse("vport", arguments);
         List<String> words = read.words();
         String action = words.isEmpty() ? "" : words.get(0);
         if (words.size() == 2 && action.equals("list")) {
             return list(DatapathSubcommands.named(odp, words.get(1)));
         }
         if (words.size() == 3 && action.equals("add")) {
-            return add(DatapathSubcommands.named(odp, words.get(1)), spec(words.get(2), read, usage));
+            return add(DatapathSubcommands.named(odp, words.get(1)), spec(words.get(2), read));
         }
         if (words.size() == 3 && action.equals("delete")) {
             return delete(DatapathSubcommands.named(odp, words.get(1)), words.get(2));
         }
-        throw new UsageException(usage);
+        throw read.misuse();
     }
 
     private int list(Datapath datapath) throws IOException {
@@ -77,13 +76,13 @@ final class VportSubcommands {
                 + "\": 'fastdp datapath show " + datapath.name() + "' lists them");
     }
 
-    private static VportSpec spec(String name, Arguments read, String usage) throws UsageException, IOException {
-        String type = read.option("--type").orElse("netdev");
+    private static VportSpec spec(String name, Arguments read) throws UsageException, IOException {
+        String type = read.value(Option.VPORT_TYPE);
         return switch (type) {
             case "netdev" -> new VportSpec.Netdev(name);
             case "internal" -> new VportSpec.Internal(name);
-            case "vxlan" -> vxlan(name, read.option("--udp-port").orElse(DEFAULT_UDP_PORT));
-            default -> throw new UsageException(usage);
+            case "vxlan" -> vxlan(name, read.value(Option.UDP_PORT));
+            default -> throw read.misuse();
         };
     }
 

@@ -8,11 +8,12 @@ import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.datapath.DatapathCommand;
-import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.launch.HostIdentity;
 import io.fastdp.agent.cli.launch.LaunchVariable;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundlePart;
@@ -47,8 +48,6 @@ import java.util.Set;
  * one thread.
  */
 public final class BundleCommand {
-    private static final String USAGE = DiagnosticsHelp.BUNDLE.usage();
-
     private static final Duration PART_TIMEOUT = Duration.ofSeconds(6);
     private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(20);
     private static final Map<String, String> PAGES = Map.of(
@@ -78,16 +77,17 @@ public final class BundleCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments options =
-                Arguments.parse(arguments, Set.of("--db-prefix", "--node"), Set.of("--anonymous", "--all"), USAGE);
-        if (options.words().size() > (options.has("--all") ? 0 : 1)
-                || (options.has("--all") && options.option("--node").isPresent())) {
-            throw new UsageException(USAGE);
+        Arguments options = Command.BUNDLE.parse(arguments);
+        if (options.words().size() > (options.has(Option.ALL_NODES) ? 0 : 1)
+                || (options.has(Option.ALL_NODES)
+                        && options.option(Option.BUNDLE_NODE).isPresent())) {
+            throw options.misuse();
         }
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         String baseName = "fastdp-bundle-" + now.toString().replace(":", "");
-        if (options.option("--node").isPresent()) {
-            return bundleOtherNodes(options, List.of(options.option("--node").get()), baseName);
+        if (options.option(Option.BUNDLE_NODE).isPresent()) {
+            return bundleOtherNodes(
+                    options, List.of(options.option(Option.BUNDLE_NODE).get()), baseName);
         }
         int status = bundleThisNode(
                 options,
@@ -95,11 +95,13 @@ public final class BundleCommand {
                 options.words().isEmpty()
                         ? baseName + ".tar.gz"
                         : options.words().get(0));
-        return options.has("--all") ? Math.max(status, bundleOtherNodes(options, List.of(), baseName)) : status;
+        return options.has(Option.ALL_NODES)
+                ? Math.max(status, bundleOtherNodes(options, List.of(), baseName))
+                : status;
     }
 
     private int bundleOtherNodes(Arguments options, List<String> nodes, String baseName) throws IOException {
-        return new RemoteBundleDownloader(new PeerRpcClient(agent), options.has("--anonymous"), console)
+        return new RemoteBundleDownloader(new PeerRpcClient(agent), options.has(Option.ANONYMOUS), console)
                 .fetch(
                         nodes,
                         node -> Path.of(
@@ -149,12 +151,12 @@ public final class BundleCommand {
         }
         String about = "Support bundle, created at " + now + " by fastdp " + ProgramVersion.text() + " on Java "
                 + System.getProperty("java.version")
-                + (options.has("--anonymous") ? "; addresses and names are anonymised" : "")
+                + (options.has(Option.ANONYMOUS) ? "; addresses and names are anonymised" : "")
                 + ".\nEach command is listed with its output. Times are from this host's clock.\n";
         bundle.write(
                 out,
                 about,
-                options.has("--anonymous") ? Optional.of(List.of(new HostIdentity().hostName())) : Optional.empty());
+                options.has(Option.ANONYMOUS) ? Optional.of(List.of(new HostIdentity().hostName())) : Optional.empty());
         long missing = parts.size() - bundle.collectedCount();
         console.err()
                 .println(
@@ -188,8 +190,8 @@ public final class BundleCommand {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(page ->
                         parts.add(new BundlePart("agent/" + page.getKey(), timeout -> page(page.getValue(), timeout))));
-        parts.add(new BundlePart("findings.txt", timeout -> findings(options.option("--db-prefix"))));
-        parts.add(new BundlePart("events.txt", timeout -> events(options.option("--db-prefix"))));
+        parts.add(new BundlePart("findings.txt", timeout -> findings(options.option(Option.DB_PREFIX))));
+        parts.add(new BundlePart("events.txt", timeout -> events(options.option(Option.DB_PREFIX))));
         parts.addAll(HostBundleParts.service(cniFolder));
         parts.add(new BundlePart("kernel/datapath.txt", timeout -> datapath("show")));
         parts.add(new BundlePart("kernel/flows.txt", timeout -> datapath("flow", "dump")));
@@ -260,18 +262,18 @@ public final class BundleCommand {
 
     /** Runs the doctor on this node only, since other nodes have their own bundles. */
     private String findings(Optional<String> prefix) throws IOException, UsageException {
-        List<String> words = new ArrayList<>(List.of("--local"));
-        prefix.ifPresent(given -> words.add("--db-prefix=" + given));
+        List<String> words = new ArrayList<>(List.of(Option.LOCAL.toString()));
+        prefix.ifPresent(given -> words.add(Option.DB_PREFIX + "=" + given));
         return outputOf(console ->
                 new DoctorCommand(environment, agent.address(), console, false).run(words) <= Console.FAILED);
     }
 
     /** A fastdp command whose output is captured. It returns whether it succeeded. */
-    private interface Command {
+    private interface Invocation {
         boolean run(Console console) throws IOException, UsageException;
     }
 
-    private static String outputOf(Command command) throws IOException, UsageException {
+    private static String outputOf(Invocation command) throws IOException, UsageException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         try (PrintStream outStream = new PrintStream(out, false, UTF_8);

@@ -6,9 +6,10 @@ import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.container.ContainerDirectoryFactory;
-import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
@@ -27,14 +28,12 @@ import java.io.OutputStream;
 import java.net.Inet6Address;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,11 +43,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * Stateless.
  */
 public final class CaptureCommand {
-    private static final String USAGE = DiagnosticsHelp.CAPTURE.usage();
-
-    private static final Duration DEFAULT_TIME = Duration.ofMinutes(1);
-    private static final long DEFAULT_PACKETS = 100_000;
-    private static final long DEFAULT_MEGABYTES = 100;
     private static final long MEGABYTE = 1_000_000;
     private static final long GRACE_SECONDS = 3;
 
@@ -63,28 +57,24 @@ public final class CaptureCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Arguments.parse(
-                arguments,
-                Set.of("-w", "--time", "--packets", "--size", "--node", "--weave-bridge", "--datapath"),
-                Set.of(),
-                USAGE);
-        ConnectionArguments ends = ConnectionArguments.parse(options.words(), USAGE);
+        Arguments options = Command.CAPTURE.parse(arguments);
+        ConnectionArguments ends = ConnectionArguments.parse(options.words(), Command.CAPTURE.usage());
         if (ends.names().isEmpty() || ends.names().size() > 2) {
-            throw new UsageException(USAGE);
+            throw new UsageException(Command.CAPTURE.usage());
         }
         Limits limits = new Limits(
-                ResponseTimeout.parseDuration("--time", options.option("--time"))
-                        .orElse(DEFAULT_TIME),
-                number(options, "--packets", DEFAULT_PACKETS),
-                number(options, "--size", DEFAULT_MEGABYTES) * MEGABYTE);
-        Optional<String> node = options.option("--node");
+                ResponseTimeout.parseDuration(Option.TIME, Optional.of(options.value(Option.TIME)))
+                        .orElseThrow(),
+                number(options, Option.PACKETS),
+                number(options, Option.SIZE) * MEGABYTE);
+        Optional<String> node = options.option(Option.CAPTURE_NODE);
         if (node.isPresent()) {
-            return captureRemotely(node.get(), ends, limits, options.option("-w"));
+            return captureRemotely(node.get(), ends, limits, options.option(Option.CAPTURE_FILE));
         }
         if (!NetAdminCapability.isGiven()) {
             throw new IOException("run it as root: capturing packets requires privileges");
         }
-        HostResourceNames defaults = HostOptions.parse(options);
+        HostResourceNames defaults = options.hostResources();
         try (Capture capture = Capture.open(
                 NetlinkKernel.host(),
                 new TraceAgentClient(agent),
@@ -94,18 +84,17 @@ public final class CaptureCommand {
                 ends.protocol(),
                 ends.port(),
                 Capture.FULL_SNAP_LENGTH)) {
-            return write(options.option("-w"), out -> {
+            return write(options.option(Option.CAPTURE_FILE), out -> {
                 console.err().println("fastdp: capturing; press Ctrl-C to stop");
                 return untilStopped(capture, out, limits);
             });
         }
     }
 
-    private static long number(Arguments options, String option, long defaultValue) throws UsageException {
-        Optional<String> text = options.option(option);
-        Long number = text.isEmpty() ? Long.valueOf(defaultValue) : Longs.tryParse(text.get());
+    private static long number(Arguments options, Option option) throws UsageException {
+        Long number = Longs.tryParse(options.value(option));
         if (number == null || number < 1 || number > Integer.MAX_VALUE) {
-            throw new UsageException(option + " " + text.orElse("") + ": expected a positive integer");
+            throw new UsageException(option + " " + options.value(option) + ": expected a positive integer");
         }
         return number;
     }

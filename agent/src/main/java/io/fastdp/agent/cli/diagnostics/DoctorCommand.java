@@ -2,12 +2,13 @@ package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
-import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.install.InstalledSettings;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.diagnostics.ApiServerCheck;
 import io.fastdp.agent.diagnostics.DockerCheck;
@@ -53,7 +54,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -62,8 +62,6 @@ import java.util.function.Consumer;
 
 /** {@code fastdp doctor}: diagnoses this node and the other nodes, and prints each fault with its fix. Stateless. */
 public final class DoctorCommand {
-    private static final String USAGE = DiagnosticsHelp.DOCTOR.usage();
-
     private static final int INCONCLUSIVE = 2;
     /** The timeout for other nodes. With the command's own start, the total is ten seconds. */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(9);
@@ -101,27 +99,21 @@ public final class DoctorCommand {
     public int run(List<String> arguments) {
         Arguments options;
         try {
-            options = Arguments.parse(
-                    arguments,
-                    Set.of("--host-root", "--weave-bridge", "--datapath", "--db-prefix", "--node"),
-                    Set.of("--fix", "--json", "--local"),
-                    USAGE);
-            if (!options.words().isEmpty()) {
-                throw new UsageException(USAGE);
-            }
-            if (options.option("--node").isPresent() && (options.has("--fix") || options.has("--local"))) {
+            options = Command.DOCTOR.parse(arguments).requireWords(0, 0);
+            if (options.option(Option.DOCTOR_NODE).isPresent()
+                    && (options.has(Option.FIX) || options.has(Option.LOCAL))) {
                 throw new UsageException("--node checks another node and cannot be combined with --fix or --local");
             }
         } catch (UsageException e) {
             console.err().println(e.getMessage());
             return INCONCLUSIVE;
         }
-        boolean json = options.has("--json");
+        boolean json = options.has(Option.DOCTOR_JSON);
         Result result = diagnose(options);
-        if (!json || !options.has("--fix")) {
+        if (!json || !options.has(Option.FIX)) {
             show(result, json);
         }
-        if (options.has("--fix")) {
+        if (options.has(Option.FIX)) {
             if (fix(result.findings())) {
                 result = diagnose(options);
             }
@@ -170,9 +162,9 @@ public final class DoctorCommand {
 
     private Result diagnose(Arguments options) {
         AgentClient client = new AgentClient(address);
-        Optional<String> node = options.option("--node");
+        Optional<String> node = options.option(Option.DOCTOR_NODE);
         // --fix repairs only this node, so the others are not queried.
-        Future<List<RpcReply<Response>>> replies = options.has("--local") || options.has("--fix")
+        Future<List<RpcReply<Response>>> replies = options.has(Option.LOCAL) || options.has(Option.FIX)
                 ? CompletableFuture.completedFuture(List.of())
                 : queryOtherNodes(new PeerRpcClient(client), node);
         ClusterFindings findings = new ClusterFindings();
@@ -197,7 +189,8 @@ public final class DoctorCommand {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));
             }
             result.notes().forEach(note -> advice.add(new DoctorNote(note.what(), note.toDo())));
-            InstalledSettings.warnings(Path.of(options.option("--host-root").orElse("/")), environment, unseen::add)
+            InstalledSettings.warnings(
+                            Path.of(options.option(Option.DOCTOR_ROOT).orElse("/")), environment, unseen::add)
                     .forEach(warning -> advice.add(new DoctorNote(warning.what(), warning.fix())));
             advice.addAll(DoctorNote.ofDirectRouting(result.directRoutingCandidates()));
             result.lastingMulticast().map(DoctorNote::ofFloodedNodes).ifPresent(advice::addAll);
@@ -255,9 +248,9 @@ public final class DoctorCommand {
         } catch (IOException e) {
             kubernetes = Optional.empty(); // not running in a pod
         }
-        HostResourceNames defaults = HostOptions.parse(options);
+        HostResourceNames defaults = options.hostResources();
         String defaultRoot = kubernetes.isPresent() ? ManifestVariables.DEFAULT_HOST_ROOT : "/";
-        String root = options.option("--host-root").orElse(environment.getOrDefault("HOST_ROOT", defaultRoot));
+        String root = options.option(Option.DOCTOR_ROOT).orElse(environment.getOrDefault("HOST_ROOT", defaultRoot));
         List<ExternalCheck> external = new ArrayList<>(List.of(new DockerCheck(Path.of(root))));
         kubernetes.map(ApiServerCheck::new).ifPresent(external::add);
         CniDirectories cni = CniDirectories.of(environment);

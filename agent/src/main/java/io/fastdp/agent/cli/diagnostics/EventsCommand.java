@@ -3,9 +3,10 @@ package io.fastdp.agent.cli.diagnostics;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
 import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -30,8 +30,6 @@ import java.util.stream.Collectors;
  * directly, so it works whether or not the agent is running. Confined to one thread.
  */
 public final class EventsCommand {
-    private static final String USAGE = DiagnosticsHelp.EVENTS.usage();
-
     private static final int BUFFER_CHARS = 32 * 1024;
     private static final long POLL_MILLIS = 500;
     private static final Duration LIVENESS_TIMEOUT = Duration.ofSeconds(30);
@@ -46,21 +44,16 @@ public final class EventsCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments options =
-                Arguments.parse(arguments, Set.of("--since", "--db-prefix"), Set.of("--json", "-f", "--follow"), USAGE);
-        if (!options.words().isEmpty()) {
-            throw new UsageException(USAGE);
-        }
-        Optional<Duration> since = ResponseTimeout.parseDuration("--since", options.option("--since"));
+        Arguments options = Command.EVENTS.parse(arguments).requireWords(0, 0);
+        Optional<Duration> since = ResponseTimeout.parseDuration(Option.SINCE, options.option(Option.SINCE));
         Instant from = since.map(Instant.now()::minus).orElse(Instant.MIN);
-        EventFile file = EventFile.of(files.prefix(options.option("--db-prefix")));
+        EventFile file = EventFile.of(files.prefix(options.option(Option.DB_PREFIX)));
         try {
-            long last = print(file, -1, from, options.has("--json"));
+            long last = print(file, -1, from, options.has(Option.EVENTS_JSON));
             livenessProblem(file).ifPresent(line -> console.err().println("fastdp: " + line));
-            while ((options.has("-f") || options.has("--follow"))
-                    && !console.out().checkError()) {
+            while (options.has(Option.FOLLOW) && !console.out().checkError()) {
                 Thread.sleep(POLL_MILLIS);
-                last = print(file, last, from, options.has("--json"));
+                last = print(file, last, from, options.has(Option.EVENTS_JSON));
             }
             return Console.OK;
         } catch (NoSuchFileException e) {

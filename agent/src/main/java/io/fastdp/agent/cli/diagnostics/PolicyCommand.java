@@ -2,10 +2,11 @@ package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
-import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.manifest.PolicyFile;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
@@ -20,15 +21,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * {@code fastdp policy}: shows whether network policies allow connections, and why. The exit status is 0 for
  * allowed, 1 for blocked and 2 for unknown. Stateless.
  */
 public final class PolicyCommand {
-    private static final String USAGE = KubernetesHelp.POLICY.usage();
-
     /** The exit status for errors and unknown verdicts, since 1 means "blocked". */
     static final int UNKNOWN = 2;
 
@@ -60,7 +58,7 @@ public final class PolicyCommand {
                 default ->
                     throw new UsageException("there is no 'fastdp policy " + command + "'"
                             + SpellingSuggestion.of(command, List.of("explain", "check"), "it is used like this") + "\n"
-                            + USAGE);
+                            + Command.POLICY.usage());
             };
         } catch (UsageException e) {
             console.err().println(e.getMessage());
@@ -71,35 +69,26 @@ public final class PolicyCommand {
     }
 
     private int list(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Arguments.parse(arguments, Set.of(), Set.of("--all", "--json"), USAGE);
-        if (!options.words().isEmpty()) {
-            throw new UsageException(USAGE);
-        }
-        Reply reply =
-                agent.client().get("/policy?all=" + options.has("--all") + "&" + AgentClient.encoded(json(options)));
+        Arguments options = Command.POLICY.parse("", arguments).requireWords(0, 0);
+        Reply reply = agent.client()
+                .get("/policy?all=" + options.has(Option.ALL_PODS) + "&" + AgentClient.encoded(json(options)));
         return reply.isSuccess() ? print(reply, Console.OK) : printError(reply);
     }
 
     private int explain(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Arguments.parse(arguments, Set.of(), Set.of("--json"), USAGE);
-        if (options.words().size() != 3) {
-            throw new UsageException(USAGE);
-        }
+        Arguments options = Command.POLICY.parse("explain", arguments).requireWords(3, 3);
         Map<String, List<String>> form = json(options);
         form.put("source", List.of(options.words().get(0)));
         form.put("destination", List.of(options.words().get(1)));
         form.put("port", List.of(options.words().get(2)));
-        return printVerdict(agent.client().get("/policy/explain?" + AgentClient.encoded(form)), options.has("--json"));
+        return printVerdict(
+                agent.client().get("/policy/explain?" + AgentClient.encoded(form)), options.has(Option.JSON));
     }
 
     private int check(List<String> arguments) throws UsageException, IOException {
-        Arguments options = Arguments.parse(arguments, Set.of("-n", "--namespace"), Set.of("--json"), USAGE);
-        if (options.words().size() != 1) {
-            throw new UsageException(USAGE);
-        }
+        Arguments options = Command.POLICY.parse("check", arguments).requireWords(1, 1);
         String name = options.words().get(0);
-        String namespace =
-                options.option("-n").or(() -> options.option("--namespace")).orElse("default");
+        String namespace = options.value(Option.NAMESPACE);
         PolicyFile file = PolicyFile.read(name, standardInput, namespace);
         file.warnings().forEach(warning -> console.err().println("fastdp: warning: " + warning));
         List<String> skipped = file.skipped();
@@ -120,7 +109,7 @@ public final class PolicyCommand {
         if (reply.status() == TOO_LARGE) {
             throw tooLarge(name);
         }
-        return printVerdict(reply, options.has("--json"));
+        return printVerdict(reply, options.has(Option.JSON));
     }
 
     private static IOException tooLarge(String name) {
@@ -130,7 +119,7 @@ public final class PolicyCommand {
 
     private static Map<String, List<String>> json(Arguments options) {
         Map<String, List<String>> form = new LinkedHashMap<>();
-        form.put("json", List.of(String.valueOf(options.has("--json"))));
+        form.put("json", List.of(String.valueOf(options.has(Option.JSON))));
         return form;
     }
 

@@ -2,9 +2,10 @@ package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.container.ContainerDirectoryFactory;
-import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.NetAdminCapability;
@@ -23,7 +24,6 @@ import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp trace}: predicts the path of a packet and verifies it with a probe packet. The exit status is 0 if the
@@ -31,8 +31,6 @@ import java.util.Set;
  * Stateless.
  */
 public final class TraceCommand {
-    private static final String USAGE = DiagnosticsHelp.TRACE.usage();
-
     private static final int INCONCLUSIVE = 2;
 
     private final AgentClient agent;
@@ -47,11 +45,10 @@ public final class TraceCommand {
 
     public int run(List<String> arguments) {
         try {
-            Arguments options =
-                    Arguments.parse(arguments, Set.of("--weave-bridge", "--datapath"), Set.of("--json"), USAGE);
-            ConnectionArguments ends = ConnectionArguments.parse(options.words(), USAGE);
+            Arguments options = Command.TRACE.parse(arguments);
+            ConnectionArguments ends = ConnectionArguments.parse(options.words(), Command.TRACE.usage());
             if (ends.names().size() != 2) {
-                throw new UsageException(USAGE);
+                throw new UsageException(Command.TRACE.usage());
             }
             Optional<InetAddress> group = GroupProbe.parseGroup(ends.names().get(1));
             if (group.isPresent() && ends.protocol() == ProbePacket.TCP) {
@@ -61,9 +58,9 @@ public final class TraceCommand {
             if (!NetAdminCapability.isGiven()) {
                 throw new IOException("run it as root: it sends a packet from the network namespace of the source");
             }
-            HostResourceNames defaults = HostOptions.parse(options);
+            HostResourceNames defaults = options.hostResources();
             if (group.isPresent()) {
-                return traceGroup(ends.names().get(0), group.get(), ends.port(), defaults, options.has("--json"));
+                return traceGroup(ends.names().get(0), group.get(), ends.port(), defaults, options.has(Option.JSON));
             }
             Tracer tracer = new Tracer(
                     NetlinkKernel.host(), new TraceAgentClient(agent), names.ofNetwork(), defaults, new SecureRandom());
@@ -73,7 +70,7 @@ public final class TraceCommand {
                     ends.protocol() == 0 ? ProbePacket.ICMP : ends.protocol(),
                     ends.port());
             TraceFormatter page = new TraceFormatter(trace);
-            console.out().print(options.has("--json") ? page.json() + "\n" : page.text());
+            console.out().print(options.has(Option.JSON) ? page.json() + "\n" : page.text());
             return trace.outcome() == Trace.Outcome.LEFT
                     ? INCONCLUSIVE
                     : trace.isReached() ? Console.OK : Console.FAILED;

@@ -2,9 +2,10 @@ package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
-import io.fastdp.agent.cli.help.DiagnosticsHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonMember;
@@ -45,8 +46,6 @@ import java.util.stream.Collectors;
  * each node in place of a container, and removes it afterwards. An instance runs once.
  */
 public final class VerifyCommand {
-    private static final String USAGE = DiagnosticsHelp.VERIFY.usage();
-
     private static final int INCONCLUSIVE = 2;
     private static final int MAX_NODES = 200;
     private static final int MAX_THROUGHPUT_TESTS = 3;
@@ -75,11 +74,8 @@ public final class VerifyCommand {
         boolean json;
         Optional<InetAddress> group;
         try {
-            Arguments options = Arguments.parse(arguments, Set.of("--group"), Set.of("--json"), USAGE);
-            if (!options.words().isEmpty()) {
-                throw new UsageException(USAGE);
-            }
-            json = options.has("--json");
+            Arguments options = Command.VERIFY.parse(arguments).requireWords(0, 0);
+            json = options.has(Option.JSON);
             group = group(options);
         } catch (UsageException e) {
             console.err().println(e.getMessage());
@@ -105,11 +101,11 @@ public final class VerifyCommand {
     }
 
     private static Optional<InetAddress> group(Arguments options) throws UsageException {
-        Optional<String> text = options.option("--group");
+        Optional<String> text = options.option(Option.GROUP);
         Optional<InetAddress> group = text.flatMap(GroupProbe::parseGroup);
         if (text.isPresent() && group.isEmpty()) {
-            throw new UsageException(
-                    "--group: \"" + text.get() + "\" is not a multicast address, such as 239.1.1.1\n" + USAGE);
+            throw new UsageException(Option.GROUP + ": \"" + text.get()
+                    + "\" is not a multicast address, such as 239.1.1.1\n" + Command.VERIFY.usage());
         }
         return group;
     }

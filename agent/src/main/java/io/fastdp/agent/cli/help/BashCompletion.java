@@ -40,7 +40,7 @@ public final class BashCompletion {
     private static Stream<String> options(CommandHelp command) {
         Stream<String> described = command.sections().values().stream()
                 .flatMap(List::stream)
-                .flatMap(entry -> Arrays.stream(entry.term().split("[ ,]+", -1)))
+                .flatMap(entry -> Arrays.stream(entry.term().split("[\\s,]+", -1)))
                 .filter(word -> word.startsWith("-"));
         return Stream.concat(described, Stream.of("--help"));
     }

@@ -1,25 +1,27 @@
 package io.fastdp.agent.cli.help;
 
+import io.fastdp.agent.cli.terminal.Command;
+import io.fastdp.agent.cli.terminal.Option;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The description of one command. In its texts, backticks mark what a user types. Immutable.
  *
  * @param headline the name and the main arguments, for the list of commands
  * @param summary the purpose in a few words, for that list
- * @param forms the ways to call it, each without the program's name
  * @param paragraphs what it does
  * @param sections its arguments, options and exit statuses, by title, in the order in which they are shown
  * @param examples command lines
  */
 public record CommandHelp(
+        Command command,
         String headline,
         String summary,
-        List<String> forms,
         List<String> paragraphs,
         Map<String, List<Entry>> sections,
         List<String> examples) {
@@ -29,44 +31,47 @@ public record CommandHelp(
     /** The title of the last section. */
     public static final String EXIT_STATUS = "Exit status";
 
-    /** An argument, option, variable or exit status, and its meaning. */
+    private static final String ARGUMENTS = "Arguments";
+
+    /** An argument, option, variable or exit status, and its meaning. Terms with one meaning have a line each. */
     public record Entry(String term, String text) {}
 
-    public static Builder of(String headline, String summary) {
-        return new Builder(headline, summary);
+    /** Starts a description. The list of commands shows the main arguments and the summary. */
+    public static Builder describe(Command command, String mainArguments, String summary) {
+        return new Builder(command, (command + " " + mainArguments).strip(), summary);
+    }
+
+    static List<CommandHelp> listOf(Builder... commands) {
+        return Stream.of(commands).map(Builder::build).toList();
     }
 
     public String name() {
-        return headline.split(" ", 2)[0];
+        return command.toString();
     }
 
-    /** The text that follows the message about a wrong argument. */
-    public String usage() {
-        return HelpFormatter.usage(List.of(this));
-    }
-
-    /** Collects the parts of a description. */
+    /** Collects the parts of a description. Line breaks in its texts count as spaces. */
     public static final class Builder {
+        private final Command command;
         private final String headline;
         private final String summary;
-        private final List<String> forms = new ArrayList<>();
         private final List<String> paragraphs = new ArrayList<>();
         private final Map<String, List<Entry>> sections = new LinkedHashMap<>();
         private final List<String> examples = new ArrayList<>();
 
-        private Builder(String headline, String summary) {
+        private Builder(Command command, String headline, String summary) {
+            this.command = command;
             this.headline = headline;
             this.summary = summary;
-        }
-
-        /** Adds a way to call the command. Without one, the headline is the only way. */
-        public Builder form(String form) {
-            forms.add(form);
-            return this;
+            for (String title : List.of(SUBCOMMANDS, ARGUMENTS)) {
+                sections.put(title, new ArrayList<>()); // These precede the options.
+            }
+            for (Option option : command.options()) {
+                entry("Options", option.term(), option.help());
+            }
         }
 
         public Builder text(String paragraph) {
-            paragraphs.add(paragraph);
+            paragraphs.add(paragraph.replace('\n', ' '));
             return this;
         }
 
@@ -75,15 +80,7 @@ public record CommandHelp(
         }
 
         public Builder argument(String term, String text) {
-            return entry("Arguments", term, text);
-        }
-
-        public Builder option(String term, String text) {
-            return entry("Options", term, text);
-        }
-
-        Builder option(Entry shared) {
-            return option(shared.term(), shared.text());
+            return entry(ARGUMENTS, term, text);
         }
 
         public Builder variable(String name, String text) {
@@ -106,7 +103,7 @@ public record CommandHelp(
 
         public Builder entry(String section, String term, String text) {
             sections.putIfAbsent(section, new ArrayList<>());
-            sections.get(section).add(new Entry(term, text));
+            sections.get(section).add(new Entry(term, text.replace('\n', ' ')));
             return this;
         }
 
@@ -121,12 +118,14 @@ public record CommandHelp(
             }
             Map<String, List<Entry>> copy = new LinkedHashMap<>();
             for (Map.Entry<String, List<Entry>> section : sections.entrySet()) {
-                copy.put(section.getKey(), List.copyOf(section.getValue()));
+                if (!section.getValue().isEmpty()) {
+                    copy.put(section.getKey(), List.copyOf(section.getValue()));
+                }
             }
             return new CommandHelp(
+                    command,
                     headline,
                     summary,
-                    forms.isEmpty() ? List.of(headline) : List.copyOf(forms),
                     List.copyOf(paragraphs),
                     Collections.unmodifiableMap(copy),
                     List.copyOf(examples));

@@ -1,187 +1,114 @@
 package io.fastdp.agent.cli.help;
 
+import static io.fastdp.agent.cli.help.CommandHelp.describe;
+
+import io.fastdp.agent.cli.terminal.Command;
+import io.fastdp.agent.cli.terminal.Option;
+import java.util.List;
+
 /** The help texts of the {@code fastdp} commands that diagnose and record network faults. */
 public final class DiagnosticsHelp {
-    public static final CommandHelp DOCTOR = CommandHelp.of("doctor [--fix]", "find faults and say how to fix them")
-            .form("doctor [--local | --node NAME] [--fix] [--json] [--host-root /] [--weave-bridge weave]"
-                    + " [--datapath datapath] [--db-prefix /weavedb/weave]")
-            .text("Checks all nodes for faults, and lists each fault with its fix, the most severe first."
-                    + " Start here when something does not work. The check takes at most 10 seconds. Run it as"
-                    + " root, because other users cannot read the firewall rules.")
-            .text("If this node's agent is not running, the command checks only this node.")
-            .text("A line that starts with `note:` is advice, and does not change the exit status. You get"
-                    + " one if a node listens on a public address without a password, if the nodes run"
-                    + " different versions, if this node could use `--direct-routing` or `--multicast-snooping`, or if"
-                    + " nodes are sent all multicast groups despite snooping.")
-            .option("--local", "Check only this node.")
-            .option("--node NAME", "Check only the node with this nickname or peer name.")
-            .option(
-                    "--fix",
-                    "Check only this node, run the safe repair commands that the findings list, and check" + " again.")
-            .option(
-                    "--json",
-                    "Print the result as JSON. The key `findings` lists the faults, and `notSeen` what could not"
-                            + " be checked. The key `notes` is present only if there are notes.")
-            .option(
-                    "--host-root DIRECTORY",
-                    "Where the host's root directory is mounted, if the command runs in a container.")
-            .option(SharedHelp.STOPPED_BRIDGE)
-            .option(SharedHelp.STOPPED_DATAPATH)
-            .option(SharedHelp.STOPPED_DB_PREFIX)
-            .exit(0, "No fault was found.")
-            .exit(1, "At least one fault was found.")
-            .exit(2, "The check could not be run.")
-            .build();
-
-    public static final CommandHelp VERIFY = CommandHelp.of("verify", "test the traffic between all nodes")
-            .form("verify [--group GROUP] [--json]")
-            .text("Tests whether containers on every pair of nodes can reach each other. The command"
-                    + " creates a temporary test endpoint on each node, for which it needs no container image."
-                    + " It removes the endpoints afterwards, even if you press Ctrl-C.")
-            .text("It tests reachability, round-trip time and MTU for each pair, also over IPv6, and"
-                    + " measures the throughput of a few pairs.")
-            .text("It also tests multicast. The endpoints join a random group, each sends a few datagrams, and each"
-                    + " must receive those of the others once. With `--multicast-snooping`, it checks that nodes"
-                    + " without a subscriber get no copy.")
-            .text("Containers reach other networks through their node's own address in the container network."
-                    + " Kubernetes nodes have such an address, and other hosts get one from `fastdp expose`. On"
-                    + " those nodes, the test endpoint also connects to another node's address outside the"
-                    + " container network. On Kubernetes, it connects to the API server's Service too.")
-            .option(
-                    "--group GROUP",
-                    "Test this IPv4 or IPv6 multicast group instead of a random one. While the test runs, every"
-                            + " node receives the group's traffic.")
-            .option(SharedHelp.JSON)
-            .exit(0, "All tests passed.")
-            .exit(1, "At least one test failed.")
-            .exit(2, "Some or all tests could not be run.")
-            .build();
-
-    public static final CommandHelp TRACE = CommandHelp.of("trace SOURCE DESTINATION", "show where a packet is lost")
-            .form("trace SOURCE DESTINATION [tcp|udp PORT] [--json]")
-            .form("trace SOURCE GROUP [udp PORT] [--json]")
-            .text("Shows each step of a packet's path from one container to another. The command sends a"
-                    + " harmless probe along that path, and reports at which steps it was seen. Run it as root"
-                    + " on the node of SOURCE.")
-            .text("For a multicast group, it shows which interface the sender's routing table chooses, which"
-                    + " nodes get a copy, and which containers have joined the group and received the probe.")
-            .argument("SOURCE, DESTINATION", SharedHelp.CONTAINER + " An IP address works too.")
-            .argument("GROUP", "An IPv4 or IPv6 multicast address.")
-            .argument(
-                    "tcp|udp PORT",
-                    "The protocol and destination port of the probe. Default: a ping, or for a group UDP port 9"
-                            + " (discard).")
-            .option(SharedHelp.JSON)
-            .option(SharedHelp.STOPPED_BRIDGE)
-            .option(SharedHelp.STOPPED_DATAPATH)
-            .exit(0, "The probe arrived and was answered, or it reached all subscribers of the group.")
-            .exit(1, "The probe was lost or was not answered, or the group has no subscriber.")
-            .exit(2, "The result is inconclusive, or the command failed.")
-            .example("fastdp trace web db tcp 5432")
-            .example("fastdp trace camera 239.1.1.1")
-            .build();
-
-    public static final CommandHelp CAPTURE = CommandHelp.of(
-                    "capture CONTAINER", "record a container's packets for Wireshark")
-            .form("capture CONTAINER [OTHER-END] [tcp|udp PORT] [-w FILE] [--time 60s] [--packets 100000]"
-                    + " [--size 100] [--node NODE]")
-            .text("Records the packets of a container at each network device that they pass on its node."
-                    + " The result is a pcapng file, which Wireshark opens. Encrypted packets between nodes are"
-                    + " left out. Run the command as root.")
-            .text("The capture ends when you press Ctrl-C, or when it reaches the limit of time, packets or" + " size.")
-            .argument("CONTAINER", SharedHelp.CONTAINER + " An IP address works too.")
-            .argument("OTHER-END", "Record only the packets to and from this container or address.")
-            .argument("tcp|udp PORT", "Record only the packets with this protocol and port.")
-            .option(
-                    "-w FILE",
-                    "The file to write, or `-` for standard output. Default: a new file in the current" + " directory.")
-            .option("--time TIME", "Stop after this time. Default: `60s`.")
-            .option("--packets NUMBER", "Stop after this many packets. Default: `100000`.")
-            .option("--size MEGABYTES", "Stop when the file has this size. Default: `100`.")
-            .option(
-                    "--node NODE",
-                    "Capture on another node. This returns only the first bytes of a few hundred packets, and"
-                            + " works only if the nodes have a password.")
-            .option(SharedHelp.STOPPED_BRIDGE)
-            .option(SharedHelp.STOPPED_DATAPATH)
-            .example("fastdp capture web db tcp 5432 -w db.pcapng")
-            .example("ssh root@192.0.2.11 fastdp capture web -w - | wireshark -k -i -")
-            .build();
-
-    public static final CommandHelp EVENTS = CommandHelp.of("events [-f]", "show what the agent did recently")
-            .form("events [--since 10m] [--json] [-f] [--db-prefix /weavedb/weave]")
-            .text("Prints the events that this node's agent has recorded, the oldest first. The command"
-                    + " reads them from a file, so it also works if the agent hangs or has crashed.")
-            .option("--since TIME", "Print only the events of this recent period, such as `10m` or `2h`.")
-            .option("--json", "Print each event as a JSON object on a line of its own.")
-            .option("-f, --follow", "Keep printing new events until you press Ctrl-C.")
-            .option(SharedHelp.STOPPED_DB_PREFIX)
-            .example("fastdp events --since 10m")
-            .build();
-
-    public static final CommandHelp BUNDLE = CommandHelp.of("bundle [FILE]", "collect the data for a bug report")
-            .form("bundle [--anonymous] [--db-prefix /weavedb/weave] [--node NODE | --all] [FILE]")
-            .text("Writes this node's diagnostic data to one `tar.gz` file, which you can attach to a bug"
-                    + " report. Passwords, keys, certificates and tokens are left out. The command takes at most"
-                    + " 30 seconds, and also works if the agent hangs or is not running.")
-            .argument(
-                    "FILE",
-                    "The file to write, or `-` for standard output. Default: `fastdp-bundle-TIME.tar.gz` in"
-                            + " the current directory.")
-            .option(
-                    "--anonymous",
-                    "Replace addresses and names with aliases. The same address or name always gets the same"
-                            + " alias within the file.")
-            .option(
-                    "--node NODE",
-                    "Collect the data of another node instead. This works only if the nodes have a password.")
-            .option(
-                    "--all",
-                    "Write one file for each node, under the default names. This works only if the nodes have"
-                            + " a password.")
-            .option(SharedHelp.STOPPED_DB_PREFIX)
-            .build();
-
-    public static final CommandHelp DATAPATH = CommandHelp.of(
-                    "datapath SUBCOMMAND", "show, change or monitor openvswitch")
-            .form("datapath list")
-            .form("datapath show [DATAPATH]")
-            .form("datapath add|delete DATAPATH")
-            .form("datapath vport list DATAPATH")
-            .form("datapath vport add DATAPATH DEVICE [--type netdev|internal|vxlan] [--udp-port 6784]")
-            .form("datapath vport delete DATAPATH DEVICE")
-            .form("datapath flow dump DATAPATH [-m]")
-            .form("datapath flow add DATAPATH MATCH ACTIONS")
-            .form("datapath flow delete DATAPATH MATCH|LINE-OF-DUMP|--all")
-            .form("datapath monitor DATAPATH")
-            .text("Inspects and changes the kernel's openvswitch datapaths, like the tool `ovs-dpctl`. A"
-                    + " datapath is a switch in the kernel. Its ports are called vports, and its forwarding"
-                    + " rules are called flows.")
-            .text("The command is meant for debugging. It needs root, but no agent. A running agent undoes"
-                    + " changes to the flows of its own datapath.")
-            .subcommand("list", "List the datapaths.")
-            .subcommand("show", "Show the counters and vports of one datapath, or of all.")
-            .subcommand("add", "Create a datapath.")
-            .subcommand("delete", "Delete a datapath.")
-            .subcommand("vport", "List, add or delete vports.")
-            .subcommand("flow", "List (`dump`), add or delete flows.")
-            .subcommand("monitor", "Print each frame that matches no flow, until you press Ctrl-C.")
-            .argument("DATAPATH", "The name of a datapath. The agent's own is usually called `datapath`.")
-            .argument("DEVICE", "The name of the vport's network device.")
-            .argument(
-                    "MATCH, ACTIONS",
-                    "The packets that a flow applies to, and what it does with them, in the syntax that `flow"
-                            + " dump` prints.")
-            .argument("LINE-OF-DUMP", "A whole line of the output of `flow dump`, as one argument.")
-            .option(
-                    "--type TYPE",
-                    "The type of the new vport: `netdev` for an existing device, `internal` for a new one, or"
-                            + " `vxlan` for a tunnel. Default: `netdev`.")
-            .option("--udp-port PORT", "The UDP port of a VXLAN vport. Default: `6784`.")
-            .option("-m", "Print every detail of each flow.")
-            .option("--all", "Delete all flows of the datapath.")
-            .example("fastdp datapath flow dump datapath")
-            .build();
+    public static final List<CommandHelp> COMMANDS = CommandHelp.listOf(
+            describe(Command.DOCTOR, "[" + Option.FIX + "]", "find faults and say how to fix them")
+                    .text("""
+                            Checks all nodes for faults, and lists each fault with its fix, the most severe first.
+                            Start here when something does not work. The check takes at most 10 seconds. Run it as
+                            root, because other users cannot read the firewall rules.""")
+                    .text("If this node's agent is not running, the command checks only this node.")
+                    .text("""
+                            A line that starts with `note:` is advice, and does not change the exit status. You get one
+                            if a node listens on a public address without a password, if the nodes run different
+                            versions, if this node could use `--direct-routing` or `--multicast-snooping`, or if nodes
+                            are sent all multicast groups despite snooping.""")
+                    .exit(0, "No fault was found.")
+                    .exit(1, "At least one fault was found.")
+                    .exit(2, "The check could not be run."),
+            describe(Command.VERIFY, "", "test the traffic between all nodes")
+                    .text("""
+                            Tests whether containers on every pair of nodes can reach each other. The command creates a
+                            temporary test endpoint on each node, for which it needs no container image. It removes the
+                            endpoints afterwards, even if you press Ctrl-C.""")
+                    .text("""
+                            It tests reachability, round-trip time and MTU for each pair, also over IPv6, and measures
+                            the throughput of a few pairs.""")
+                    .text("""
+                            It also tests multicast. The endpoints join a random group, each sends a few datagrams, and
+                            each must receive those of the others once. With `--multicast-snooping`, it checks that
+                            nodes without a subscriber get no copy.""")
+                    .text("""
+                            Containers reach other networks through their node's own address in the container network.
+                            Kubernetes nodes have such an address, and other hosts get one from `fastdp expose`. On
+                            those nodes, the test endpoint also connects to another node's address outside the
+                            container network. On Kubernetes, it connects to the API server's Service too.""")
+                    .exit(0, "All tests passed.")
+                    .exit(1, "At least one test failed.")
+                    .exit(2, "Some or all tests could not be run."),
+            describe(Command.TRACE, "SOURCE DESTINATION", "show where a packet is lost")
+                    .text("""
+                            Shows each step of a packet's path from one container to another. The command sends a
+                            harmless probe along that path, and reports at which steps it was seen. Run it as root on
+                            the node of SOURCE.""")
+                    .text("""
+                            For a multicast group, it shows which interface the sender's routing table chooses, which
+                            nodes get a copy, and which containers have joined the group and received the probe.""")
+                    .argument("SOURCE, DESTINATION", ContainerHelp.CONTAINER + " An IP address works too.")
+                    .argument("GROUP", "An IPv4 or IPv6 multicast address.")
+                    .argument("tcp|udp PORT", """
+                            The protocol and destination port of the probe. Default: a ping, or for a group UDP port 9
+                            (discard).""")
+                    .exit(0, "The probe arrived and was answered, or it reached all subscribers of the group.")
+                    .exit(1, "The probe was lost or was not answered, or the group has no subscriber.")
+                    .exit(2, "The result is inconclusive, or the command failed.")
+                    .example("fastdp trace web db tcp 5432")
+                    .example("fastdp trace camera 239.1.1.1"),
+            describe(Command.CAPTURE, "CONTAINER", "record a container's packets for Wireshark")
+                    .text("""
+                            Records the packets of a container at each network device that they pass on its node. The
+                            result is a pcapng file, which Wireshark opens. Encrypted packets between nodes are left
+                            out. Run the command as root.""")
+                    .text("""
+                            The capture ends when you press Ctrl-C, or when it reaches the limit of time, packets or
+                            size.""")
+                    .argument("CONTAINER", ContainerHelp.CONTAINER + " An IP address works too.")
+                    .argument("OTHER-END", "Record only the packets to and from this container or address.")
+                    .argument("tcp|udp PORT", "Record only the packets with this protocol and port.")
+                    .example("fastdp capture web db tcp 5432 -w db.pcapng")
+                    .example("ssh root@192.0.2.11 fastdp capture web -w - | wireshark -k -i -"),
+            describe(Command.EVENTS, "[" + Option.FOLLOW + "]", "show what the agent did recently")
+                    .text("""
+                            Prints the events that this node's agent has recorded, the oldest first. The command reads
+                            them from a file, so it also works if the agent hangs or has crashed.""")
+                    .example("fastdp events --since 10m"),
+            describe(Command.BUNDLE, "[FILE]", "collect the data for a bug report")
+                    .text("""
+                            Writes this node's diagnostic data to one `tar.gz` file, which you can attach to a bug
+                            report. Passwords, keys, certificates and tokens are left out. The command takes at most 30
+                            seconds, and also works if the agent hangs or is not running.""")
+                    .argument("FILE", """
+                            The file to write, or `-` for standard output. Default: `fastdp-bundle-TIME.tar.gz` in the
+                            current directory."""),
+            describe(Command.DATAPATH, "SUBCOMMAND", "show, change or monitor openvswitch")
+                    .text("""
+                            Inspects and changes the kernel's openvswitch datapaths, like the tool `ovs-dpctl`. A
+                            datapath is a switch in the kernel. Its ports are called vports, and its forwarding rules
+                            are called flows.""")
+                    .text("""
+                            The command is meant for debugging. It needs root, but no agent. A running agent undoes
+                            changes to the flows of its own datapath.""")
+                    .subcommand("list", "List the datapaths.")
+                    .subcommand("show", "Show the counters and vports of one datapath, or of all.")
+                    .subcommand("add", "Create a datapath.")
+                    .subcommand("delete", "Delete a datapath.")
+                    .subcommand("vport", "List, add or delete vports.")
+                    .subcommand("flow", "List (`dump`), add or delete flows.")
+                    .subcommand("monitor", "Print each frame that matches no flow, until you press Ctrl-C.")
+                    .argument("DATAPATH", "The name of a datapath. The agent's own is usually called `datapath`.")
+                    .argument("DEVICE", "The name of the vport's network device.")
+                    .argument("MATCH, ACTIONS", """
+                            The packets that a flow applies to, and what it does with them, in the syntax that `flow
+                            dump` prints.""")
+                    .argument("LINE-OF-DUMP", "A whole line of the output of `flow dump`, as one argument.")
+                    .example("fastdp datapath flow dump datapath"));
 
     private DiagnosticsHelp() {}
 }

@@ -1,75 +1,59 @@
 package io.fastdp.agent.cli.help;
 
+import static io.fastdp.agent.cli.help.CommandHelp.describe;
+
+import io.fastdp.agent.cli.terminal.Command;
+import io.fastdp.agent.cli.terminal.Option;
+import java.util.List;
+
 /**
  * The help texts of the {@code fastdp} commands that show the agent's state and change its connections to other nodes.
  */
 public final class MeshHelp {
-    public static final CommandHelp STATUS = CommandHelp.of("status [TOPIC]", "show the state of the agent")
-            .form("status [connections|peers|targets|ipam|dns]")
-            .form("status multicast [GROUP] [--all] [--json]")
-            .text("Shows an overview of this node's agent. Problems come first, in lines that start with"
-                    + " `NotReady:` or `Problem:`. A subcommand shows the details of one topic instead.")
-            .subcommand(
-                    "connections",
-                    "List this node's connections to other nodes. The type `fastdp` means that the kernel"
-                            + " carries the traffic, and `sleeve` means that the agent does, which is slower.")
-            .subcommand("peers", "List all nodes of the network, each with its own connections.")
-            .subcommand("targets", "List the addresses that this agent is configured to dial.")
-            .subcommand(
-                    "ipam",
-                    "Show how the address range is divided among the nodes. IPAM stands for IP address"
-                            + " management.")
-            .subcommand("dns", "List the DNS names of the containers on all nodes.")
-            .subcommand(
-                    "multicast [GROUP]",
-                    "List the multicast groups with their subscribers, and the nodes that are sent all groups. With a"
-                            + " group's address, list the subscribers and nodes of that group. The agent must run with"
-                            + " `--multicast-snooping`.")
-            .option("--all", "For `multicast`: print all rows, even if they do not fit on one screen.")
-            .option("--json", "For `multicast`: print all rows as JSON.")
-            .exit(0, "The state was shown.")
-            .exit(1, "No agent answers, the agent is not ready, or the command failed for another reason.")
-            .exit(4, "The topic is `ipam`, and this agent allocates no addresses.")
-            .example("fastdp status connections")
-            .example("fastdp status multicast 239.1.1.1")
-            .build();
-
-    public static final CommandHelp REPORT = CommandHelp.of(
-                    "report [-f TEMPLATE]", "print the agent's full state as JSON")
-            .text("Prints the full state of this node's agent as JSON, for scripts and bug reports.")
-            .option(
-                    "-f, --format TEMPLATE",
-                    "Print only what this template selects. The syntax is that of Go templates, as in `docker"
-                            + " inspect`.")
-            .example("fastdp report -f '{{.Router.Name}}'")
-            .example("fastdp report -f '{{json .IPAM}}'")
-            .build();
-
-    public static final CommandHelp CONNECT = CommandHelp.of(
-                    "connect [--replace] PEER...", "connect this node to other nodes")
-            .form("connect [--replace] [PEER[:PORT] ...]")
-            .text("Tells this node's agent to connect to other nodes. One node of a network is enough,"
-                    + " because the agent learns about the rest from it. The agent retries until it is"
-                    + " connected, but the command does not wait for that. Check the result with `fastdp status"
-                    + " connections`.")
-            .argument(
-                    "PEER[:PORT]",
-                    "The host name or IP address of another node. The default port is the one that this agent"
-                            + " listens on, usually 6783.")
-            .option("--replace", "Forget all addresses that the agent was given before, and keep only these.")
-            .example("fastdp connect 192.0.2.11 192.0.2.12")
-            .build();
-
-    public static final CommandHelp FORGET = CommandHelp.of("forget PEER...", "stop trying to connect to nodes")
-            .form("forget PEER[:PORT] ...")
-            .text("Removes addresses from the list of those that this node's agent keeps connecting to. Use"
-                    + " it after a node has left the network. A connection that exists stays open.")
-            .argument(
-                    "PEER[:PORT]",
-                    "A host name or IP address, written as it was given to the agent. `fastdp status targets`"
-                            + " shows the list.")
-            .example("fastdp forget 192.0.2.12")
-            .build();
+    public static final List<CommandHelp> COMMANDS = CommandHelp.listOf(
+            describe(Command.STATUS, "[TOPIC]", "show the state of the agent")
+                    .text("""
+                            Shows an overview of this node's agent. Problems come first, in lines that start with
+                            `NotReady:` or `Problem:`. A subcommand shows the details of one topic instead.""")
+                    .subcommand("connections", """
+                            List this node's connections to other nodes. The type `fastdp` means that the kernel
+                            carries the traffic, and `sleeve` means that the agent does, which is slower.""")
+                    .subcommand("peers", "List all nodes of the network, each with its own connections.")
+                    .subcommand("targets", "List the addresses that this agent is configured to dial.")
+                    .subcommand("ipam", """
+                            Show how the address range is divided among the nodes. IPAM stands for IP address
+                            management.""")
+                    .subcommand("dns", "List the DNS names of the containers on all nodes.")
+                    .subcommand("multicast [GROUP]", """
+                            List the multicast groups with their subscribers, and the nodes that are sent all groups.
+                            With a group's address, list the subscribers and nodes of that group. The agent must run
+                            with `--multicast-snooping`.""")
+                    .exit(0, "The state was shown.")
+                    .exit(1, "No agent answers, the agent is not ready, or the command failed for another reason.")
+                    .exit(4, "The topic is `ipam`, and this agent allocates no addresses.")
+                    .example("fastdp status connections")
+                    .example("fastdp status multicast 239.1.1.1"),
+            describe(Command.REPORT, "[" + Option.FORMAT + " TEMPLATE]", "print the agent's full state as JSON")
+                    .text("Prints the full state of this node's agent as JSON, for scripts and bug reports.")
+                    .example("fastdp report -f '{{.Router.Name}}'")
+                    .example("fastdp report -f '{{json .IPAM}}'"),
+            describe(Command.CONNECT, "[" + Option.REPLACE + "] PEER...", "connect this node to other nodes")
+                    .text("""
+                            Tells this node's agent to connect to other nodes. One node of a network is enough, because
+                            the agent learns about the rest from it. The agent retries until it is connected, but the
+                            command does not wait for that. Check the result with `fastdp status connections`.""")
+                    .argument("PEER[:PORT]", """
+                            The host name or IP address of another node. The default port is the one that this agent
+                            listens on, usually 6783.""")
+                    .example("fastdp connect 192.0.2.11 192.0.2.12"),
+            describe(Command.FORGET, "PEER...", "stop trying to connect to nodes")
+                    .text("""
+                            Removes addresses from the list of those that this node's agent keeps connecting to. Use it
+                            after a node has left the network. A connection that exists stays open.""")
+                    .argument("PEER[:PORT]", """
+                            A host name or IP address, written as it was given to the agent. `fastdp status targets`
+                            shows the list.""")
+                    .example("fastdp forget 192.0.2.12"));
 
     private MeshHelp() {}
 }

@@ -1,6 +1,6 @@
 /**
- * The descriptions of the commands. They are the one source of {@code --help}, of the usage that follows a wrong
- * argument, of the shell completion and of {@code docs/reference/commands.md}.
+ * The descriptions of the commands, for {@code --help}, the shell completion and {@code docs/reference/commands.md}.
+ * A command that runs does not load them.
  */
 @NullMarked
 package io.fastdp.agent.cli.help;

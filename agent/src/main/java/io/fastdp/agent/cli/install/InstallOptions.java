@@ -1,13 +1,14 @@
 package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The command-line options that the installer script {@code bootstrap-node} passes to {@code fastdp bootstrap plan}. If
@@ -28,47 +29,27 @@ record InstallOptions(
         Optional<String> peers,
         Optional<String> passwordFile,
         Optional<String> javaHome,
-        Set<Feature> features) {
-
-    /** An option without a value. */
-    enum Feature {
-        CNI("--cni"),
-        DOCKER("--docker"),
-        REPLACE_WEAVE("--replace-weave");
-
-        private final String option;
-
-        Feature(String option) {
-            this.option = option;
-        }
-    }
+        Set<Option> features) {
 
     static InstallOptions parse(List<String> arguments) throws UsageException {
-        Arguments read = Arguments.parse(
-                arguments,
-                Set.of("--root", "--range", "--flags", "--peers", "--password-file", "--java-home"),
-                Stream.of(Feature.values()).map(feature -> feature.option).collect(Collectors.toSet()),
-                BootstrapCommand.USAGE);
-        if (!read.words().isEmpty()) {
-            throw new UsageException(BootstrapCommand.USAGE);
-        }
+        Set<Option> accepted = EnumSet.range(Option.INSTALL_ROOT, Option.INSTALL_REPLACE_WEAVE);
+        Arguments read =
+                Arguments.parse(arguments, accepted, BootstrapCommand.USAGE).requireWords(0, 0);
         return new InstallOptions(
-                nonEmpty(read, "--root").map(Path::of),
-                nonEmpty(read, "--range"),
-                read.option("--flags"),
-                nonEmpty(read, "--peers"),
-                nonEmpty(read, "--password-file"),
-                nonEmpty(read, "--java-home"),
-                Stream.of(Feature.values())
-                        .filter(feature -> read.has(feature.option))
-                        .collect(Collectors.toSet()));
+                nonEmpty(read, Option.INSTALL_ROOT).map(Path::of),
+                nonEmpty(read, Option.INSTALL_RANGE),
+                read.option(Option.INSTALL_FLAGS),
+                nonEmpty(read, Option.INSTALL_PEERS),
+                nonEmpty(read, Option.INSTALL_PASSWORD_FILE),
+                nonEmpty(read, Option.INSTALL_JAVA_HOME),
+                accepted.stream().filter(read::has).collect(Collectors.toSet()));
     }
 
-    private static Optional<String> nonEmpty(Arguments read, String option) {
+    private static Optional<String> nonEmpty(Arguments read, Option option) {
         return read.option(option).filter(value -> !value.isEmpty());
     }
 
-    boolean has(Feature feature) {
+    boolean has(Option feature) {
         return features.contains(feature);
     }
 

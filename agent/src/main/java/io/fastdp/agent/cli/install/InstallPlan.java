@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.install.InstallOptions.Feature;
 import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.SettingWarning;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.EnvironmentFile;
 import java.io.IOException;
@@ -25,7 +25,7 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
     static InstallPlan of(InstallHost host, InstallOptions options) throws IOException {
         List<InstallCheckResult> notices = new ArrayList<>();
         WeaveNetChecks weave = new WeaveNetChecks(host);
-        boolean replace = options.has(Feature.REPLACE_WEAVE);
+        boolean replace = options.has(Option.INSTALL_REPLACE_WEAVE);
         Optional<ServiceConfig> present = present(host, notices);
         ServiceConfig next = present.orElse(ServiceConfig.INITIAL)
                 .updated(replace ? options.withDefaultRange(weave.range()) : options);

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.install;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.install.InstallOptions.Feature;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.controller.addressing.RouteOverlap;
 import io.fastdp.controller.addressing.RouteOverlap.HostRoute;
 import io.fastdp.controller.config.LaunchConfig;
@@ -41,7 +41,7 @@ final class NetworkChecks {
         List<InstallCheckResult> notices = new ArrayList<>();
         checks.forwarding().ifPresent(notices::add);
         // The agent or router that is about to be replaced holds the ports.
-        if (!options.has(Feature.REPLACE_WEAVE) && !host.serviceRuns()) {
+        if (!options.has(Option.INSTALL_REPLACE_WEAVE) && !host.serviceRuns()) {
             notices.addAll(checks.ports());
         }
         config.ipam().range().flatMap(checks::overlap).ifPresent(notices::add);

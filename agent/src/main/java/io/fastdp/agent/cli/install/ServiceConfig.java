@@ -2,13 +2,13 @@ package io.fastdp.agent.cli.install;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.agent.cli.install.InstallOptions.Feature;
 import io.fastdp.agent.cli.launch.EnvironmentFileCheck;
 import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.launch.LaunchWarnings;
 import io.fastdp.agent.cli.launch.SettingWarning;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.host.EnvironmentFile;
@@ -56,7 +56,7 @@ record ServiceConfig(EnvironmentFile file) {
                 .flatMap(flags -> lastValue(SystemdArgument.arguments(flags), LaunchFlag.IPALLOC_RANGE))
                 .or(options::range)
                 .orElseGet(this::range);
-        List<String> flags = new ArrayList<>(List.of(LaunchFlag.IPALLOC_RANGE.dashed() + "=" + range));
+        List<String> flags = new ArrayList<>(List.of(LaunchFlag.IPALLOC_RANGE.with(range)));
         flags.addAll(withoutRange(SystemdArgument.split(options.flags().orElse(file.get(FLAGS)))));
         String peers = SystemdArgument.split(options.peers().orElse(file.get(PEERS))).stream()
                 .map(SystemdArgument::source)
@@ -65,7 +65,7 @@ record ServiceConfig(EnvironmentFile file) {
         if (options.javaHome().isPresent()) {
             next = next.with("FASTDP_JAVA_HOME", options.javaHome().get());
         }
-        if (options.has(Feature.DOCKER)) {
+        if (options.has(Option.INSTALL_DOCKER)) {
             next = next.with(DOCKER, "--plugin --docker-api=unix:///var/run/docker.sock --no-dns=false");
         }
         if (options.passwordFile().isPresent()) {
@@ -157,7 +157,7 @@ record ServiceConfig(EnvironmentFile file) {
         return Stream.of(LaunchFlag.WEAVE_BRIDGE, LaunchFlag.DATAPATH, LaunchFlag.DB_PREFIX)
                 .flatMap(flag -> lastValue(SystemdArgument.arguments(file.get(FLAGS)), flag)
                         .filter(value -> !value.isEmpty())
-                        .map(value -> flag.dashed() + "=" + value)
+                        .map(flag::with)
                         .stream())
                 .toList();
     }
@@ -167,9 +167,7 @@ record ServiceConfig(EnvironmentFile file) {
     }
 
     private List<String> arguments(Optional<String> newPasswordFile) {
-        return Stream.concat(
-                        newPasswordFile.map(path -> LaunchFlag.PASSWORD_FILE.dashed() + "=" + path).stream(),
-                        arguments().stream())
+        return Stream.concat(newPasswordFile.map(LaunchFlag.PASSWORD_FILE::with).stream(), arguments().stream())
                 .toList();
     }
 

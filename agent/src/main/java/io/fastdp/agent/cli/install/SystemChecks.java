@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.install.InstallOptions.Feature;
 import io.fastdp.agent.cli.kubernetes.CniInstaller;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.CniNetworks;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
@@ -34,7 +34,7 @@ final class SystemChecks {
                         checks.kernelModules(),
                         checks.machineId(config),
                         checks.cgroups(),
-                        options.has(Feature.CNI) ? checks.cniPrecedence() : Optional.<InstallCheckResult>empty())
+                        options.has(Option.INSTALL_CNI) ? checks.cniPrecedence() : Optional.<InstallCheckResult>empty())
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.kubernetes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonSyntaxException;
 import io.fastdp.controller.config.ProgramVersion;
@@ -83,7 +84,7 @@ public final class CniInstaller {
                 }
             }
         } catch (IOException e) {
-            throw failed("the CNI plugin", directory, "--plugin-dir", e);
+            throw failed("the CNI plugin", directory, Option.PLUGIN_DIR, e);
         }
     }
 
@@ -96,7 +97,7 @@ public final class CniInstaller {
         try {
             host.install(source, files);
         } catch (IOException e) {
-            throw failed("the standard CNI plugins", host.directory(), "--plugin-dir", e);
+            throw failed("the standard CNI plugins", host.directory(), Option.PLUGIN_DIR, e);
         }
     }
 
@@ -126,7 +127,7 @@ public final class CniInstaller {
             upgradeConfiguration(config);
             files.delete(directory.resolve(LEGACY_CONFIG));
         } catch (IOException e) {
-            throw failed("the CNI configuration", directory, "--conf-dir", e);
+            throw failed("the CNI configuration", directory, Option.CONF_DIR, e);
         }
     }
 
@@ -198,7 +199,7 @@ public final class CniInstaller {
                 }
             }
         } catch (IOException e) {
-            throw failed("the CNI configuration", directory, "--conf-dir", e);
+            throw failed("the CNI configuration", directory, Option.CONF_DIR, e);
         }
     }
 
@@ -256,7 +257,7 @@ public final class CniInstaller {
                 """.formatted(version, hairpin, bandwidth ? BANDWIDTH_ENTRY : "").getBytes(UTF_8);
     }
 
-    private static IOException failed(String what, Path where, String option, IOException cause) {
+    private static IOException failed(String what, Path where, Option option, IOException cause) {
         return new IOException(
                 "cannot install " + what + " in " + where + " (choose another with " + option + "): "
                         + IoReason.of(cause),

@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.kubernetes;
 
-import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.NetworkRole;
@@ -72,9 +72,7 @@ public final class KubeInitCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        if (!arguments.isEmpty()) {
-            throw new UsageException(KubernetesHelp.KUBE_INIT.usage());
-        }
+        Command.KUBE_INIT.requireNoArguments(arguments);
         ManifestVariables variables = new ManifestVariables(environment);
         prepareForwarding();
         // Bridge netfilter affects every bridge of the node, so a secondary network leaves it to the primary one.

@@ -141,10 +141,11 @@ public final class KubeLaunchCommand {
                 && config.ipam().range().isPresent()
                 && config.ipam().init().isEmpty()) {
             int given = config.mesh().targets().peers().size();
-            flags.add("--ipalloc-init=consensus=" + (1 + others.get().count() + given));
+            flags.add(LaunchFlag.IPALLOC_INIT.with(
+                    "consensus=" + (1 + others.get().count() + given)));
         }
         Optional<List<String>> peers = variables.peers().or(() -> others.map(NodeList.Others::targets));
-        flags.addAll(peers.orElse(List.of("--resume")));
+        flags.addAll(peers.orElse(List.of(LaunchFlag.RESUME.dashed())));
         ListedPeer self = new ListedPeer(name, variables.nodeName());
         Optional<List<String>> initialTargets = variables.peers().isPresent() ? Optional.of(List.of()) : peers;
         if (config.role() == NetworkRole.SECONDARY) {
@@ -312,7 +313,8 @@ public final class KubeLaunchCommand {
 
     private FlagValues identity(List<String> arguments) throws FlagException {
         List<String> flags = new ArrayList<>(variables.extraArguments());
-        flags.addAll(List.of("--host-root=" + variables.hostRoot(), "--db-prefix=" + variables.dbPrefix()));
+        flags.addAll(List.of(
+                LaunchFlag.HOST_ROOT.with(variables.hostRoot()), LaunchFlag.DB_PREFIX.with(variables.dbPrefix())));
         flags.addAll(arguments);
         return FlagParser.parse(flags);
     }

@@ -1,12 +1,14 @@
 package io.fastdp.agent.cli.kubernetes;
 
-import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.BooleanText;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.diagnostics.host.CniNetworks;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,18 +16,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp setup-cni}: installs the CNI plugin, and its configuration if there is none. In the container image, it
  * also installs the standard plugins that the host lacks. For a secondary network it installs only the plugin. Used once.
  */
 public final class SetupCniCommand {
-    private static final String PLUGIN_DIRECTORY = "/opt/cni/bin";
     // The fallback where the default directory is read-only, as on GKE nodes.
     private static final String FALLBACK_PLUGIN_DIRECTORY = "/home/kubernetes/bin";
     private static final List<String> PACKAGED_PORTMAPS = List.of("/usr/lib/cni/portmap", "/usr/libexec/cni/portmap");
-    public static final String CONFIG_DIRECTORY = "/etc/cni/net.d";
+    public static final String CONFIG_DIRECTORY = "/" + CniNetworks.DIRECTORY;
 
     private final Path program;
     private final Path bundled;
@@ -58,15 +58,8 @@ public final class SetupCniCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(
-                arguments,
-                Set.of("--plugin-dir", "--conf-dir", "--host-root"),
-                Set.of(),
-                KubernetesHelp.SETUP_CNI.usage());
+        Arguments read = Command.SETUP_CNI.parse(arguments).requireWords(0, 0);
         String hairpin = variable("HAIRPIN_MODE").orElse("true");
-        if (!read.words().isEmpty()) {
-            throw new UsageException(KubernetesHelp.SETUP_CNI.usage());
-        }
         Optional<Boolean> isHairpin = BooleanText.parse(hairpin);
         if (isHairpin.isEmpty()) {
             return console.failed("HAIRPIN_MODE is \"" + hairpin + "\": neither true nor false");
@@ -74,9 +67,10 @@ public final class SetupCniCommand {
         if (!Files.isReadable(program)) {
             return console.failed("there is no CNI plugin at " + program + ": build it with scripts/build");
         }
-        String root = read.option("--host-root").or(() -> variable("HOST_ROOT")).orElse("");
+        String root =
+                read.option(Option.CNI_ROOT).or(() -> variable("HOST_ROOT")).orElse("");
         NetworkRole role = RoleCheck.requested(environment);
-        Path plugins = installPlugin(read.option("--plugin-dir"), root);
+        Path plugins = installPlugin(read.option(Option.PLUGIN_DIR), root);
         if (role == NetworkRole.SECONDARY) {
             // Runtimes and Multus would take a configuration for that of the primary network.
             installation.done().forEach(console.out()::println);
@@ -84,7 +78,7 @@ public final class SetupCniCommand {
         }
         StandardPlugins standard = new StandardPlugins(plugins);
         installation.standardPlugins(bundled, standard);
-        Path configurations = Path.of(root + read.option("--conf-dir").orElse(CONFIG_DIRECTORY));
+        Path configurations = Path.of(root + read.value(Option.CONF_DIR));
         installation.configuration(
                 configurations,
                 isHairpin.get(),
@@ -142,7 +136,7 @@ public final class SetupCniCommand {
     /** Installs the plugin, and returns the directory that it was installed in. */
     private Path installPlugin(Optional<String> named, String root) throws IOException {
         Optional<String> given = named.map(root::concat).or(() -> variable("WEAVE_CNI_PLUGIN_DIR"));
-        Path first = Path.of(given.orElse(root + PLUGIN_DIRECTORY));
+        Path first = Path.of(given.orElse(root + Option.PLUGIN_DIR.defaultValue()));
         Path other = Path.of(root + FALLBACK_PLUGIN_DIRECTORY);
         try {
             installation.plugin(program, first);

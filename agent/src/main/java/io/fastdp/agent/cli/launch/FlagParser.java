@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  */
 public final class FlagParser {
     private static final List<String> NAMES =
-            Arrays.stream(LaunchFlag.values()).map(LaunchFlag::dashed).toList();
+            Arrays.stream(LaunchFlag.values()).map(LaunchFlag::dashed).sorted().toList();
     private static final Pattern DURATION = Pattern.compile("0|([0-9]+(\\.[0-9]+)?(ns|us|µs|ms|s|m|h))+");
 
     private final List<String> arguments;

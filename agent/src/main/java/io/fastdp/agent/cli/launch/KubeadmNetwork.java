@@ -94,7 +94,7 @@ public record KubeadmNetwork(List<String> pods, List<String> services) {
                 return flags;
             }
             log.accept("pods get IPv6 addresses from kubeadm's podSubnet, " + range.get());
-            flags.add("--ipalloc-range6=" + network(range.get()));
+            flags.add(LaunchFlag.IPALLOC_RANGE6.with(network(range.get())));
         } else if (given.nonBlank(LaunchFlag.IPALLOC_RANGE6).isEmpty()) {
             return flags;
         }
@@ -103,7 +103,7 @@ public record KubeadmNetwork(List<String> pods, List<String> services) {
                 && !families.isEmpty()
                 && families.stream().allMatch(KubeadmNetwork::isIpv6)) {
             log.accept("pods get no IPv4 addresses, since kubeadm's networks have none");
-            flags.add("--ipv6-only");
+            flags.add(LaunchFlag.IPV6_ONLY.dashed());
         }
         return flags;
     }

@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.cli.launch.LaunchFlag.Support;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.Ipv6Range;
@@ -108,12 +107,9 @@ public final class LaunchConfigReader {
         if (role() != NetworkRole.SECONDARY) {
             return;
         }
-        refuseIf(values.on(LaunchFlag.DIRECT_ROUTING), "--direct-routing", "the host does not route its packets");
-        refuseIf(values.on(LaunchFlag.EXPECT_NPC), "--expect-npc", "network policies do not apply to it");
-        refuseIf(
-                values.on(LaunchFlag.NO_BRIDGED_FASTDP),
-                "--no-bridged-fastdp",
-                "its isolation from the host needs a Linux bridge");
+        refuse(LaunchFlag.DIRECT_ROUTING, "the host does not route its packets");
+        refuse(LaunchFlag.EXPECT_NPC, "network policies do not apply to it");
+        refuse(LaunchFlag.NO_BRIDGED_FASTDP, "its isolation from the host needs a Linux bridge");
         refuseIf(
                 DockerOptionsReader.docker(values).isPresent(),
                 "--plugin, --proxy or --docker-api",
@@ -122,6 +118,10 @@ public final class LaunchConfigReader {
                 DockerOptionsReader.names(values, "", Optional.empty()).isPresent(),
                 "the --dns flags",
                 "its containers cannot reach a DNS server on the host");
+    }
+
+    private void refuse(LaunchFlag flag, String reason) throws FlagException {
+        refuseIf(values.on(flag), flag.dashed(), reason);
     }
 
     private static void refuseIf(boolean isGiven, String flags, String reason) throws FlagException {
@@ -377,13 +377,12 @@ public final class LaunchConfigReader {
         for (LaunchFlag flag : values.given()) {
             boolean asks = !values.text(flag).isBlank() && !values.text(flag).equals("false");
             if (!flag.hasEffect() && asks) {
-                lines.add("Flag " + flag.dashed() + " has no effect yet: "
-                        + flag.support().reason());
+                lines.add("Flag " + flag.dashed() + " has no effect yet: " + flag.group().reason);
             }
         }
         DockerOptionsReader.withoutEffect(values).ifPresent(lines::add);
         values.variablesWithoutEffect()
-                .forEach(name -> lines.add("Variable " + name + " has no effect yet: " + Support.DOCKER.reason()));
+                .forEach(name -> lines.add("Variable " + name + " has no effect yet: " + LaunchVariable.WHY_UNUSED));
         return lines;
     }
 }

@@ -36,6 +36,8 @@ public enum LaunchVariable {
             "WEAVE_DOCKER_ARGS",
             "WEAVEEXEC_DOCKER_ARGS");
 
+    static final String WHY_UNUSED = "the agent does not run in a container, and finds Docker through --docker-api";
+
     private final LaunchFlag flag;
 
     LaunchVariable(LaunchFlag flag) {

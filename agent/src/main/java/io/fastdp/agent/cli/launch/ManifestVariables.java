@@ -37,35 +37,36 @@ public final class ManifestVariables {
     public List<String> flags(String name, List<String> arguments) throws FlagException {
         List<String> flags = new ArrayList<>(extraArguments());
         flags.addAll(List.of(
-                "--port=" + MeshConfig.DEFAULT_PORT,
-                "--datapath=datapath",
-                "--name=" + name,
-                "--host-root=" + hostRoot()));
-        flags.add("--http-addr=" + text("WEAVE_HTTP_ADDR", LaunchFlag.HTTP_ADDR.defaultValue()));
-        flags.add("--metrics-addr=" + text("WEAVE_METRICS_ADDR", "0.0.0.0:6782"));
-        given("WEAVE_STATUS_ADDR").ifPresent(address -> flags.add("--status-addr=" + address));
-        flags.addAll(List.of("--docker-api=", "--no-dns", "--cni-socket=" + CNI_SOCKET));
-        flags.add("--db-prefix=" + dbPrefix());
+                LaunchFlag.PORT.with(MeshConfig.DEFAULT_PORT),
+                LaunchFlag.DATAPATH.with("datapath"),
+                LaunchFlag.NAME.with(name),
+                LaunchFlag.HOST_ROOT.with(hostRoot())));
+        flags.add(LaunchFlag.HTTP_ADDR.with(text("WEAVE_HTTP_ADDR", LaunchFlag.HTTP_ADDR.defaultValue())));
+        flags.add(LaunchFlag.METRICS_ADDR.with(text("WEAVE_METRICS_ADDR", "0.0.0.0:6782")));
+        given("WEAVE_STATUS_ADDR").ifPresent(address -> flags.add(LaunchFlag.STATUS_ADDR.with(address)));
+        flags.addAll(List.of(
+                LaunchFlag.DOCKER_API.with(""), LaunchFlag.NO_DNS.dashed(), LaunchFlag.CNI_SOCKET.with(CNI_SOCKET)));
+        flags.add(LaunchFlag.DB_PREFIX.with(dbPrefix()));
         String range4 = LaunchFlag.IPALLOC_RANGE.defaultValue();
         if (role() == NetworkRole.SECONDARY) {
-            flags.add("--secondary");
+            flags.add(LaunchFlag.SECONDARY.dashed());
             range4 = NetworkRole.SECONDARY_RANGE;
         }
-        flags.add("--ipalloc-range=" + text("IPALLOC_RANGE", range4));
+        flags.add(LaunchFlag.IPALLOC_RANGE.with(text("IPALLOC_RANGE", range4)));
         given("IPALLOC_RANGE6")
-                .ifPresent(range -> flags.add("--ipalloc-range6=" + (range.equals("none") ? "" : range)));
-        given("IPV6_ONLY").ifPresent(any -> flags.add("--ipv6-only=" + isOn("IPV6_ONLY")));
-        given("NO_MASQ6").ifPresent(any -> flags.add("--no-masq6=" + isOn("NO_MASQ6")));
-        flags.add("--nickname=" + nodeName());
+                .ifPresent(range -> flags.add(LaunchFlag.IPALLOC_RANGE6.with(range.equals("none") ? "" : range)));
+        given("IPV6_ONLY").ifPresent(any -> flags.add(LaunchFlag.IPV6_ONLY.with(isOn("IPV6_ONLY"))));
+        given("NO_MASQ6").ifPresent(any -> flags.add(LaunchFlag.NO_MASQ6.with(isOn("NO_MASQ6"))));
+        flags.add(LaunchFlag.NICKNAME.with(nodeName()));
         // Weave Net's default counts only the other nodes, so each of two nodes may initialize the ring alone. Our
         // default counts all nodes, and is added once they are known.
-        given("IPALLOC_INIT").ifPresent(how -> flags.add("--ipalloc-init=" + how));
-        flags.add("--conn-limit=" + text("CONN_LIMIT", "0"));
+        given("IPALLOC_INIT").ifPresent(how -> flags.add(LaunchFlag.IPALLOC_INIT.with(how)));
+        flags.add(LaunchFlag.CONN_LIMIT.with(text("CONN_LIMIT", "0")));
         if (isNotZero("NO_MASQ_LOCAL")) {
-            flags.add("--no-masq-local");
+            flags.add(LaunchFlag.NO_MASQ_LOCAL.dashed());
         }
-        given("WEAVE_MTU").ifPresent(mtu -> flags.add("--mtu=" + mtu));
-        given("WEAVE_NO_FASTDP").ifPresent(any -> flags.add("--no-fastdp"));
+        given("WEAVE_MTU").ifPresent(mtu -> flags.add(LaunchFlag.MTU.with(mtu)));
+        given("WEAVE_NO_FASTDP").ifPresent(any -> flags.add(LaunchFlag.NO_FASTDP.dashed()));
         flags.addAll(arguments);
         return flags;
     }

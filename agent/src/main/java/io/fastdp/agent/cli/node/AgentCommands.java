@@ -3,10 +3,10 @@ package io.fastdp.agent.cli.node;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.ResponsePrinter;
-import io.fastdp.agent.cli.help.MeshHelp;
-import io.fastdp.agent.cli.help.NodeHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
@@ -40,17 +40,14 @@ public final class AgentCommands {
     }
 
     public int status(List<String> arguments) throws UsageException, IOException {
-        List<String> words = Arguments.parse(arguments, Set.of(), Set.of(), MeshHelp.STATUS.usage())
-                .words();
-        if (words.size() > 1) {
-            throw new UsageException(MeshHelp.STATUS.usage());
-        }
+        List<String> words =
+                Command.STATUS.parse("", arguments).requireWords(0, 1).words();
         if (words.isEmpty()) {
             return framed(client.get("/status"));
         }
         if (!PAGES.contains(words.get(0))) {
             throw new UsageException(
-                    "Invalid 'fastdp status' sub-command: " + words.get(0) + "\n" + MeshHelp.STATUS.usage());
+                    "Invalid 'fastdp status' sub-command: " + words.get(0) + "\n" + Command.STATUS.usage());
         }
         Reply reply = client.get("/status/" + words.get(0));
         boolean off = reply.status() == 404 || reply.body().startsWith(NO_SUCH_SERVICE);
@@ -61,11 +58,8 @@ public final class AgentCommands {
     }
 
     public int report(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of("-f", "--format"), Set.of(), MeshHelp.REPORT.usage());
-        if (!read.words().isEmpty()) {
-            throw new UsageException(MeshHelp.REPORT.usage());
-        }
-        var format = read.option("-f").or(() -> read.option("--format"));
+        Arguments read = Command.REPORT.parse(arguments).requireWords(0, 0);
+        var format = read.option(Option.FORMAT);
         Reply reply = format.isEmpty()
                 ? client.get("/report")
                 : client.get("/report?" + AgentClient.encoded(Map.of("format", List.of(format.get()))));
@@ -80,31 +74,28 @@ public final class AgentCommands {
     }
 
     public int connect(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of(), Set.of("--replace"), MeshHelp.CONNECT.usage());
+        Arguments read = Command.CONNECT.parse(arguments);
         Map<String, List<String>> form = new HashMap<>();
         form.put("peer", read.words());
-        if (read.has("--replace")) {
+        if (read.has(Option.REPLACE)) {
             form.put("replace", List.of("true"));
         } else if (read.words().isEmpty()) {
-            throw new UsageException(MeshHelp.CONNECT.usage());
+            throw read.misuse();
         }
         return answers.print(client.post("/connect", form));
     }
 
     public int forget(List<String> arguments) throws UsageException, IOException {
-        List<String> peers = Arguments.parse(arguments, Set.of(), Set.of(), MeshHelp.FORGET.usage())
+        List<String> peers = Command.FORGET
+                .parse(arguments)
+                .requireWords(1, Integer.MAX_VALUE)
                 .words();
-        if (peers.isEmpty()) {
-            throw new UsageException(MeshHelp.FORGET.usage());
-        }
         return answers.print(client.post("/forget", Map.of("peer", peers)));
     }
 
     /** Prints this program's version, and the agent's if one is running. */
     public int version(List<String> arguments) throws UsageException {
-        if (!arguments.isEmpty()) {
-            throw new UsageException(NodeHelp.VERSION.usage());
-        }
+        Command.VERSION.requireNoArguments(arguments);
         console.out().println("fastdp " + ProgramVersion.text());
         try {
             Reply agent = client.get("/report?" + AgentClient.encoded(Map.of("format", List.of("{{.Version}}"))));

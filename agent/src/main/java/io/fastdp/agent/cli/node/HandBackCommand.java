@@ -3,16 +3,14 @@ package io.fastdp.agent.cli.node;
 import io.fastdp.agent.WeaveNetHandBackResult;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
-import io.fastdp.agent.cli.help.NodeHelp;
 import io.fastdp.agent.cli.kubernetes.CniInstaller;
-import io.fastdp.agent.cli.kubernetes.SetupCniCommand;
 import io.fastdp.agent.cli.launch.HostIdentity;
-import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.teardown.NodeTeardown;
-import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.mesh.peer.PeerName;
@@ -23,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp hand-back}: prepares a node to run Weave Net's router again in place of fastdp. The node's pods stay
@@ -33,8 +30,6 @@ import java.util.Set;
  * has finished, so that other nodes keep sending traffic to this node.
  */
 public final class HandBackCommand {
-    private static final String USAGE = NodeHelp.HAND_BACK.usage();
-
     private final AgentClient agent;
     private final Devices devices;
     private final Console console;
@@ -79,14 +74,7 @@ public final class HandBackCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(
-                arguments,
-                Set.of("--name", "--weave-bridge", "--datapath", "--db-prefix", "--conf-dir"),
-                Set.of(),
-                USAGE);
-        if (!read.words().isEmpty()) {
-            throw new UsageException(USAGE);
-        }
+        Arguments read = Command.HAND_BACK.parse(arguments).requireWords(0, 0);
         devices.requireRights();
         if (agent.isReachable()) {
             Reply reply = agent.post("/hand-back", Map.of());
@@ -98,18 +86,14 @@ public final class HandBackCommand {
                                             + " SIGTERM, and then hand back"
                                     : reply.body().strip());
         }
-        String bridge = read.option("--weave-bridge").orElse("weave");
-        Optional<String> name = read.option("--name").or(() -> new HostIdentity().macOf(bridge));
+        String bridge = read.value(Option.STOPPED_BRIDGE);
+        Optional<String> name = read.option(Option.PEER_NAME).or(() -> new HostIdentity().macOf(bridge));
         if (name.isEmpty()) {
             return console.failed(
                     "there is no bridge \"" + bridge + "\", whose MAC address is the peer's name: give --name, and"
                             + " --weave-bridge if the bridge has another name");
         }
-        HostResourceNames parts = new HostResourceNames(
-                bridge,
-                read.option("--datapath").orElse("datapath"),
-                read.option("--db-prefix").orElse(LaunchFlag.DB_PREFIX.defaultValue()));
-        return done(WeaveNetHandBackResult.of(parts, peer(name.get()), devices), read);
+        return done(WeaveNetHandBackResult.of(read.hostResources(), peer(name.get()), devices), read);
     }
 
     private static PeerName peer(String name) throws UsageException {
@@ -125,7 +109,7 @@ public final class HandBackCommand {
         back.done().forEach(console.out()::println);
         back.warnings().forEach(console.err()::println);
         CniInstaller plugin = new CniInstaller();
-        plugin.prepareForWeaveNet(Path.of(read.option("--conf-dir").orElse(SetupCniCommand.CONFIG_DIRECTORY)));
+        plugin.prepareForWeaveNet(Path.of(read.value(Option.WEAVE_CONF_DIR)));
         plugin.done().forEach(console.out()::println);
         return Console.OK;
     }

@@ -5,13 +5,13 @@ import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.client.ResponseTimeout;
-import io.fastdp.agent.cli.help.AddressHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import java.io.IOException;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The commands that act on the IPAM ring, the shared record of which peer owns which part of the address range. {@code
@@ -30,11 +30,8 @@ public final class IpamRingCommands {
     }
 
     public int prime(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of("--timeout"), Set.of(), AddressHelp.PRIME.usage());
-        if (!read.words().isEmpty()) {
-            throw new UsageException(AddressHelp.PRIME.usage());
-        }
-        var limit = ResponseTimeout.limit(read.option("--timeout"));
+        Arguments read = Command.PRIME.parse(arguments).requireWords(0, 0);
+        var limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         try {
             Reply reply = client.awaitRing(limit);
             int status = answers.printIpam(reply);
@@ -45,18 +42,15 @@ public final class IpamRingCommands {
         } catch (AgentTimeoutException e) {
             String state = client.state();
             return console.failed(
-                    "not primed after " + read.option("--timeout").orElse("") + (state.isEmpty() ? "" : ": " + state));
+                    "not primed after " + read.value(Option.TIMEOUT) + (state.isEmpty() ? "" : ": " + state));
         }
     }
 
     public int removePeers(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of(), Set.of("--gone"), AddressHelp.RMPEER.usage());
-        if (read.words().isEmpty()) {
-            throw new UsageException(AddressHelp.RMPEER.usage());
-        }
+        Arguments read = Command.RMPEER.parse(arguments).requireWords(1, Integer.MAX_VALUE);
         int worst = Console.OK;
         for (String peer : read.words()) {
-            int status = read.has("--gone") ? declareGone(peer) : takeOver(peer);
+            int status = read.has(Option.GONE) ? declareGone(peer) : takeOver(peer);
             if (status == ResponsePrinter.NOT_FOUND) {
                 return status; // The other peers would fail in the same way.
             }

@@ -1,12 +1,13 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.help.KubernetesHelp;
 import io.fastdp.agent.cli.kubernetes.CniInstaller;
 import io.fastdp.agent.cli.kubernetes.SetupCniCommand;
 import io.fastdp.agent.cli.kubernetes.StandardPlugins;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.RoleCheck;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.firewall.WeaveNpcLeftovers;
@@ -62,12 +63,10 @@ public final class KubeRemoveCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        while (arguments.equals(List.of("--stay"))) {
+        while (arguments.equals(List.of(Option.STAY.toString()))) {
             pause.run();
         }
-        if (!arguments.isEmpty()) {
-            throw new UsageException(KubernetesHelp.KUBE_REMOVE.usage());
-        }
+        Command.KUBE_REMOVE.requireNoArguments(arguments);
         boolean isPrimary = RoleCheck.requested(environment) == NetworkRole.PRIMARY;
         awaitAgentExit(isPrimary ? "weave-net" : "fastdp-secondary");
         List<String> removed = new ArrayList<>();

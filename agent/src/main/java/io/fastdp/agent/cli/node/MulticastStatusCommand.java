@@ -5,9 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
-import io.fastdp.agent.cli.help.MeshHelp;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.groups.GroupListing;
 import io.fastdp.agent.groups.GroupListing.Subscriber;
@@ -22,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -52,11 +52,8 @@ public final class MulticastStatusCommand {
 
     /** Runs the command with the arguments of {@code fastdp status}. */
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(arguments, Set.of(), Set.of("--all", "--json"), MeshHelp.STATUS.usage());
+        Arguments read = Command.STATUS.parse(arguments).requireWords(1, 2);
         List<String> group = read.words().subList(1, read.words().size());
-        if (group.size() > 1) {
-            throw new UsageException(MeshHelp.STATUS.usage());
-        }
         Reply reply =
                 client.get("/status/multicast?" + AgentClient.encoded(Map.of("json", List.of("true"), "group", group)));
         if (!reply.isSuccess()) {
@@ -71,9 +68,9 @@ public final class MulticastStatusCommand {
                 parse(reply).withSubscribers(each -> named.computeIfAbsent(each.mac(), mac -> named(each)));
         console.out()
                 .print(
-                        read.has("--json")
+                        read.has(Option.ROWS_JSON)
                                 ? JsonWriter.goIndented(listing).strip() + "\n"
-                                : GroupListingText.of(listing, read.has("--all")));
+                                : GroupListingText.of(listing, read.has(Option.ALL_ROWS)));
         directory.docker().failure().ifPresent(why -> console.err().println("fastdp: names may be missing: " + why));
         return Console.OK;
     }

@@ -1,6 +1,6 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.help.NodeHelp;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import java.security.SecureRandom;
@@ -25,9 +25,7 @@ public final class NewPasswordCommand {
 
     /** Prints one password and returns the exit status. */
     public int run(List<String> arguments) throws UsageException {
-        if (!arguments.isEmpty()) {
-            throw new UsageException(NodeHelp.NEW_PASSWORD.usage());
-        }
+        Command.NEW_PASSWORD.requireNoArguments(arguments);
         SecureRandom random = new SecureRandom();
         StringBuilder password = new StringBuilder();
         while (password.length() < LENGTH) {

@@ -3,11 +3,11 @@ package io.fastdp.agent.cli.node;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
-import io.fastdp.agent.cli.help.NodeHelp;
-import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.launch.StateFiles;
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.controller.bridge.HostResourceNames;
@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp reset}: removes this node from the network permanently. A running agent first transfers its address
@@ -27,8 +26,8 @@ import java.util.Set;
  * address ranges would be lost rather than transferred, the command refuses to continue without {@code --force}.
  */
 public final class ResetCommand {
-    private static final HostResourceNames DEFAULT_PARTS =
-            new HostResourceNames("weave", "datapath", LaunchFlag.DB_PREFIX.defaultValue());
+    private static final HostResourceNames DEFAULT_PARTS = new HostResourceNames(
+            Option.BRIDGE.defaultValue(), Option.DATAPATH_NAME.defaultValue(), Option.DB_PREFIX.defaultValue());
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(30);
 
     private final AgentClient agent;
@@ -76,25 +75,18 @@ public final class ResetCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        Arguments read = Arguments.parse(
-                arguments,
-                Set.of("--weave-bridge", "--datapath", "--db-prefix"),
-                Set.of("--force"),
-                NodeHelp.RESET.usage());
-        if (!read.words().isEmpty()) {
-            throw new UsageException(NodeHelp.RESET.usage());
-        }
+        Arguments read = Command.RESET.parse(arguments).requireWords(0, 0);
         devices.requireRights();
         boolean runs = agent.isReachable();
         HostResourceNames parts = runs ? partsOfAgent() : DEFAULT_PARTS;
-        StateFiles saved = new StateFiles(read.option("--db-prefix").orElse(parts.dbPrefix()));
+        StateFiles saved = new StateFiles(read.option(Option.DB_PREFIX).orElse(parts.dbPrefix()));
         Optional<String> error = runs ? leave() : notRunning(saved);
-        if (error.isPresent() && !read.has("--force")) {
+        if (error.isPresent() && !read.has(Option.FORCE)) {
             return console.failed(error.get());
         }
         List<String> removed = new ArrayList<>(devices.remove(
-                read.option("--weave-bridge").orElse(parts.bridge()),
-                read.option("--datapath").orElse(parts.datapath())));
+                read.option(Option.STOPPED_BRIDGE).orElse(parts.bridge()),
+                read.option(Option.STOPPED_DATAPATH).orElse(parts.datapath())));
         if (error.isEmpty() || !agent.isReachable()) {
             removed.addAll(saved.remove());
         }

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.help.NodeHelp;
 import io.fastdp.agent.cli.launch.SystemdService;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.base.process.ChildProcess;
@@ -46,9 +46,7 @@ public final class ServiceCommand {
     }
 
     public int run(List<String> arguments) throws UsageException, IOException {
-        if (!arguments.isEmpty()) {
-            throw new UsageException((verb.equals("start") ? NodeHelp.START : NodeHelp.STOP).usage());
-        }
+        Command.named(verb).orElseThrow().requireNoArguments(arguments);
         if (units.stream().noneMatch(Files::exists)) {
             return console.failed("the service fastdp is not installed: "
                     + (verb.equals("start")

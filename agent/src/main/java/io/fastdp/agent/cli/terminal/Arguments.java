@@ -1,8 +1,11 @@
 package io.fastdp.agent.cli.terminal;
 
 import io.fastdp.base.text.SpellingSuggestion;
+import io.fastdp.controller.bridge.HostResourceNames;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,22 +18,27 @@ import java.util.TreeSet;
  */
 public final class Arguments {
     private final List<String> words = new ArrayList<>();
-    private final Map<String, String> options = new HashMap<>();
-    private final Map<String, Boolean> switches = new HashMap<>();
+    private final Map<String, String> values = new HashMap<>();
+    private final Set<String> enabled = new HashSet<>();
+    private final String usage;
 
-    private Arguments() {}
+    private Arguments(String usage) {
+        this.usage = usage;
+    }
 
     /**
      * Parses the arguments.
      *
-     * @param options the names, with dashes, of the options that take a value
-     * @param switches the names, with dashes, of the options that take none
      * @param usage the usage text, which follows the error message
      * @throws UsageException if an option is unknown or misused
      */
-    public static Arguments parse(List<String> arguments, Set<String> options, Set<String> switches, String usage)
-            throws UsageException {
-        Arguments read = new Arguments();
+    public static Arguments parse(List<String> arguments, Set<Option> accepted, String usage) throws UsageException {
+        Set<String> options = new HashSet<>();
+        Set<String> switches = new HashSet<>();
+        for (Option option : accepted) {
+            (option.placeholder().isEmpty() ? switches : options).addAll(option.spellings());
+        }
+        Arguments read = new Arguments(usage);
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
             Optional<String> error = UnicodeDash.errorMessage(argument);
@@ -43,9 +51,13 @@ public final class Arguments {
             if (!argument.startsWith("-") || argument.equals("-")) {
                 read.words.add(argument);
             } else if (switches.contains(name) && isOn.isPresent()) {
-                read.switches.put(name, isOn.get());
+                if (isOn.get()) {
+                    read.enabled.add(name);
+                } else {
+                    read.enabled.remove(name);
+                }
             } else if (options.contains(name) && (equals >= 0 || i + 1 < arguments.size())) {
-                read.options.put(name, equals >= 0 ? argument.substring(equals + 1) : arguments.get(++i));
+                read.values.put(name, equals >= 0 ? argument.substring(equals + 1) : arguments.get(++i));
             } else {
                 throw new UsageException(errorMessage(argument, name, options, switches) + "\n" + usage);
             }
@@ -70,13 +82,42 @@ public final class Arguments {
         return List.copyOf(words);
     }
 
-    /** An option's value. */
-    public Optional<String> option(String name) {
-        return Optional.ofNullable(options.get(name));
+    /** Returns these arguments if the number of positional ones is within the inclusive bounds. */
+    public Arguments requireWords(int min, int max) throws UsageException {
+        if (words.size() < min || words.size() > max) {
+            throw misuse();
+        }
+        return this;
+    }
+
+    /** Returns the exception that shows the command's usage. */
+    public UsageException misuse() {
+        return new UsageException(usage);
+    }
+
+    /** The value that was given for an option. Its first spelling takes precedence. */
+    public Optional<String> option(Option option) {
+        for (String name : option.spellings()) {
+            if (values.containsKey(name)) {
+                return Optional.of(values.get(name));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The value that was given for an option, or else its default. */
+    public String value(Option option) {
+        return option(option).orElse(option.defaultValue());
+    }
+
+    /** The devices and state files that the options name, for use when no agent reports its own. */
+    public HostResourceNames hostResources() {
+        return new HostResourceNames(
+                value(Option.STOPPED_BRIDGE), value(Option.STOPPED_DATAPATH), value(Option.DB_PREFIX));
     }
 
     /** Whether a switch is on. */
-    public boolean has(String name) {
-        return switches.getOrDefault(name, false);
+    public boolean has(Option option) {
+        return !Collections.disjoint(enabled, option.spellings());
     }
 }

@@ -1,4 +1,4 @@
-/** What all commands share: argument parsing, the output streams and exit statuses. */
+/** What all commands share: their syntax, argument parsing, the output streams and exit statuses. */
 @NullMarked
 package io.fastdp.agent.cli.terminal;
 

@@ -7,7 +7,7 @@ import io.fastdp.agent.cli.ScriptedAgent;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.container.AttachedInterfaces.Port;
-import io.fastdp.agent.cli.help.ContainerHelp;
+import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.ipam.address.Cidr;
@@ -107,7 +107,7 @@ class PsCommandTest {
     void wrongArgumentsShowTheUsage() {
         assertThatThrownBy(() -> ps(bridge -> PORTS, "--x"))
                 .isInstanceOf(UsageException.class)
-                .hasMessage("unknown option --x; it is used like this\n" + ContainerHelp.PS.usage());
+                .hasMessage("unknown option --x; it is used like this\n" + Command.PS.usage());
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.launch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.terminal.Arguments;
+import io.fastdp.agent.cli.terminal.Option;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +24,8 @@ class BooleanSettingsTest {
                         variables.isPrepared(),
                         FlagParser.parse(List.of("--no-dns=" + word)).on(LaunchFlag.NO_DNS),
                         LaunchVariable.SOURCE_GUARD.isOn(Map.of("SOURCE_GUARD", word)),
-                        Arguments.parse(List.of("--json=" + word), Set.of(), Set.of("--json"), "")
-                                .has("--json")))
+                        Arguments.parse(List.of("--json=" + word), Set.of(Option.JSON), "")
+                                .has(Option.JSON)))
                 .containsOnly(isOn);
     }
 

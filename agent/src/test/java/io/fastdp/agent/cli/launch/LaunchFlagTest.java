@@ -138,7 +138,7 @@ class LaunchFlagTest {
             assertThat(LaunchUsage.help().sections().entrySet())
                     .as("the sections of LaunchUsage that describe %s", flag.dashed())
                     .filteredOn(section -> section.getValue().stream()
-                            .anyMatch(entry -> entry.term().matches(term)))
+                            .anyMatch(entry -> entry.term().lines().anyMatch(line -> line.matches(term))))
                     .singleElement()
                     .matches(section -> section.getKey().equals(LaunchUsage.WITHOUT_EFFECT) != flag.hasEffect());
         }
