@@ -5,6 +5,7 @@ import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.ipam.address.Cidr;
 import java.util.List;
 import java.util.Map;
+
 /** A network, as Docker's API lists or inspects it. Immutable. */
 public record DockerNetwork(
         String id,

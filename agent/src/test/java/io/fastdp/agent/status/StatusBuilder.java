@@ -21,6 +21,7 @@ import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
 /** Builds the status of an agent for a test. */
 public final class StatusBuilder {
     public static final HostResourceNames HOST = new HostResourceNames("weave", "datapath", "/weavedb/weave");
