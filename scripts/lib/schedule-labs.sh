@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154
-# Distributes end-to-end classes over concurrent labs. Sourced by scripts/test, which provides `root`, `reports`, `with` and `without`.
+# Distributes end-to-end classes over concurrent labs. Sourced by scripts/test, which provides `root`, `reports`, `with`,
+# `without` and `not_passed`.
 # Labs of one kernel get the same list, and each runs the next class that no other has started.
 
 # These start first, so that none of them is left to run alone at the end.
@@ -28,7 +29,7 @@ in_lab() (
     {
         FASTDP_LAB_PART=$part taskset -c "$allowed" "$root/scripts/lab" --kernel "$kernel" --timeout 14400 \
             --results "$reports" -- "$root/scripts/lib/run-e2e" "$@" 2>&1 || echo "$part" >>"$reports/broken"
-    } | tee "$reports/$part.log" | sed -un '/^ *[0-9]* of [0-9]* classes: /p'
+    } | tee -a "$reports/$part.log" | sed -un '/^ *[0-9]* of [0-9]* classes: /p'
 )
 
 # Provides what these classes need on any kernel.
@@ -115,17 +116,17 @@ on_host() {
 # run_in_labs CLASS...
 # shellcheck disable=SC2046,SC2086 # lists of class names
 run_in_labs() {
-    provide_tools "$@"
-
-    qemu_classes=$(with @FullKernel "$@")
+    qemu_classes=$(not_passed qemu $(with @FullKernel "$@"))
     set -- $(without @FullKernel "$@")
     host_classes='' openvswitch_classes=$*
     if [ $# -gt 0 ] && host_kernel_serves; then
         host_classes=$(with @AnyKernel "$@")
         openvswitch_classes=$(without @AnyKernel "$@")
         [ -d /sys/module/openvswitch ] || host_classes="$(with @EachKernel "$@") $host_classes"
-        host_classes=$(slowest_first $host_classes)
+        host_classes=$(slowest_first $(not_passed host $host_classes))
     fi
+    openvswitch_classes=$(not_passed auto $openvswitch_classes)
+    provide_tools $qemu_classes $host_classes $openvswitch_classes
     fetch_programs $host_classes
     FASTDP_E2E_CLASSES=$(echo $qemu_classes $host_classes $openvswitch_classes | wc -w)
     FASTDP_E2E_BEGUN=$(date +%s)
@@ -156,7 +157,9 @@ run_in_labs() {
 run_on_newest() {
     all_reports=$reports reports=$reports/newest-$1
     shift
-    mkdir "$reports"
+    mkdir -p "$reports"
+    # shellcheck disable=SC2046
+    set -- $(not_passed newest "$@")
     provide_tools "$@"
     fetch_programs "$@"
     build_artifacts "$@"

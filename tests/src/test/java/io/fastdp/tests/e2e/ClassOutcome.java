@@ -57,6 +57,11 @@ final class ClassOutcome implements TestExecutionListener {
         return anyFailed || (!anyPassed && skipReasons.isEmpty());
     }
 
+    /** Whether at least one test ran, and none failed. */
+    boolean passed() {
+        return anyPassed && !anyFailed;
+    }
+
     String describe(String kernel, double seconds) {
         String reasons = String.join("; ", skipReasons);
         if (!failed() && !anyPassed) {

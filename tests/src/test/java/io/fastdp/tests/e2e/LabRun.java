@@ -135,7 +135,7 @@ final class LabRun {
                 ended < 5 ? "" : ", about %.0f min left".formatted(left));
     }
 
-    private ClassOutcome run(Class<?> test) {
+    private ClassOutcome run(Class<?> test) throws IOException {
         LauncherDiscoveryRequestBuilder request =
                 LauncherDiscoveryRequestBuilder.request().selectors(selectClass(test));
         if (!Environment.thorough()) {
@@ -144,12 +144,13 @@ final class LabRun {
         Environment.tags().ifPresent(expression -> request.filters(TagFilter.includeTags(expression)));
         SummaryGeneratingListener summary = new SummaryGeneratingListener();
         ClassOutcome outcome = new ClassOutcome(test.getSimpleName(), output);
-        launcher.execute(
-                request.build(),
-                summary,
-                new LegacyXmlReportGeneratingListener(Environment.results().resolve(test.getSimpleName()), output),
-                outcome);
+        Path reports = Environment.results().resolve(test.getSimpleName());
+        launcher.execute(request.build(), summary, new LegacyXmlReportGeneratingListener(reports, output), outcome);
         summary.getSummary().printFailuresTo(output);
+        if (outcome.passed()) {
+            // scripts/test --all does not repeat a class that has this file.
+            Files.write(reports.resolve("passed"), new byte[0]);
+        }
         return outcome;
     }
 }
