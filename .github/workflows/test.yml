@@ -1,0 +1,56 @@
+# Runs one test command in the environment that the scripts expect: Debian 12, as root. The other workflows call this one.
+name: Test
+
+on:
+  workflow_call:
+    inputs:
+      command:
+        description: The command to run in the root of the clone.
+        required: true
+        type: string
+      timeout-minutes:
+        description: The time after which the job is cancelled.
+        required: true
+        type: number
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.timeout-minutes }}
+    container:
+      image: debian:12
+      # The lab creates namespaces, mounts and cgroups, and loads the runner's kernel modules.
+      options: --privileged --cgroupns=host --shm-size=8g
+      volumes:
+        - /lib/modules:/lib/modules:ro
+    steps:
+      - name: Install what the checkout and micromamba need
+        run: |
+          apt-get update -q
+          apt-get install -q -y --no-install-recommends bzip2 ca-certificates git
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      # The scripts download Kubernetes and actionlint with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - name: Run ${{ inputs.command }}
+        env:
+          COMMAND: ${{ inputs.command }}
+        run: sh -c "$COMMAND"
+      - name: Save the logs and reports
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports
+          path: |
+            target/*.log
+            target/e2e*/
+            */target/surefire-reports/
