@@ -39,6 +39,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- scripts/coverage puts JaCoCo's agent here. -->
+    <test.javaagent/>
 
     <jnr-ffi.version>2.3.4</jnr-ffi.version>
     <jffi.version>1.4.3</jffi.version>
@@ -61,6 +63,7 @@
     <axe-core.version>4.6.3</axe-core.version>
     <archunit.version>1.5.0</archunit.version>
     <jmh.version>1.37</jmh.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <error-prone.version>2.42.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-format.version>2.103.0</palantir-format.version>
@@ -689,7 +692,7 @@
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <!-- Tests are short: what the optimising compiler makes of them comes too late. -->
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>${test.javaagent} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
         </configuration>
       </plugin>
       <plugin>

@@ -60,7 +60,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- The randomized tests of this module run long enough to gain from the optimizing compiler. -->
-          <argLine>-XX:+UseSerialGC</argLine>
+          <argLine>${test.javaagent} -XX:+UseSerialGC</argLine>
           <properties>
             <!-- Only classes marked with @Execution run concurrently. -->
             <configurationParameters>
