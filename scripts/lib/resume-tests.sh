@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154
-# Lets scripts/test --all continue an earlier run. Sourced by scripts/test, which provides `sources` and `reports`.
+# Lets scripts/test --all continue an earlier run. Sourced by scripts/test, which provides `root`, `sources` and `reports`.
 # A lab puts the reports of a class into a directory of that name, and adds the file `passed` unless it failed or was wholly skipped.
 # Those directories are kept while the inputs of the class stay the same, so the totals always cover all classes.
 
@@ -40,4 +40,19 @@ not_passed() {
         set -- "$reports/$kernel"-*/"$class/passed"
         [ -e "$1" ] || echo "$class"
     done
+}
+
+# The static checks and unit tests read nearly every file, so their results are kept only while no file changes.
+unit_reports=$root/target/unit-all
+unit_results_are_kept() {
+    unit_inputs="$(digest_sources) ${JAVA_HOME-}"
+    [ "$(cat "$unit_reports/inputs" 2>/dev/null)" != "$unit_inputs" ] || return 0
+    rm -rf "$unit_reports"
+    return 1
+}
+
+keep_unit_results() {
+    mkdir -p "$unit_reports"
+    cp ./*/target/surefire-reports/TEST-*.xml "$unit_reports"
+    echo "$unit_inputs" >"$unit_reports/inputs"
 }
