@@ -25,13 +25,6 @@ public final class Json {
 
     private static final int MAX_STRICT_DEPTH = 100;
 
-    /**
-     * One of several top-level values in a text.
-     *
-     * @param line where it starts, counted from 1
-     */
-    public record Document(int line, Object value) {}
-
     private Json() {}
 
     /** Parses an object. */
@@ -53,12 +46,11 @@ public final class Json {
     }
 
     /** Parses a sequence of values of any type. */
-    public static List<Document> readAll(String text) throws IOException {
-        List<Document> documents = new ArrayList<>();
+    public static List<Object> readAll(String text) throws IOException {
+        List<Object> documents = new ArrayList<>();
         try (JsonParser parser = FACTORY.createParser(text)) {
             while (parser.nextToken() != null) {
-                int line = parser.currentTokenLocation().getLineNr();
-                documents.add(new Document(line, JsonTreeBuilder.readValue(parser)));
+                documents.add(JsonTreeBuilder.readValue(parser));
             }
         } catch (JsonProcessingException e) {
             throw new JsonSyntaxException(e);

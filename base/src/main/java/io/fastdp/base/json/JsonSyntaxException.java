@@ -7,15 +7,7 @@ import java.io.IOException;
 public final class JsonSyntaxException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final int line;
-
     JsonSyntaxException(JsonProcessingException cause) {
         super(cause.getOriginalMessage(), cause);
-        this.line = cause.getLocation() == null ? 1 : cause.getLocation().getLineNr();
-    }
-
-    /** The line of the error, counted from 1. */
-    public int line() {
-        return line;
     }
 }

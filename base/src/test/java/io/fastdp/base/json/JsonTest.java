@@ -27,17 +27,13 @@ class JsonTest {
     }
 
     @Test
-    void eachDocumentHasItsLine() throws IOException {
-        assertThat(Json.readAll("{\n}\n\n[\"a\"] true"))
-                .containsExactly(
-                        new Json.Document(1, Map.of()), new Json.Document(4, List.of("a")), new Json.Document(4, true));
+    void allDocumentsAreRead() throws IOException {
+        assertThat(Json.readAll("{\n}\n\n[\"a\"] true")).containsExactly(Map.of(), List.of("a"), true);
     }
 
     @Test
-    void aSyntaxErrorHasItsLine() {
-        assertThatThrownBy(() -> Json.readAll("{}\n{\"a\":\n["))
-                .isInstanceOfSatisfying(
-                        JsonSyntaxException.class, e -> assertThat(e.line()).isEqualTo(3));
+    void aSyntaxErrorInALaterDocumentIsReported() {
+        assertThatThrownBy(() -> Json.readAll("{}\n{\"a\":\n[")).isInstanceOf(JsonSyntaxException.class);
     }
 
     @Test

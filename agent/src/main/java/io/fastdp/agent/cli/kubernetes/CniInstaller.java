@@ -228,8 +228,8 @@ public final class CniInstaller {
             return Optional.empty();
         }
         try {
-            List<Json.Document> documents = Json.readAll(Files.readString(config));
-            boolean isObject = !documents.isEmpty() && documents.get(0).value() instanceof Map<?, ?>;
+            List<Object> documents = Json.readAll(Files.readString(config));
+            boolean isObject = !documents.isEmpty() && documents.get(0) instanceof Map<?, ?>;
             return isObject ? Optional.empty() : Optional.of(config + " does not contain a JSON object");
         } catch (JsonSyntaxException | CharacterCodingException e) {
             return Optional.of(config + " is not valid JSON, so container runtimes ignore it");

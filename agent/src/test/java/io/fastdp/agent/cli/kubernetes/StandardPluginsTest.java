@@ -152,8 +152,7 @@ class StandardPluginsTest {
     void aNewConfigurationEndsWithBandwidth() throws Exception {
         setup();
 
-        Map<?, ?> json =
-                (Map<?, ?>) Json.readAll(Files.readString(config)).get(0).value();
+        Map<?, ?> json = (Map<?, ?>) Json.readAll(Files.readString(config)).get(0);
         List<?> chain = (List<?>) json.get("plugins");
         assertThat(chain).hasSize(3);
         assertThat(chain.get(2)).isEqualTo(Map.of("type", "bandwidth", "capabilities", Map.of("bandwidth", true)));
