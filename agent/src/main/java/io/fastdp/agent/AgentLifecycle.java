@@ -1,6 +1,7 @@
 package io.fastdp.agent;
 
 import io.fastdp.base.concurrent.Closer;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
@@ -112,7 +113,7 @@ public final class AgentLifecycle {
         Thread onSignal = new Thread(this::onSignal, "fastdp-stop");
         Runtime.getRuntime().addShutdownHook(onSignal);
         Outcome end = startAndAwait();
-        if (succession.isHandBackRequested() && removeShutdownHook(onSignal)) {
+        if (succession.isHandBackRequested() && Threads.removeShutdownHook(onSignal)) {
             endProcess();
         }
         if (!end.failure().isEmpty()) {
@@ -122,8 +123,8 @@ public final class AgentLifecycle {
         if (!succession.hasAgent()) {
             recorder.deleteIfCreated();
         }
-        if (!removeShutdownHook(onSignal)) {
-            return 0;
+        if (!Threads.removeShutdownHook(onSignal)) {
+            return 0; // A signal has already started the hook, which ends the process.
         }
         // This object stays reachable during a restart, and must not keep the state of the stopped agent in memory.
         succession.forgetAgent();
@@ -149,15 +150,6 @@ public final class AgentLifecycle {
             return Outcome.failed(String.valueOf(e.getCause()));
         } catch (InterruptedException e) {
             return Outcome.failed("interrupted");
-        }
-    }
-
-    /** Removes the shutdown hook. Returns false if a signal has already started it; the hook then ends the process. */
-    private static boolean removeShutdownHook(Thread onSignal) {
-        try {
-            return Runtime.getRuntime().removeShutdownHook(onSignal);
-        } catch (IllegalStateException e) {
-            return false;
         }
     }
 

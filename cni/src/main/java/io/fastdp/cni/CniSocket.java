@@ -1,14 +1,15 @@
 package io.fastdp.cni;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.concurrent.Watchdog;
 import io.fastdp.base.socket.LocalSocket;
 import io.fastdp.cni.CniException.Code;
 import io.fastdp.controller.attach.AttachmentService;
-import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousCloseException;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -16,9 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -135,21 +134,13 @@ public final class CniSocket implements Closeable {
     }
 
     private static byte[] read(SocketChannel call) throws IOException {
-        Executor later = CompletableFuture.delayedExecutor(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run);
-        CompletableFuture<Void> watchdog = CompletableFuture.runAsync(() -> close(call), later);
-        try {
-            ByteArrayOutputStream message = new ByteArrayOutputStream();
-            ByteBuffer part = ByteBuffer.allocate(1 << 14);
-            while (call.read(part) >= 0) {
-                message.write(part.array(), 0, part.position());
-                part.clear();
-                if (message.size() > MAX_REQUEST_BYTES) {
-                    throw new IOException("more than " + MAX_REQUEST_BYTES + " bytes");
-                }
+        Watchdog watchdog = Watchdog.start(Duration.ofSeconds(READ_TIMEOUT_SECONDS), () -> close(call));
+        try (watchdog) {
+            byte[] message = Channels.newInputStream(call).readNBytes(MAX_REQUEST_BYTES + 1);
+            if (message.length > MAX_REQUEST_BYTES) {
+                throw new IOException("more than " + MAX_REQUEST_BYTES + " bytes");
             }
-            return message.toByteArray();
-        } finally {
-            watchdog.cancel(false);
+            return message;
         }
     }
 

@@ -72,7 +72,7 @@ final class ContainerOperation {
         try {
             return runOrThrow(command);
         } catch (CniException e) {
-            return CompletableFuture.completedFuture(CniResponse.failed(config.version(), e));
+            return CompletableFuture.completedFuture(failed(e));
         }
     }
 
@@ -119,9 +119,7 @@ final class ContainerOperation {
         if (command.equals("ADD") && config.ipam().needsInterface()) {
             InterfaceRequest link = link(List.of(), List.of(), Optional.of(lastingMac()));
             return track(attachments.attach(new AttachRequest(identifier, List.of(), false, link, false)))
-                    .handle((created, failure) -> failure == null
-                            ? execute
-                            : CniResponse.failed(config.version(), CniFutures.toCniException(failure)));
+                    .handle((created, failure) -> failure == null ? execute : failed(failure));
         }
         if (command.equals("DEL") && !config.ipam().needsInterface()) {
             detach(); // the address is out of use before the plugin can reassign it
@@ -156,9 +154,8 @@ final class ContainerOperation {
         InterfaceRequest link = link(List.of(), List.of(), mac());
         CniResult nothing = new CniResult(ImmutableList.of(), ImmutableList.of(), ImmutableList.of(), config.dns());
         return track(attachments.attach(new AttachRequest(identifier, List.of(), false, link, false)))
-                .handle((created, failure) -> failure == null
-                        ? CniResponse.of(result(link, created, nothing))
-                        : CniResponse.failed(config.version(), CniFutures.toCniException(failure)));
+                .handle((created, failure) ->
+                        failure == null ? CniResponse.of(result(link, created, nothing)) : failed(failure));
     }
 
     private CompletionStage<CniResponse> add() throws CniException {
@@ -170,7 +167,7 @@ final class ContainerOperation {
                     .handle((address, failure) -> failure == null
                             ? CniResponse.of(
                                     allocationResult(address, configured).toJson(config.version()))
-                            : CniResponse.failed(config.version(), CniFutures.toCniException(failure)));
+                            : failed(failure));
         }
         List<PodRoute> routes =
                 config.ipam().routes().orElse(ImmutableList.of(PodRoute.DEFAULT, PodRoute.DEFAULT_IPV6)).stream()
@@ -186,7 +183,7 @@ final class ContainerOperation {
                                 link,
                                 created,
                                 allocationResult(created.addresses().get(0), configured.or(created::gateway))))
-                        : CniResponse.failed(config.version(), CniFutures.toCniException(failure)));
+                        : failed(failure));
     }
 
     /**
@@ -205,8 +202,7 @@ final class ContainerOperation {
             mac = config.ipam().needsInterface() ? Optional.of(lastingMac()) : mac();
         } catch (CniException e) {
             detach();
-            return CompletableFuture.completedFuture(
-                    CniResponse.failed(config.version(), e).withIpamRollback(ipamPlugin, request.input()));
+            return CompletableFuture.completedFuture(failed(e).withIpamRollback(ipamPlugin, request.input()));
         }
         List<RequestedAddress> addresses = ipamResult.ipv4().stream()
                 .<RequestedAddress>map(RequestedAddress.Given::new)
@@ -220,9 +216,8 @@ final class ContainerOperation {
                 .handle((created, failure) -> failure == null
                         ? CompletableFuture.completedFuture(CniResponse.of(result(link, created, ipamResult)))
                         : finished.thenCompose(ended -> detachAsync())
-                                .handle((removed, removalFailure) -> CniResponse.failed(
-                                                config.version(), CniFutures.toCniException(failure))
-                                        .withIpamRollback(ipamPlugin, request.input())))
+                                .handle((removed, removalFailure) ->
+                                        failed(failure).withIpamRollback(ipamPlugin, request.input())))
                 .thenCompose(Function.identity());
     }
 
@@ -461,5 +456,9 @@ final class ContainerOperation {
 
     private boolean isOurs(Attachment attachment) {
         return attachment.identifier().orElse(identifier).equals(identifier);
+    }
+
+    private CniResponse failed(Throwable failure) {
+        return CniResponse.failed(config.version(), CniFutures.toCniException(failure));
     }
 }

@@ -1,10 +1,9 @@
 package io.fastdp.cni;
 
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -42,16 +41,13 @@ record DeferredDeletes(Path folder) {
     }
 
     private List<Path> files() {
-        List<Path> files = new ArrayList<>();
-        if (Files.isDirectory(folder)) {
+        try {
             // Files that begin with a dot are incomplete.
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(folder, "[!.]*")) {
-                found.forEach(files::add);
-            } catch (IOException e) {
-                LOG.warn("CNI: cannot read {}: {}", folder, e.toString());
-            }
+            return Directories.matching(folder, "[!.]*");
+        } catch (IOException e) {
+            LOG.warn("CNI: cannot read {}: {}", folder, e.toString());
+            return List.of();
         }
-        return files;
     }
 
     /** Deletes the saved DEL of an interface that was added again. */

@@ -35,23 +35,19 @@ final class IpamClient {
     }
 
     List<Cidr> lookup(String container, Optional<Cidr> subnet) throws CniException {
-        return addresses(call(n -> new AllocatorEvent.Lookup(n, container, subnet)))
-                .addresses();
+        AllocatorReply reply = call(n -> new AllocatorEvent.Lookup(n, container, subnet));
+        if (reply instanceof AllocatorReply.Addresses found) {
+            return found.addresses();
+        }
+        throw new CniException(Code.OTHER, "unable to allocate IP address: " + reason(reply));
     }
 
     /** Releases all addresses of a container; succeeds if it has none. */
     void release(String container) throws CniException {
         AllocatorReply reply = call(n -> new AllocatorEvent.Delete(n, container));
-        if (!(reply instanceof AllocatorReply.Failed failed && failed.nothingToRelease())) {
-            requireDone(reply, container);
-        }
-    }
-
-    /**
-     * Throws unless the release succeeded. A runtime does not retry after a success, so the address would leak.
-     */
-    private static void requireDone(AllocatorReply reply, String container) throws CniException {
-        if (!(reply instanceof AllocatorReply.Done)) {
+        boolean wasFree = reply instanceof AllocatorReply.Failed failed && failed.nothingToRelease();
+        // A runtime does not retry after a success, so a failed release must throw, or the address would leak.
+        if (!wasFree && !(reply instanceof AllocatorReply.Done)) {
             throw new CniException(
                     Code.OTHER, "unable to release the addresses of container " + container + ": " + reason(reply));
         }
@@ -64,13 +60,6 @@ final class IpamClient {
     /** The identifiers of all containers with an address. */
     Set<String> owners() throws CniException {
         return CniFutures.await(allocator.allAddresses()).keySet();
-    }
-
-    private static AllocatorReply.Addresses addresses(AllocatorReply reply) throws CniException {
-        if (reply instanceof AllocatorReply.Addresses found) {
-            return found;
-        }
-        throw new CniException(Code.OTHER, "unable to allocate IP address: " + reason(reply));
     }
 
     private AllocatorReply call(LongFunction<AllocatorEvent.Request> request) throws CniException {

@@ -146,13 +146,11 @@ final class PluginEndpoints {
     }
 
     private Optional<String> ownerOf(Inet4Address address) throws IOException {
-        return attachments.addresses().isEmpty()
-                ? Optional.empty()
-                : await(allocator().allAddresses()).entrySet().stream()
-                        .filter(held -> held.getValue().stream()
-                                .anyMatch(each -> each.address().equals(address)))
-                        .map(Map.Entry::getKey)
-                        .findFirst();
+        return allAddresses().entrySet().stream()
+                .filter(held ->
+                        held.getValue().stream().anyMatch(each -> each.address().equals(address)))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     /** Returns the IPv6 address derived from this one; empty if IPv6 is disabled. */
@@ -181,10 +179,7 @@ final class PluginEndpoints {
 
     /** Removes the interfaces and addresses that no container used in two consecutive sweeps. */
     synchronized void sweep() throws IOException {
-        Set<String> owners = new HashSet<>(
-                attachments.addresses().isEmpty()
-                        ? Set.of()
-                        : await(allocator().allAddresses()).keySet());
+        Set<String> owners = new HashSet<>(allAddresses().keySet());
         await(attachExecutor.list()).forEach(each -> each.identifier().ifPresent(owners::add));
         owners.removeIf(owner -> !owner.startsWith(ID_PREFIX));
         Set<String> used = await(attachExecutor.inContainers());
@@ -213,5 +208,9 @@ final class PluginEndpoints {
                         NetworkPlugin.NOT_READY
                                 + ": it is waiting for addresses from other nodes, or is busy; see 'fastdp status'",
                         NetworkPlugin.NOT_READY + ": its agent is shutting down"));
+    }
+
+    private Map<String, List<Cidr>> allAddresses() throws IOException {
+        return attachments.addresses().isEmpty() ? Map.of() : await(allocator().allAddresses());
     }
 }

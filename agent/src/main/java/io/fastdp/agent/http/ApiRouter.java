@@ -1,5 +1,7 @@
 package io.fastdp.agent.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.fastdp.agent.http.WebPageFindings.NodeCheck;
 import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;
@@ -12,10 +14,10 @@ import io.fastdp.controller.config.UnavailableFeatureMessages;
 import io.fastdp.diagnostics.report.AgentReport;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Dispatches each request of the agent's HTTP API to the handler of its path. Thread-safe; blocks only while flows are
@@ -56,7 +58,7 @@ final class ApiRouter {
         if (surface.offersControl() && IpamHandler.handles(path)) {
             return agent.addresses()
                     .map(addresses -> IpamHandler.answer(addresses, request))
-                    .orElseGet(() -> done(agent.status().ready() ? ApiResponse.notFound() : starting()));
+                    .orElseGet(() -> completedFuture(agent.status().ready() ? ApiResponse.notFound() : starting()));
         }
         if (path.equals("/metrics")) {
             return readOnly(request, this::metrics);
@@ -77,14 +79,14 @@ final class ApiRouter {
             return PolicyHandler.answer(agent, request);
         }
         if (surface.offersControl() && DnsHandler.handles(path)) {
-            return done(agent.names()
+            return completedFuture(agent.names()
                     .map(names -> DnsHandler.answer(names, request))
                     .orElseGet(() -> ApiResponse.error(404, UnavailableFeatureMessages.NAMES)));
         }
         if (surface.offersControl() && path.equals(PeerRpcHandler.PATH)) {
             return PeerRpcHandler.answer(agent, request);
         }
-        return done(surface.offersControl() ? missing(path) : ApiResponse.notFound());
+        return completedFuture(surface.offersControl() ? missing(path) : ApiResponse.notFound());
     }
 
     /**
@@ -128,7 +130,7 @@ final class ApiRouter {
                         () -> agent.names()
                                 .map(names -> ApiResponse.ok(DnsHandler.text(names.status())))
                                 .orElseGet(ApiRouter::serviceDisabled));
-            default -> done(ApiResponse.notFound());
+            default -> completedFuture(ApiResponse.notFound());
         };
     }
 
@@ -179,16 +181,8 @@ final class ApiRouter {
         }
     }
 
-    /** Renders a page. It must be fast unless documented otherwise. */
-    private interface Page {
-        ApiResponse render();
-    }
-
-    private static CompletionStage<ApiResponse> readOnly(ApiRequest request, Page page) {
-        return done(request.reads() ? page.render() : ApiResponse.wrongMethod());
-    }
-
-    private static CompletionStage<ApiResponse> done(ApiResponse response) {
-        return CompletableFuture.completedFuture(response);
+    /** Renders a page, which must be fast unless documented otherwise. */
+    private static CompletionStage<ApiResponse> readOnly(ApiRequest request, Supplier<ApiResponse> page) {
+        return completedFuture(request.reads() ? page.get() : ApiResponse.wrongMethod());
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.agent.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Futures;
@@ -63,10 +65,10 @@ final class ControlHandler {
 
     CompletionStage<ApiResponse> answer(ApiRequest request) {
         if (!allowsMethod(request)) {
-            return done(ApiResponse.wrongMethod());
+            return completedFuture(ApiResponse.wrongMethod());
         }
         if (request.crossOrigin()) {
-            return done(ApiResponse.refusedToWebPages());
+            return completedFuture(ApiResponse.refusedToWebPages());
         }
         if (request.path().startsWith(EXPOSE)) {
             return request.posts() ? expose(request) : hide(request);
@@ -104,7 +106,7 @@ final class ControlHandler {
 
     private CompletionStage<ApiResponse> forget(ApiRequest request) {
         agent.forget(request.all("peer"));
-        return done(ApiResponse.ok(""));
+        return completedFuture(ApiResponse.ok(""));
     }
 
     private CompletionStage<ApiResponse> expose(ApiRequest request) {
@@ -113,7 +115,7 @@ final class ControlHandler {
                 request,
                 address -> onBridge(ports -> ports.expose(address, masquerade))
                         .thenApply(added -> ApiResponse.noContent())
-                        .exceptionally(e -> ApiResponse.error(500, "unable to expose: " + reason(e))));
+                        .exceptionally(e -> ApiResponse.error(500, "unable to expose: " + Futures.message(e))));
     }
 
     private CompletionStage<ApiResponse> hide(ApiRequest request) {
@@ -154,7 +156,7 @@ final class ControlHandler {
         try {
             parsed = parser.get();
         } catch (IllegalArgumentException e) {
-            return done(ApiResponse.error(400, errorPrefix + e.getMessage()));
+            return completedFuture(ApiResponse.error(400, errorPrefix + e.getMessage()));
         }
         return work.apply(parsed);
     }
@@ -172,7 +174,7 @@ final class ControlHandler {
 
     private CompletionStage<ApiResponse> leave() {
         agent.leave();
-        return done(ApiResponse.noContent());
+        return completedFuture(ApiResponse.noContent());
     }
 
     /**
@@ -201,10 +203,10 @@ final class ControlHandler {
             Function<AttachmentService, Transaction<T>> work,
             Function<T, List<Cidr>> addresses) {
         if (agent.attachments().isEmpty()) {
-            return done(ApiResponse.error(500, STARTING));
+            return completedFuture(ApiResponse.error(500, STARTING));
         }
         if (agent.addresses().isEmpty() && wanted.stream().anyMatch(RequestedAddress.Free.class::isInstance)) {
-            return done(ApiResponse.notFound());
+            return completedFuture(ApiResponse.notFound());
         }
         AttachmentService network = agent.attachments().get();
         CompletableFuture<T> answer = work.apply(network).result();
@@ -262,17 +264,10 @@ final class ControlHandler {
 
     private static ApiResponse failed(Throwable failure) {
         if (Futures.cause(failure) instanceof AttachmentService.UnassignedException unassigned) {
-            return ApiResponse.error(400, (unassigned.wanted().isEmpty() ? "" : "Unable to claim: ") + reason(failure));
+            return ApiResponse.error(
+                    400, (unassigned.wanted().isEmpty() ? "" : "Unable to claim: ") + Futures.message(failure));
         }
-        return ApiResponse.error(Futures.cause(failure) instanceof TimeoutException ? TIMED_OUT : 500, reason(failure));
-    }
-
-    private static String reason(Throwable failure) {
-        Throwable cause = Futures.cause(failure);
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    }
-
-    private static CompletionStage<ApiResponse> done(ApiResponse response) {
-        return CompletableFuture.completedFuture(response);
+        return ApiResponse.error(
+                Futures.cause(failure) instanceof TimeoutException ? TIMED_OUT : 500, Futures.message(failure));
     }
 }

@@ -30,8 +30,8 @@ public final class HttpApi implements AutoCloseable {
     private final Map<ListenerRole, SocketAddress> bound = new EnumMap<>(ListenerRole.class);
     private final List<String> lines = new ArrayList<>();
 
-    private HttpApi(HttpListeners listeners, ApiRouter router, AgentControl control, Optional<ListenAddress> metrics) {
-        this.listeners = listeners;
+    private HttpApi(ApiRouter router, AgentControl control, Optional<ListenAddress> metrics) {
+        this.listeners = HttpListeners.start(router);
         this.router = router;
         this.control = control;
         this.metrics = metrics;
@@ -55,8 +55,8 @@ public final class HttpApi implements AutoCloseable {
     public static HttpApi open(
             LaunchConfig.Listeners options, AgentControl control, WebPageFindings.NodeCheck nodeCheck)
             throws IOException {
-        ApiRouter router = new ApiRouter(control, nodeCheck);
-        HttpApi api = new HttpApi(HttpListeners.start(router), router, control, options.metrics());
+
+        HttpApi api = new HttpApi(new ApiRouter(control, nodeCheck), control, options.metrics());
         try {
             api.listen(ListenerRole.CONTROL, options.control());
             api.listen(ListenerRole.STATUS, options.status());

@@ -1,5 +1,7 @@
 package io.fastdp.agent.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.fastdp.agent.http.ApiResponse.Part;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
@@ -32,7 +34,6 @@ import org.slf4j.LoggerFactory;
 final class IpamHandler {
     private static final Logger LOG = LoggerFactory.getLogger(IpamHandler.class);
 
-    private static final String JSON = "application/json";
     private static final int ID = 1;
     private static final int ADDRESS = 2;
     private static final int PREFIX = 3;
@@ -57,7 +58,7 @@ final class IpamHandler {
 
     static CompletionStage<ApiResponse> answer(AddressControl addresses, ApiRequest request) {
         if (request.crossOrigin() && !request.reads()) {
-            return done(ApiResponse.refusedToWebPages());
+            return completedFuture(ApiResponse.refusedToWebPages());
         }
         List<String> parts = parts(request.path());
         try {
@@ -68,7 +69,7 @@ final class IpamHandler {
                 default -> ip(addresses, request, parts);
             };
         } catch (IllegalArgumentException e) {
-            return done(ApiResponse.error(400, String.valueOf(e.getMessage())));
+            return completedFuture(ApiResponse.error(400, String.valueOf(e.getMessage())));
         }
     }
 
@@ -171,7 +172,8 @@ final class IpamHandler {
     private static CompletionStage<ApiResponse> info(AddressControl addresses, String path) {
         boolean subnet = path.equals("/ipinfo/defaultsubnet");
         // no tracker is built in
-        return done(ApiResponse.ok(subnet ? addresses.status().defaultSubnet().toString() : "\n"));
+        return completedFuture(
+                ApiResponse.ok(subnet ? addresses.status().defaultSubnet().toString() : "\n"));
     }
 
     private static CompletionStage<ApiResponse> submit(
@@ -209,9 +211,9 @@ final class IpamHandler {
         }
         String all = JsonWriter.goCompact(new JsonObject().withListOrNull("owned", owned(listing.owned())));
         return listing.next()
-                .map(next ->
-                        new ApiResponse(200, JSON, withoutSuffix(all, "]}"), Optional.of(() -> more(addresses, next))))
-                .orElseGet(() -> new ApiResponse(200, JSON, all));
+                .map(next -> new ApiResponse(
+                        200, ApiRouter.JSON, withoutSuffix(all, "]}"), Optional.of(() -> more(addresses, next))))
+                .orElseGet(() -> new ApiResponse(200, ApiRouter.JSON, all));
     }
 
     private static CompletionStage<Part> more(AddressControl addresses, String from) {
@@ -250,10 +252,6 @@ final class IpamHandler {
     }
 
     private static CompletionStage<ApiResponse> wrongMethod() {
-        return done(ApiResponse.wrongMethod());
-    }
-
-    private static CompletionStage<ApiResponse> done(ApiResponse response) {
-        return CompletableFuture.completedFuture(response);
+        return completedFuture(ApiResponse.wrongMethod());
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.agent.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.json.JsonField;
@@ -39,19 +40,20 @@ final class PeerRpcHandler {
 
     static CompletionStage<ApiResponse> answer(AgentControl agent, ApiRequest request) {
         if (!request.posts()) {
-            return done(ApiResponse.wrongMethod());
+            return completedFuture(ApiResponse.wrongMethod());
         }
         if (request.crossOrigin()) {
-            return done(ApiResponse.refusedToWebPages());
+            return completedFuture(ApiResponse.refusedToWebPages());
         }
         Optional<PeerRpc> rpc = agent.peerRpc();
         if (rpc.isEmpty()) {
-            return done(ApiResponse.error(503, "the agent is still starting; try again"));
+            return completedFuture(ApiRouter.starting());
         }
         try {
             return send(rpc.get(), request);
         } catch (IllegalArgumentException e) {
-            return done(ApiResponse.error(400, LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
+            return completedFuture(
+                    ApiResponse.error(400, LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
         }
     }
 
@@ -115,9 +117,5 @@ final class PeerRpcHandler {
                 .map(CompletableFuture::join)
                 .map(RpcResult::entryJson)
                 .collect(Collectors.joining(",\n", "{\"answers\":[", "]}\n"));
-    }
-
-    private static CompletionStage<ApiResponse> done(ApiResponse response) {
-        return CompletableFuture.completedFuture(response);
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.agent.http;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonField;
@@ -16,7 +18,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 
@@ -44,14 +45,14 @@ final class PolicyHandler {
     static CompletionStage<ApiResponse> answer(AgentControl agent, ApiRequest request) {
         boolean checks = request.path().equals(CHECK);
         if (checks ? !request.posts() : !request.reads()) {
-            return done(ApiResponse.wrongMethod());
+            return completedFuture(ApiResponse.wrongMethod());
         }
         if (request.crossOrigin()) {
-            return done(ApiResponse.refusedToWebPages());
+            return completedFuture(ApiResponse.refusedToWebPages());
         }
         Optional<PolicyControl> policies = agent.policies();
         if (policies.isEmpty()) {
-            return done(
+            return completedFuture(
                     agent.status().ready()
                             ? ApiResponse.error(404, NONE + agent.whyUnenforced())
                             : ApiResponse.error(503, NONE_YET));
@@ -62,7 +63,8 @@ final class PolicyHandler {
                     .thenApply(answer -> render(answer, json))
                     .exceptionally(PolicyHandler::failed);
         } catch (IllegalArgumentException e) {
-            return done(ApiResponse.error(400, LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
+            return completedFuture(
+                    ApiResponse.error(400, LogMessageFormatter.singleLine(String.valueOf(e.getMessage()))));
         }
     }
 
@@ -108,12 +110,6 @@ final class PolicyHandler {
     private static ApiResponse failed(Throwable failure) {
         Throwable cause = Futures.cause(failure);
         int status = cause instanceof InvalidQueryException ? 400 : cause instanceof TimeoutException ? 504 : 503;
-        return ApiResponse.error(
-                status,
-                LogMessageFormatter.singleLine(cause.getMessage() == null ? cause.toString() : cause.getMessage()));
-    }
-
-    private static CompletionStage<ApiResponse> done(ApiResponse response) {
-        return CompletableFuture.completedFuture(response);
+        return ApiResponse.error(status, LogMessageFormatter.singleLine(Futures.message(failure)));
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.JsonWriter;
@@ -10,8 +11,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -27,7 +26,6 @@ import java.util.stream.Collectors;
  * not cached, because they are rarely requested. Thread-safe.
  */
 final class WebPage {
-    private static final String JSON = "application/json";
     /** A placeholder for the content of a file or for the initial data. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([^{}]+)}}");
 
@@ -60,7 +58,7 @@ final class WebPage {
 
     /** The current data, which the open page polls. */
     ApiResponse data() {
-        return new ApiResponse(200, JSON, fields()).with(Map.of("cache-control", "no-store"));
+        return new ApiResponse(200, ApiRouter.JSON, fields()).with(Map.of("cache-control", "no-store"));
     }
 
     private String fields() {
@@ -104,17 +102,9 @@ final class WebPage {
         String begin = "<" + tag + ">";
         for (int at = page.indexOf(begin); at >= 0; at = page.indexOf(begin, at + 1)) {
             String text = page.substring(at + begin.length(), page.indexOf("</" + tag + ">", at));
-            hashes.add("'sha256-" + hash(text) + "'");
+            byte[] hash = Hashing.sha256().hashString(text, UTF_8).asBytes();
+            hashes.add("'sha256-" + Base64.getEncoder().encodeToString(hash) + "'");
         }
         return String.join(" ", hashes);
-    }
-
-    private static String hash(String text) {
-        try {
-            return Base64.getEncoder()
-                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
-        }
     }
 }

@@ -76,12 +76,7 @@ final class WebPageNodeTable {
     }
 
     private Neighbours neighbours(String name) {
-        Neighbours known = neighbours.get(name);
-        if (known == null) {
-            known = new Neighbours(neighbours.size(), new BitSet());
-            neighbours.put(name, known);
-        }
-        return known;
+        return neighbours.computeIfAbsent(name, key -> new Neighbours(neighbours.size(), new BitSet()));
     }
 
     /** A node's number, and the numbers of the nodes that it is connected to. 500 nodes have 250 000 such pairs. */

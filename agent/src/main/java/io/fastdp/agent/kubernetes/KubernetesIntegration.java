@@ -71,12 +71,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
     private final Timing timing;
     private final CniDirectories cni;
 
-    KubernetesIntegration(ApiServerClient api, Supplier<Set<String>> ownAddresses, Timing timing) {
-        this(api, ownAddresses, timing, CniDirectories.USUAL);
-    }
-
-    private KubernetesIntegration(
-            ApiServerClient api, Supplier<Set<String>> ownAddresses, Timing timing, CniDirectories cni) {
+    KubernetesIntegration(ApiServerClient api, Supplier<Set<String>> ownAddresses, Timing timing, CniDirectories cni) {
         this.cni = cni;
         this.api = api;
         this.ownAddresses = ownAddresses;
@@ -337,11 +332,17 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             boolean isRestart = ours.getAndSet(adapter) != null;
             ClusterWatch watch = Objects.requireNonNullElseGet(watched.getAndSet(null), () -> new ClusterWatch(api));
             services.watch(watch);
-            Runnable reconciler = new PeerListReconciler(
+            Runnable reconcilerTask = new PeerListReconciler(
                     api, watch, self, adapter, timing, ownAddresses, isRestart ? Optional.empty() : targets);
-            Runnable expose = new BridgeAddressTask(
+            Runnable exposeTask = new BridgeAddressTask(
                     agent, adapter, exposed, onNetwork, Optional.of(api), self.nodeName(), timing);
-            return startThreads(reconciler, expose, watch);
+            Thread reconciler = Threads.start("fastdp-kubernetes", reconcilerTask);
+            Thread expose = Threads.start("fastdp-expose", exposeTask);
+            return () -> {
+                reconciler.interrupt();
+                expose.interrupt();
+                watch.close();
+            };
         }
 
         @Override
@@ -362,17 +363,6 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         return agent == null
                 ? List.of()
                 : Problem.all(ProblemCode.NODE_ADDRESS_UNUSABLE, agent.describeUnusable(router.peers()));
-    }
-
-    /** Starts both tasks; the result stops them and the watch. */
-    private static Closeable startThreads(Runnable reconcilerTask, Runnable exposeTask, ClusterWatch watch) {
-        Thread reconciler = Threads.start("fastdp-kubernetes", reconcilerTask);
-        Thread expose = Threads.start("fastdp-expose", exposeTask);
-        return () -> {
-            reconciler.interrupt();
-            expose.interrupt();
-            watch.close();
-        };
     }
 
     private void recordPermission(RollbackCheck rollback) {

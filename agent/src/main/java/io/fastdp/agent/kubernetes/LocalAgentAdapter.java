@@ -2,6 +2,7 @@ package io.fastdp.agent.kubernetes;
 
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Futures;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
@@ -166,10 +167,7 @@ final class LocalAgentAdapter implements LocalAgent {
     }
 
     private static String names(List<String> nodes) {
-        int more = nodes.size() - MAX_SHOWN;
-        return String.join(", ", nodes.subList(0, Math.min(MAX_SHOWN, nodes.size())))
-                + (more > 0 ? " and " + more + " more" : "")
-                + (nodes.size() == 1 ? " reports" : " report");
+        return Abridged.join(nodes, MAX_SHOWN) + (nodes.size() == 1 ? " reports" : " report");
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.diagnostics.lookup.AgentNameLookup;
@@ -106,7 +107,7 @@ class DirectoryTest {
         }
     }
 
-    private static AgentNameLookup.Reply page(String page) {
+    private static HttpReply page(String page) {
         String body = switch (page.replaceFirst(".*source=127.0.0.1&destination=", "")) {
             case "/domain" -> "weave.local.";
             case "/name" -> NAMES;
@@ -115,9 +116,7 @@ class DirectoryTest {
                 "{'destination':{'pod':'shop/cache','node':'node02','address':'10.40.0.9'}}";
             default -> "";
         };
-        return body.isEmpty()
-                ? new AgentNameLookup.Reply(400, "no such pod\n")
-                : new AgentNameLookup.Reply(200, body.replace('\'', '"'));
+        return body.isEmpty() ? new HttpReply(400, "no such pod\n") : new HttpReply(200, body.replace('\'', '"'));
     }
 
     private String found(String text) throws IOException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -44,7 +45,7 @@ class KubernetesIntegrationTest {
     KubernetesIntegrationTest() throws IOException {
         server = new FakeApiServer(InetAddress.getLoopbackAddress(), 0);
         api = new ApiServerClient(new ApiServerConfig(server.uri(), Path.of("/nonexistent")), Duration.ofSeconds(10));
-        member = new KubernetesIntegration(api, Set::of, new Passing());
+        member = new KubernetesIntegration(api, Set::of, new Passing(), CniDirectories.USUAL);
     }
 
     @AfterEach
@@ -114,7 +115,8 @@ class KubernetesIntegrationTest {
         assertThat(member.nodeWithSamePeerName(new ListedPeer(PEER, "node-b"))).isEmpty();
         assertThat(member.nodeWithSamePeerName(new ListedPeer("0a:00:00:00:00:0b", "node-a")))
                 .isEmpty();
-        KubernetesIntegration renamed = new KubernetesIntegration(api, () -> Set.of("192.0.2.2"), new Passing());
+        KubernetesIntegration renamed =
+                new KubernetesIntegration(api, () -> Set.of("192.0.2.2"), new Passing(), CniDirectories.USUAL);
         assertThat(renamed.nodeWithSamePeerName(new ListedPeer(PEER, "node-a"))).isEmpty();
         server.deleteNode("node-b");
         assertThat(member.nodeWithSamePeerName(new ListedPeer(PEER, "node-a"))).isEmpty();
@@ -133,7 +135,8 @@ class KubernetesIntegrationTest {
                     }
                     return Optional.empty();
                 });
-        AgentExtension companion = new KubernetesIntegration(api, Set::of, new KubernetesIntegration.SystemTiming())
+        AgentExtension companion = new KubernetesIntegration(
+                        api, Set::of, new KubernetesIntegration.SystemTiming(), CniDirectories.USUAL)
                 .extension(
                         new ListedPeer(PEER, "node-a"),
                         new MembershipMarker(directory + "/"),

@@ -76,4 +76,10 @@ public final class Futures {
         boolean isWrapper = failure instanceof CompletionException || failure instanceof ExecutionException;
         return isWrapper && failure.getCause() != null ? failure.getCause() : failure;
     }
+
+    /** Returns the message of the failure's {@link #cause}, or its type if it has no message. */
+    public static String message(Throwable failure) {
+        Throwable cause = cause(failure);
+        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    }
 }

@@ -60,4 +60,13 @@ public final class Threads {
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }
+
+    /** Removes a shutdown hook. Returns false if it was not registered, or if the JVM is already shutting down. */
+    public static boolean removeShutdownHook(Thread hook) {
+        try {
+            return Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            return false;
+        }
+    }
 }

@@ -16,6 +16,7 @@ final class LogPrefixFormatter {
     static final int LENGTH = "INFO: 2024/05/06 07:08:08.643858 ".length();
 
     private static final int MICRO_DIGITS = 6;
+    private static final int TAG_LENGTH = 4;
 
     private final TimeZone zone;
     private volatile Second last = new Second(Long.MIN_VALUE, "");
@@ -45,14 +46,7 @@ final class LogPrefixFormatter {
     }
 
     static String tag(LogLevel level) {
-        return switch (level) {
-            case DEBUG -> "DEBU";
-            case INFO -> "INFO";
-            case WARNING -> "WARN";
-            case ERROR -> "ERRO";
-            case FATAL -> "FATA";
-            case PANIC -> "PANI";
-        };
+        return level.name().substring(0, TAG_LENGTH);
     }
 
     private String second(Instant now) {

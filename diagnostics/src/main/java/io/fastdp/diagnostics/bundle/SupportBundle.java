@@ -84,9 +84,8 @@ public final class SupportBundle {
         } catch (TimeoutException e) {
             return new Collected(part, Optional.empty(), "the bundle timed out before it was collected");
         } catch (ExecutionException e) {
-            Throwable cause = Futures.cause(e);
-            return new Collected(
-                    part, Optional.empty(), cause.getMessage() == null ? cause.toString() : cause.getMessage());
+
+            return new Collected(part, Optional.empty(), Futures.message(e));
         }
     }
 

@@ -12,7 +12,6 @@ import io.fastdp.mesh.MeshConfig;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -145,13 +144,7 @@ final class AgentReader {
         AgentReport latest = second.or(() -> earlier).orElseThrow();
         List<Problem> problems =
                 scan.read("agent's problems", latest.problems().orElse(List.of()), () -> agent.problems(latest));
-        Map<Counter, Long> grown = new EnumMap<>(Counter.class);
-        metrics().forEach((name, value) -> {
-            long more = value - counters.getOrDefault(name, value);
-            if (more > 0) {
-                grown.put(name, more);
-            }
-        });
+        Map<Counter, Long> grown = CounterReader.increases(counters, metrics());
         // Without a second report, no state is known to be persistent.
         return new AgentSnapshot(
                 state,

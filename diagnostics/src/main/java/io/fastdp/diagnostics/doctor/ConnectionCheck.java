@@ -8,7 +8,6 @@ import io.fastdp.diagnostics.doctor.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.mesh.MeshConfig;
-import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -132,7 +131,7 @@ final class ConnectionCheck implements Check {
     /** Names peers and the error only as evidence, so that the findings of all nodes with this fault merge into one. */
     private static Optional<Finding> encryption(List<ConnectionReport> connections) {
         List<ConnectionReport> affected = connections.stream()
-                .filter(connection -> connection.state() == ConnectionState.ESTABLISHED)
+                .filter(connection -> connection.isEstablished())
                 .filter(connection -> connection.fallback().equals(Optional.of(FallbackReason.Kind.ENCRYPTION)))
                 .toList();
         return affected.stream()

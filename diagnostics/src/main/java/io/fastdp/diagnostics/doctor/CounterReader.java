@@ -95,8 +95,8 @@ final class CounterReader {
         }
     }
 
-    static Map<String, Long> increases(Map<String, Long> before, Map<String, Long> after) {
-        Map<String, Long> grown = new HashMap<>();
+    static <K> Map<K, Long> increases(Map<K, Long> before, Map<K, Long> after) {
+        Map<K, Long> grown = new HashMap<>();
         after.forEach((name, now) -> {
             long more = now - before.getOrDefault(name, now);
             if (more > 0) {

@@ -126,7 +126,7 @@ public final class Doctor {
         Map<String, Long> before = scan.read("counters", Map.of(), counters::first);
         FutureTask<Map<String, Long>> arrivals = arrivals(agentReader);
         DoctorFileReader files = new DoctorFileReader(environment.root(), environment.cni());
-        Optional<Service> service = scan.read("service", Optional.empty(), () -> new ServiceReader(files).read());
+        Optional<Service> service = scan.read("service", Optional.empty(), () -> ServiceReader.read(files));
         DeviceReader reader = new DeviceReader(kernel, parts, agentReader.isDown());
         Devices devices = scan.read("devices", DeviceReader.unknown(parts), () -> reader.read(files));
         List<PodInterfaceSnapshot> pods = pods(scan, parts.bridge());

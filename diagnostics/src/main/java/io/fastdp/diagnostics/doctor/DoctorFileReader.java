@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor;
 
+import io.fastdp.base.file.Directories;
 import io.fastdp.diagnostics.doctor.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.host.CniNetworks;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -120,15 +120,10 @@ final class DoctorFileReader {
     /** Returns the pod namespaces that have only a loopback device, with their creation times. */
     private Map<String, Instant> namespacesWithoutInterface() throws IOException {
         Map<String, Instant> found = new TreeMap<>();
-        if (!Files.isDirectory(NAMESPACES)) {
-            return found;
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(NAMESPACES, "cni-*")) {
-            for (Path file : files) {
-                Instant created = Files.getLastModifiedTime(file).toInstant();
-                if (created.plus(GRACE_PERIOD).isBefore(Instant.now()) && hasOnlyLoopback(file)) {
-                    found.put(file.getFileName().toString(), created);
-                }
+        for (Path file : Directories.matching(NAMESPACES, "cni-*")) {
+            Instant created = Files.getLastModifiedTime(file).toInstant();
+            if (created.plus(GRACE_PERIOD).isBefore(Instant.now()) && hasOnlyLoopback(file)) {
+                found.put(file.getFileName().toString(), created);
             }
         }
         return found;

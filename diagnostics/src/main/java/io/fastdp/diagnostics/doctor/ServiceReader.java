@@ -18,14 +18,10 @@ final class ServiceReader {
 
     private static final Path UPTIME = Path.of("/proc/uptime");
 
-    private final DoctorFileReader files;
-
-    ServiceReader(DoctorFileReader files) {
-        this.files = files;
-    }
+    private ServiceReader() {}
 
     /** Returns empty if there is no such service, or no systemd. */
-    Optional<Service> read() throws IOException {
+    static Optional<Service> read(DoctorFileReader files) throws IOException {
         Optional<HostProgram> systemctl = HostProgram.find("systemctl");
         if (systemctl.isEmpty()) {
             return Optional.empty();

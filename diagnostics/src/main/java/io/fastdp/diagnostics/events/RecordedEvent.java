@@ -7,6 +7,7 @@ import io.fastdp.base.log.LogLevel;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.CRC32C;
@@ -55,12 +56,9 @@ public record RecordedEvent(long number, Instant time, LogLevel level, String te
             return Optional.empty();
         }
         byte[] expected = checksum(octets, fields, to);
-        for (int i = 0; i < CHECKSUM; i++) {
-            if (octets[from + i] != expected[i]) {
-                return Optional.empty();
-            }
-        }
-        return Optional.of(new String(octets, fields, to - fields, UTF_8));
+        return Arrays.equals(octets, from, from + CHECKSUM, expected, 0, CHECKSUM)
+                ? Optional.of(new String(octets, fields, to - fields, UTF_8))
+                : Optional.empty();
     }
 
     /** Reads a line without its line feed; empty if it is damaged. */

@@ -1,11 +1,10 @@
 package io.fastdp.diagnostics.host;
 
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,13 +33,9 @@ public final class CniNetworks {
     }
 
     private static List<String> names(Path directory) throws IOException {
-        List<String> names = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.{conf,conflist,json}")) {
-                files.forEach(file -> names.add(file.getFileName().toString()));
-            }
-        }
-        names.sort(null);
-        return names;
+        return Directories.matching(directory, "*.{conf,conflist,json}").stream()
+                .map(file -> file.getFileName().toString())
+                .sorted()
+                .toList();
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Ascii;
 import com.google.common.base.Suppliers;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -42,11 +43,8 @@ public final class AgentNameLookup {
     public interface HttpApi {
 
         /** Requests a path, preferring JSON. */
-        Reply get(String page) throws IOException;
+        HttpReply get(String page) throws IOException;
     }
-
-    /** An HTTP status code and the body. */
-    public record Reply(int status, String body) {}
 
     /** A DNS record; the name is in lower case and ends with a dot. */
     record Entry(String name, String container, InetAddress address) {}
@@ -62,7 +60,7 @@ public final class AgentNameLookup {
 
     /** A lookup that finds nothing and contacts no agent. */
     static AgentNameLookup none() {
-        return new AgentNameLookup(page -> new Reply(NOT_FOUND, ""), (name, domain) -> name);
+        return new AgentNameLookup(page -> new HttpReply(NOT_FOUND, ""), (name, domain) -> name);
     }
 
     /** The errors that requests to the agent ended with, one line each. */
@@ -127,7 +125,7 @@ public final class AgentNameLookup {
             return Optional.empty();
         }
         try {
-            Reply reply = agent.get(path + query);
+            HttpReply reply = agent.get(path + query);
             if (reply.status() == OK) {
                 return Optional.of(reply.body());
             }

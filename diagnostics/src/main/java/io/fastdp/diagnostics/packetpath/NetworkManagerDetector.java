@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.packetpath;
 
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -54,18 +54,16 @@ public final class NetworkManagerDetector {
     private boolean isExternallyConfigured(String state) throws IOException {
         Matcher connection = CONNECTION.matcher(state);
         Path profiles = root.resolve("run/NetworkManager/system-connections");
-        if (!connection.find() || !Files.isDirectory(profiles)) {
+        if (!connection.find()) {
             return false;
         }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(profiles)) {
-            for (Path file : files) {
-                if (!Files.isReadable(file)) {
-                    return true; // only root can read the profiles
-                }
-                String profile = Files.readString(file);
-                if (profile.contains(connection.group(1)) && profile.contains("volatile=true")) {
-                    return true;
-                }
+        for (Path file : Directories.matching(profiles, "*")) {
+            if (!Files.isReadable(file)) {
+                return true; // only root can read the profiles
+            }
+            String profile = Files.readString(file);
+            if (profile.contains(connection.group(1)) && profile.contains("volatile=true")) {
+                return true;
             }
         }
         return false;

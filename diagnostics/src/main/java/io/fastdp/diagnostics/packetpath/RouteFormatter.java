@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.packetpath;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Ints;
+import io.fastdp.base.file.Directories;
 import io.fastdp.diagnostics.packetpath.PolicyRouteLookup.RouteMatch;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -10,7 +11,6 @@ import io.fastdp.netlink.route.RouteEntry;
 import io.fastdp.netlink.route.RoutingRule;
 import io.fastdp.netlink.route.RoutingRule.Action;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -56,12 +56,8 @@ final class RouteFormatter {
         for (String place : List.of("usr/share/iproute2", "etc/iproute2")) {
             names(root.resolve(place).resolve("rt_tables"), tables);
             Path folder = root.resolve(place).resolve("rt_tables.d");
-            if (Files.isDirectory(folder)) {
-                try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.conf")) {
-                    for (Path file : files) {
-                        names(file, tables);
-                    }
-                }
+            for (Path file : Directories.matching(folder, "*.conf")) {
+                names(file, tables);
             }
         }
         return new RouteFormatter(tables);

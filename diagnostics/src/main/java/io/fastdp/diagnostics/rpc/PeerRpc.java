@@ -166,10 +166,11 @@ public final class PeerRpc implements AutoCloseable {
                             : RpcResult.failed(id, Outcome.REFUSED, reason(failure)));
         }
         if (known.isEmpty() || !isReachable(peer)) {
-            return done(RpcResult.failed(id, Outcome.UNABLE, "it is not connected to the mesh"));
+            return CompletableFuture.completedFuture(
+                    RpcResult.failed(id, Outcome.UNABLE, "it is not connected to the mesh"));
         }
         if (!fastdpPeers.get().contains(peer)) {
-            return done(RpcResult.failed(
+            return CompletableFuture.completedFuture(RpcResult.failed(
                     id,
                     Outcome.UNABLE,
                     Detail.WEAVE_NET,
@@ -201,10 +202,6 @@ public final class PeerRpc implements AutoCloseable {
                         Outcome.LATE,
                         Detail.UNACKNOWLEDGED,
                         time + ": it or a relay is busy, its agent hangs, or its fastdp is too old");
-    }
-
-    private static CompletableFuture<RpcResult> done(RpcResult answer) {
-        return CompletableFuture.completedFuture(answer);
     }
 
     static Duration bounded(Duration maxWait) {

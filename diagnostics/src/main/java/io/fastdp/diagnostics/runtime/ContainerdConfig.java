@@ -1,9 +1,9 @@
 package io.fastdp.diagnostics.runtime;
 
+import io.fastdp.base.file.Directories;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.runtime.CniSearchPaths.Setting;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -103,11 +103,9 @@ final class ContainerdConfig {
         }
         List<Path> matches = new ArrayList<>();
         for (Path directory : expand(parent)) {
-            if (Files.isDirectory(below(directory))) {
-                try (DirectoryStream<Path> entries = Files.newDirectoryStream(
-                        below(directory), pattern.getFileName().toString())) {
-                    entries.forEach(entry -> matches.add(directory.resolve(entry.getFileName())));
-                }
+            for (Path entry :
+                    Directories.matching(below(directory), pattern.getFileName().toString())) {
+                matches.add(directory.resolve(entry.getFileName()));
             }
         }
         matches.sort(null);

@@ -3,10 +3,10 @@ package io.fastdp.diagnostics.runtime;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,15 +34,10 @@ record RuntimeProcess(Path directory, String name, String executable, List<Strin
      */
     static List<RuntimeProcess> list(Path proc) throws IOException {
         List<RuntimeProcess> found = new ArrayList<>();
-        if (!Files.isDirectory(proc)) {
-            return found;
-        }
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(proc, "[0-9]*")) {
-            for (Path process : processes) {
-                Optional<String> name = runtimeName(process);
-                if (name.isPresent()) {
-                    inspect(process, name.get()).ifPresent(found::add);
-                }
+        for (Path process : Directories.matching(proc, "[0-9]*")) {
+            Optional<String> name = runtimeName(process);
+            if (name.isPresent()) {
+                inspect(process, name.get()).ifPresent(found::add);
             }
         }
         return found;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
@@ -51,7 +52,7 @@ final class AgentQueries {
         Optional<AgentReport> read = Optional.empty();
         Optional<String> why = Optional.empty();
         try {
-            Tracer.Reply reply = agent.get(ReportReader.PATH);
+            HttpReply reply = agent.get(ReportReader.PATH);
             if (reply.status() == OK) {
                 read = Optional.of(ReportReader.parse(reply.body()));
             } else {
@@ -109,7 +110,7 @@ final class AgentQueries {
             return Optional.empty();
         }
         try {
-            Tracer.Reply reply = agent.get("/policy/explain?json=true&source=" + encoded(source) + "&destination="
+            HttpReply reply = agent.get("/policy/explain?json=true&source=" + encoded(source) + "&destination="
                     + encoded(destination) + "&port=" + encoded(port) + "&service=" + byService);
             if (reply.status() == 400) {
                 throw new CannotTraceException(reply.body().strip());
@@ -174,7 +175,7 @@ final class AgentQueries {
 
     private Optional<AgentReport> reportWith(MacAddress mac) {
         try {
-            Tracer.Reply reply = agent.get(ReportReader.PATH_WITH_MAC + mac);
+            HttpReply reply = agent.get(ReportReader.PATH_WITH_MAC + mac);
             return reply.status() == OK ? Optional.of(ReportReader.parse(reply.body())) : report;
         } catch (IOException e) {
             return report; // there is no agent, or it has stopped since

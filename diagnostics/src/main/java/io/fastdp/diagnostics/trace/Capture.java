@@ -57,12 +57,12 @@ public final class Capture implements Closeable {
      * @param lost the number of packets that were dropped because the buffer was full
      * @param end why the capture stopped
      */
-    public record Summary(long packets, long octets, long lost, String end) {}
+    public record Summary(long packets, long lost, String end) {}
 
     private Capture(TraceContextReader reader, Endpoint pod) {
-        this.node = reader.nodeName();
+        this.node = reader.agent().nodeName();
         this.bridge = reader.bridge();
-        this.vxlanPort = reader.meshPort() + 1;
+        this.vxlanPort = reader.agent().meshPort() + 1;
         this.pod = pod;
     }
 
@@ -97,7 +97,8 @@ public final class Capture implements Closeable {
             List<InetAddress> own = isOneAddress
                     ? List.of(end.address())
                     : reader.ends().addressesOf(end.pod().get());
-            SocketFilter filter = new CaptureFilter(own, far, protocol, port).program(reader.underlay());
+            SocketFilter filter = new CaptureFilter(own, far, protocol, port)
+                    .program(reader.agent().underlay());
             Capture capture = new Capture(reader, end);
             try {
                 capture.taps.add(NamespaceTap.open(kernel, Optional.empty(), filter, snapLength, BUFFER));
@@ -149,7 +150,7 @@ public final class Capture implements Closeable {
             lost += tap.socket().drops();
         }
         file.end(Instant.now(), lost);
-        return new Summary(packets, file.size(), lost, end.get());
+        return new Summary(packets, lost, end.get());
     }
 
     private record Seen(Packet packet, String device, String description) {}

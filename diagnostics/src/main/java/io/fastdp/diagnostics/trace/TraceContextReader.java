@@ -85,20 +85,12 @@ final class TraceContextReader implements Closeable {
         }
     }
 
-    String nodeName() {
-        return agent.nodeName();
-    }
-
     String bridge() {
         return host.bridge();
     }
 
-    int meshPort() {
-        return agent.meshPort();
-    }
-
-    Set<IpVersion> underlay() {
-        return agent.underlay();
+    AgentQueries agent() {
+        return agent;
     }
 
     /**

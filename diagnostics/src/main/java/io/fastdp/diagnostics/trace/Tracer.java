@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
 import com.google.common.base.Stopwatch;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.rpc.RpcClient;
@@ -81,7 +82,7 @@ public final class Tracer {
          *
          * @throws IOException if no agent responds
          */
-        Reply get(String page) throws IOException;
+        HttpReply get(String page) throws IOException;
 
         /** How many packets the agent's network policies have dropped on this node; empty if none is installed. */
         default Optional<Long> policyDrops() {
@@ -95,13 +96,6 @@ public final class Tracer {
             };
         }
     }
-
-    /**
-     * An HTTP response of the agent.
-     *
-     * @param status the HTTP status code
-     */
-    public record Reply(int status, String body) {}
 
     /**
      * Traces a connection. Needs {@code CAP_NET_RAW} and {@code CAP_SYS_ADMIN}.

@@ -150,7 +150,8 @@ public final class VerifyRpcHandler implements Closeable {
                     endpoint,
                     new MulticastSteps(endpoint.namespace(), run(number), self.toString(), groups));
             running = current;
-            watch(current);
+            Run started = current;
+            Threads.start("fastdp-verify-end", () -> await(started));
         }
         GroupView settings = groups.apply(ALL_HOSTS);
         return new VerifyRpc.Endpoint(
@@ -168,10 +169,6 @@ public final class VerifyRpcHandler implements Closeable {
         } catch (NumberFormatException e) {
             throw new IOException("the test id is invalid", e);
         }
-    }
-
-    private void watch(Run started) {
-        Threads.start("fastdp-verify-end", () -> await(started));
     }
 
     private void await(Run started) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.fastdp.agent.cli.launch.SystemdService;
 import io.fastdp.base.concurrent.Watchdog;
 import io.fastdp.base.http.HttpCall;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.netlink.IoReason;
 import java.io.EOFException;
@@ -42,18 +43,6 @@ public final class AgentClient {
         return address;
     }
 
-    /**
-     * An HTTP response.
-     *
-     * @param status the HTTP status code
-     * @param body the body as text
-     */
-    public record Reply(int status, String body) {
-        public boolean isSuccess() {
-            return status >= 200 && status < 300;
-        }
-    }
-
     /** URL-encodes request parameters, each with any number of values. */
     public static String encoded(Map<String, List<String>> parameters) {
         StringJoiner form = new StringJoiner("&");
@@ -67,7 +56,7 @@ public final class AgentClient {
      *
      * @throws IOException if no agent responds
      */
-    public Reply get(String target) throws IOException {
+    public HttpReply get(String target) throws IOException {
         return exchange(request("GET", target, ""), ResponseTimeout.standard());
     }
 
@@ -76,12 +65,12 @@ public final class AgentClient {
      *
      * @throws IOException if no agent responds in time
      */
-    public Reply get(String target, Duration within) throws IOException {
+    public HttpReply get(String target, Duration within) throws IOException {
         return exchange(request("GET", target, ""), ResponseTimeout.of(within));
     }
 
     /** Sends a GET request with {@code Accept: application/json}. */
-    public Reply getJson(String target, Duration within) throws IOException {
+    public HttpReply getJson(String target, Duration within) throws IOException {
         return exchange(request("GET", target, "", "Accept: application/json"), ResponseTimeout.of(within));
     }
 
@@ -100,7 +89,7 @@ public final class AgentClient {
      *
      * @throws IOException if no agent responds
      */
-    public Reply delete(String target) throws IOException {
+    public HttpReply delete(String target) throws IOException {
         return exchange(request("DELETE", target, ""), ResponseTimeout.standard());
     }
 
@@ -109,7 +98,7 @@ public final class AgentClient {
      *
      * @throws IOException if no agent responds
      */
-    public Reply post(String target, Map<String, List<String>> parameters) throws IOException {
+    public HttpReply post(String target, Map<String, List<String>> parameters) throws IOException {
         return post(target, parameters, ResponseTimeout.standard());
     }
 
@@ -119,7 +108,8 @@ public final class AgentClient {
      * @throws AgentTimeoutException if the timeout expires
      * @throws IOException if no agent responds
      */
-    public Reply post(String target, Map<String, List<String>> parameters, ResponseTimeout timeout) throws IOException {
+    public HttpReply post(String target, Map<String, List<String>> parameters, ResponseTimeout timeout)
+            throws IOException {
         return exchange(
                 request("POST", target, encoded(parameters), "Content-Type: application/x-www-form-urlencoded"),
                 timeout);
@@ -133,7 +123,7 @@ public final class AgentClient {
      * @throws AgentTimeoutException if the timeout expires
      * @throws IOException if no agent responds
      */
-    public Reply await(String method, String target, ResponseTimeout timeout) throws IOException {
+    public HttpReply await(String method, String target, ResponseTimeout timeout) throws IOException {
         return exchange(request(method, target, ""), timeout, true);
     }
 
@@ -141,19 +131,19 @@ public final class AgentClient {
         return new HttpCall.Request(method, target, Lists.asList("Host: agent", headers), body);
     }
 
-    private Reply exchange(HttpCall.Request request, ResponseTimeout timeout) throws IOException {
+    private HttpReply exchange(HttpCall.Request request, ResponseTimeout timeout) throws IOException {
         return exchange(request, timeout, false);
     }
 
     /** @param repeat whether to send the request again if the agent closes the connection after a long wait */
-    private Reply exchange(HttpCall.Request request, ResponseTimeout timeout, boolean repeat) throws IOException {
+    private HttpReply exchange(HttpCall.Request request, ResponseTimeout timeout, boolean repeat) throws IOException {
         Watchdog notice = Watchdog.start(timeout.noticeDelay(), timeout.notice());
         try (notice) {
             Optional<Duration> remaining = timeout.limit();
             while (true) {
                 long start = System.nanoTime();
                 try (HttpCall call = HttpCall.send(socketAddress(), request, remaining)) {
-                    return new Reply(call.status(), call.readBody(Integer.MAX_VALUE));
+                    return new HttpReply(call.status(), call.readBody(Integer.MAX_VALUE));
                 } catch (EOFException e) {
                     Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
                     if (!repeat || elapsed.compareTo(minWaitBeforeRepeat) < 0) {

@@ -1,8 +1,8 @@
 package io.fastdp.agent.cli.client;
 
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.launch.ManifestVariables;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.events.EventFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ public record DbPrefixLocator(AgentClient agent) {
 
     private Optional<String> queryAgent() {
         try {
-            Reply reply = agent.get(HOST_RESOURCES_REQUEST, TIMEOUT);
+            HttpReply reply = agent.get(HOST_RESOURCES_REQUEST, TIMEOUT);
             String[] names = reply.body().split("\n", 3);
             return reply.isSuccess() && names.length == 3 ? Optional.of(names[2].strip()) : Optional.empty();
         } catch (IOException e) {

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.client;
 
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.report.IpamReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.ipam.address.Cidr;
@@ -27,55 +27,56 @@ public final class IpamApiClient {
     }
 
     /** Allocates the subnet's lowest free address, or returns the one that the identifier already has there. */
-    public Reply allocate(String identifier, Optional<Cidr> subnet, Optional<Duration> limit) throws IOException {
+    public HttpReply allocate(String identifier, Optional<Cidr> subnet, Optional<Duration> limit) throws IOException {
         return agent.await("POST", path(identifier, subnet), timeout(limit));
     }
 
     /** Claims a specific address. */
-    public Reply claim(String identifier, Cidr address, boolean noErrorOnUnknown, Optional<Duration> limit)
+    public HttpReply claim(String identifier, Cidr address, boolean noErrorOnUnknown, Optional<Duration> limit)
             throws IOException {
         String query = noErrorOnUnknown ? "?noErrorOnUnknown=true" : "";
         return agent.await("PUT", path(identifier, Optional.of(address)) + query, timeout(limit));
     }
 
     /** Looks up the identifier's addresses in the subnet. */
-    public Reply lookup(String identifier, Optional<Cidr> subnet) throws IOException {
+    public HttpReply lookup(String identifier, Optional<Cidr> subnet) throws IOException {
         return agent.get(path(identifier, subnet));
     }
 
     /** Releases one address. */
-    public Reply free(String identifier, Inet4Address address) throws IOException {
+    public HttpReply free(String identifier, Inet4Address address) throws IOException {
         return agent.delete(path(identifier, Optional.empty()) + "/" + address.getHostAddress());
     }
 
     /** Releases all of the identifier's addresses. */
-    public Reply freeAll(String identifier) throws IOException {
+    public HttpReply freeAll(String identifier) throws IOException {
         return agent.delete(path(identifier, Optional.empty()));
     }
 
     /** Lists all of this node's allocations, as JSON. */
-    public Reply list() throws IOException {
+    public HttpReply list() throws IOException {
         return agent.get("/ip");
     }
 
     /** Waits until the IPAM ring is initialized. */
-    public Reply awaitRing(Optional<Duration> limit) throws IOException {
+    public HttpReply awaitRing(Optional<Duration> limit) throws IOException {
         return agent.await("GET", "/ring", timeout(limit));
     }
 
     /** Takes over a peer's address ranges immediately. */
-    public Reply takeOver(String peer) throws IOException {
+    public HttpReply takeOver(String peer) throws IOException {
         return agent.delete("/peer/" + segment(peer));
     }
 
     /** Declares a peer gone, so that its address ranges are reclaimed as soon as that is safe. */
-    public Reply declareGone(String peer) throws IOException {
+    public HttpReply declareGone(String peer) throws IOException {
         return agent.delete("/peer/" + segment(peer) + "?gone=true");
     }
 
-    /** Returns the allocator's status, such as {@code awaiting consensus (quorum: 2, known: 1)}; empty if unknown. */
-    public String state() {
-        return status().map(IpamReport.Status::text).orElse("");
+    /** Appends the allocator's status, such as {@code awaiting consensus (quorum: 2, known: 1)}, if it is known. */
+    public String withState(String message) {
+        String state = status().map(IpamReport.Status::text).orElse("");
+        return state.isEmpty() ? message : message + ": " + state;
     }
 
     private Optional<IpamReport.Status> status() {

@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The command line's client for peer RPC: it sends diagnostic requests to the agents of other nodes, through the local
@@ -33,8 +33,8 @@ public record PeerRpcClient(AgentClient agent) implements RpcClient {
                 "arguments", List.of(JsonWriter.compact(arguments)),
                 "within", List.of(String.valueOf(within.toMillis())),
                 "node", nodes);
-        Duration all = within.plus(MARGIN);
-        AgentClient.Reply reply = agent.post("/ask", form, new ResponseTimeout(Optional.of(all), all, () -> {}));
+
+        HttpReply reply = agent.post("/ask", form, ResponseTimeout.of(within.plus(MARGIN)));
         if (reply.status() == NOT_FOUND) {
             throw new IOException("the running agent is too old to query other nodes: restart it");
         }

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.client;
 
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.base.http.HttpReply;
 
 /** Prints the agent's HTTP responses for a command, and maps them to exit statuses. Stateless. */
 public final class ResponsePrinter {
@@ -17,7 +17,7 @@ public final class ResponsePrinter {
     }
 
     /** Prints the body unchanged: to standard output on success, or else to standard error. A 404 prints nothing. */
-    public int print(Reply reply) {
+    public int print(HttpReply reply) {
         if (reply.isSuccess()) {
             console.out().print(reply.body());
             return Console.OK;
@@ -30,7 +30,7 @@ public final class ResponsePrinter {
     }
 
     /** Prints the response of an IPAM endpoint as a line. Explains a 404 (IPAM is disabled) and a cancellation. */
-    public int printIpam(Reply reply) {
+    public int printIpam(HttpReply reply) {
         if (reply.status() == 404) {
             return ipamDisabled();
         }

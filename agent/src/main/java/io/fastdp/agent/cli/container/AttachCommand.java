@@ -2,13 +2,13 @@ package io.fastdp.agent.cli.container;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.controller.config.Ipv6Range;
@@ -35,7 +35,8 @@ public final class AttachCommand extends AttachCommandBase {
         Optional<Duration> limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         return guarded(() -> {
             AttachTarget target = AttachTarget.ContainerInterface.of(read, directory);
-            return attach(target, wanted(read.words().subList(0, read.words().size() - 1)), limit);
+            List<String> wanted = wanted(read.words().subList(0, read.words().size() - 1));
+            return answers.printIpam(target.attach(agent, wanted, addresses.timeout(limit)));
         });
     }
 
@@ -44,7 +45,7 @@ public final class AttachCommand extends AttachCommandBase {
         Arguments read = Command.EXPOSE.parse(arguments);
         Optional<Duration> limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         return guarded(() -> {
-            Reply exposed = new AttachTarget.Host(!read.has(Option.WITHOUT_MASQUERADE))
+            HttpReply exposed = new AttachTarget.Host(!read.has(Option.WITHOUT_MASQUERADE))
                     .attach(agent, wanted(read.words()), addresses.timeout(limit));
             if (exposed.isSuccess() && read.option(Option.EXPOSED_NAME).isPresent()) {
                 registerName(
@@ -82,9 +83,5 @@ public final class AttachCommand extends AttachCommandBase {
             throw new IllegalArgumentException(
                     fixed.address() + " is a network: use net:" + fixed.address() + " for a free address in it");
         }
-    }
-
-    private int attach(AttachTarget target, List<String> wanted, Optional<Duration> limit) throws IOException {
-        return answers.printIpam(target.attach(agent, wanted, addresses.timeout(limit)));
     }
 }

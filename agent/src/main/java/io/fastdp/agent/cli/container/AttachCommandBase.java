@@ -43,8 +43,7 @@ abstract class AttachCommandBase {
         } catch (IllegalArgumentException e) {
             return console.failed(String.valueOf(e.getMessage()));
         } catch (AgentTimeoutException e) {
-            String state = addresses.state();
-            return console.failed(e.getMessage() + (state.isEmpty() ? "" : ": " + state));
+            return console.failed(addresses.withState(String.valueOf(e.getMessage())));
         }
     }
 }

@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.NamespaceRef;
@@ -34,10 +34,10 @@ sealed interface AttachTarget {
      *
      * @param wanted in the syntax of {@link RequestedAddress#parse}
      */
-    Reply attach(AgentClient agent, List<String> wanted, ResponseTimeout timeout) throws IOException;
+    HttpReply attach(AgentClient agent, List<String> wanted, ResponseTimeout timeout) throws IOException;
 
     /** Removes an address; the reply is blank if the target did not have it. */
-    Reply detach(AgentClient agent, Cidr address) throws IOException;
+    HttpReply detach(AgentClient agent, Cidr address) throws IOException;
 
     /**
      * This host, through the bridge's own interface.
@@ -51,13 +51,13 @@ sealed interface AttachTarget {
         }
 
         @Override
-        public Reply attach(AgentClient agent, List<String> wanted, ResponseTimeout timeout) throws IOException {
+        public HttpReply attach(AgentClient agent, List<String> wanted, ResponseTimeout timeout) throws IOException {
             return agent.post(
                     "/expose", Map.of("address", wanted, "skipNAT", List.of(masquerade ? "false" : "true")), timeout);
         }
 
         @Override
-        public Reply detach(AgentClient agent, Cidr address) throws IOException {
+        public HttpReply detach(AgentClient agent, Cidr address) throws IOException {
             return agent.delete("/expose/" + address);
         }
 
@@ -137,12 +137,12 @@ sealed interface AttachTarget {
         }
 
         @Override
-        public Reply attach(AgentClient agent, List<String> wanted, ResponseTimeout timeout) throws IOException {
+        public HttpReply attach(AgentClient agent, List<String> wanted, ResponseTimeout timeout) throws IOException {
             return agent.post("/attach", form("address", wanted), timeout);
         }
 
         @Override
-        public Reply detach(AgentClient agent, Cidr address) throws IOException {
+        public HttpReply detach(AgentClient agent, Cidr address) throws IOException {
             return agent.post("/detach", form("cidr", List.of(address.toString())));
         }
 

@@ -44,12 +44,7 @@ public record ContainerDirectoryFactory(AgentClient agent, Map<String, String> e
     private ContainerDirectory directory(ContainerDirectory.Peers peers) {
         return new ContainerDirectory(
                 new DockerContainers(DockerRuntime.at(dockerSocket())),
-                new AgentNameLookup(
-                        page -> {
-                            AgentClient.Reply reply = agent.getJson(page, TIMEOUT);
-                            return new AgentNameLookup.Reply(reply.status(), reply.body());
-                        },
-                        DomainNames::qualified),
+                new AgentNameLookup(page -> agent.getJson(page, TIMEOUT), DomainNames::qualified),
                 peers);
     }
 

@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.report.AllocatedAddresses;
@@ -38,24 +38,6 @@ public final class DetachCommand extends AttachCommandBase {
         return guarded(() -> detach(new AttachTarget.Host(true), read.words()));
     }
 
-    /** An action that needs the allocator's address list, which is empty if address allocation is disabled. */
-    private interface Step {
-        int run(Optional<AllocatedAddresses> allocations) throws IOException;
-    }
-
-    /**
-     * Fetches the allocated addresses, then runs the action.
-     *
-     * @param named whether the operator gave an address, which can be detached even if address allocation is disabled
-     */
-    private int withAllocations(boolean named, Step step) throws IOException {
-        Reply list = addresses.list();
-        if (list.isSuccess()) {
-            return step.run(Optional.of(AllocatedAddresses.read(list.body())));
-        }
-        return named && list.status() == 404 ? step.run(Optional.empty()) : answers.printIpam(list);
-    }
-
     private int detach(AttachTarget target, List<String> words) throws IOException {
         List<Cidr> named = new ArrayList<>();
         for (String word : words) {
@@ -66,12 +48,19 @@ public final class DetachCommand extends AttachCommandBase {
                 named.addAll(allocatedIn(target, free.subnet()));
             }
         }
-        return withAllocations(!named.isEmpty(), allocations -> detach(target, named, allocations));
+        HttpReply list = addresses.list();
+        if (list.isSuccess()) {
+            return detach(target, named, Optional.of(AllocatedAddresses.read(list.body())));
+        }
+        // An address that the operator named can be detached even if address allocation is disabled.
+        return !named.isEmpty() && list.status() == 404
+                ? detach(target, named, Optional.empty())
+                : answers.printIpam(list);
     }
 
     /** The target's addresses in a subnet, by default in the default subnet. */
     private List<Cidr> allocatedIn(AttachTarget target, Optional<Cidr> subnet) throws IOException {
-        Reply reply = addresses.lookup(target.identifier(), subnet);
+        HttpReply reply = addresses.lookup(target.identifier(), subnet);
         List<Cidr> held = new ArrayList<>();
         for (String text : reply.isSuccess() ? reply.body().strip().split("\\s+") : new String[0]) {
             if (!text.isEmpty()) {
@@ -102,7 +91,7 @@ public final class DetachCommand extends AttachCommandBase {
     }
 
     private int detach(AttachTarget target, Cidr address, Optional<AllocatedAddresses> allocations) throws IOException {
-        Reply detached = target.detach(agent, address);
+        HttpReply detached = target.detach(agent, address);
         Optional<String> holder = allocations.flatMap(held -> held.holderOf(address.address()));
         if (!detached.isSuccess() || holder.isEmpty()) {
             if (detached.isSuccess() && detached.body().isBlank()) {

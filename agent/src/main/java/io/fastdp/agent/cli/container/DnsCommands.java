@@ -8,6 +8,7 @@ import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.cli.terminal.UsageFormatter;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.dns.DomainNames;
 import io.fastdp.docker.ContainerInfo;
 import io.fastdp.docker.DockerApi;
@@ -109,7 +110,7 @@ public final class DnsCommands {
         return URLEncoder.encode(word, StandardCharsets.UTF_8);
     }
 
-    private static String text(AgentClient.Reply reply) throws IOException {
+    private static String text(HttpReply reply) throws IOException {
         if (!reply.isSuccess()) {
             throw new IOException(reply.body().strip());
         }

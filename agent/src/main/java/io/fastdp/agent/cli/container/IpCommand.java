@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.container;
 
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
@@ -10,6 +9,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.text.SpellingSuggestion;
 import io.fastdp.diagnostics.report.AllocatedAddresses;
 import io.fastdp.ipam.address.Cidr;
@@ -80,8 +80,7 @@ public final class IpCommand {
     }
 
     private String timeoutMessage(String what, Arguments read) {
-        String state = client.state();
-        return what + " after " + read.value(Option.TIMEOUT) + (state.isEmpty() ? "" : ": " + state);
+        return client.withState(what + " after " + read.value(Option.TIMEOUT));
     }
 
     private int free(String identifier, List<String> words) throws IOException {
@@ -94,7 +93,7 @@ public final class IpCommand {
     }
 
     private int list(boolean json) throws IOException {
-        Reply reply = client.list();
+        HttpReply reply = client.list();
         if (json || !reply.isSuccess()) {
             return answers.printIpam(reply);
         }

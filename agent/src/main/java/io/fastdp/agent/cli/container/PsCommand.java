@@ -1,7 +1,6 @@
 package io.fastdp.agent.cli.container;
 
 import com.google.common.net.InetAddresses;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.container.AttachedInterfaces.Port;
@@ -10,6 +9,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.LocalInterface;
@@ -51,7 +51,7 @@ public final class PsCommand {
 
     public int run(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.PS.parse(arguments);
-        Reply list = client.list();
+        HttpReply list = client.list();
         boolean off = list.status() == 404;
         if (!off && !list.isSuccess()) {
             return answers.printIpam(list);

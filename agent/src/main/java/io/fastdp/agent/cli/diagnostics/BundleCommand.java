@@ -3,7 +3,6 @@ package io.fastdp.agent.cli.diagnostics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
 import io.fastdp.agent.cli.client.PeerRpcClient;
@@ -15,6 +14,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundlePart;
 import io.fastdp.diagnostics.bundle.HostBundleParts;
@@ -107,8 +107,7 @@ public final class BundleCommand {
                         node -> Path.of(
                                 options.words().isEmpty()
                                         ? baseName + "-" + node.replaceAll("[^\\w.-]", "_") + ".tar.gz"
-                                        : options.words().get(0)),
-                        BundleCommand::create);
+                                        : options.words().get(0)));
     }
 
     private int bundleThisNode(Arguments options, Instant now, String name) throws IOException {
@@ -203,7 +202,7 @@ public final class BundleCommand {
         if (hangs) {
             throw new IOException("the agent hangs: an earlier request timed out");
         }
-        Reply reply = request(path, timeout);
+        HttpReply reply = request(path, timeout);
         // An agent that is not ready responds with 503 and the reason, which belongs in the bundle.
         if (!reply.isSuccess() && reply.status() != 503) {
             throw new IOException("the agent responded with HTTP status " + reply.status() + ": "
@@ -212,7 +211,7 @@ public final class BundleCommand {
         return reply.body();
     }
 
-    private Reply request(String path, Duration timeout) throws IOException {
+    private HttpReply request(String path, Duration timeout) throws IOException {
         try {
             return agent.get(path, timeout);
         } catch (AgentTimeoutException e) {

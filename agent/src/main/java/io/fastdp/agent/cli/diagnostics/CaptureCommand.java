@@ -118,7 +118,7 @@ public final class CaptureCommand {
         byte[] file = captured.decodedFile();
         return write(named, out -> {
             out.write(file);
-            return new Summary(captured.packets(), file.length, 0, captured.end());
+            return new Summary(captured.packets(), 0, captured.end());
         });
     }
 

@@ -1,13 +1,13 @@
 package io.fastdp.agent.cli.diagnostics;
 
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.manifest.PolicyFile;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
@@ -70,7 +70,7 @@ public final class PolicyCommand {
 
     private int list(List<String> arguments) throws UsageException, IOException {
         Arguments options = Command.POLICY.parse("", arguments).requireWords(0, 0);
-        Reply reply = agent.client()
+        HttpReply reply = agent.client()
                 .get("/policy?all=" + options.has(Option.ALL_PODS) + "&" + AgentClient.encoded(json(options)));
         return reply.isSuccess() ? print(reply, Console.OK) : printError(reply);
     }
@@ -105,7 +105,7 @@ public final class PolicyCommand {
         if (AgentClient.encoded(form).length() > PolicyQueries.MAX_REQUEST_SIZE) {
             throw tooLarge(name);
         }
-        Reply reply = agent.client().post("/policy/check", form);
+        HttpReply reply = agent.client().post("/policy/check", form);
         if (reply.status() == TOO_LARGE) {
             throw tooLarge(name);
         }
@@ -125,7 +125,7 @@ public final class PolicyCommand {
 
     private record Answer(String verdict) implements JsonRecord {}
 
-    private int printVerdict(Reply reply, boolean isJson) throws IOException {
+    private int printVerdict(HttpReply reply, boolean isJson) throws IOException {
         if (!reply.isSuccess()) {
             return printError(reply);
         }
@@ -141,12 +141,12 @@ public final class PolicyCommand {
                         : verdict.equals(Verdict.BLOCKED.toString()) ? Console.FAILED : UNKNOWN);
     }
 
-    private int print(Reply reply, int status) {
+    private int print(HttpReply reply, int status) {
         console.out().print(reply.body());
         return status;
     }
 
-    private int printError(Reply reply) {
+    private int printError(HttpReply reply) {
         boolean isOld = reply.status() == 404 && reply.body().startsWith("404");
         console.failed(
                 isOld

@@ -38,11 +38,6 @@ final class RemoteBundleDownloader {
         this.console = console;
     }
 
-    /** Creates a file, which must not exist. */
-    interface FileFactory {
-        OutputStream create(Path file) throws IOException;
-    }
-
     /**
      * Downloads the bundle of each node into a file.
      *
@@ -50,7 +45,7 @@ final class RemoteBundleDownloader {
      * @param files maps a node's name to its file
      * @return the exit status, which is a failure unless all bundles were downloaded
      */
-    int fetch(List<String> nodes, Function<String, Path> files, FileFactory factory) throws IOException {
+    int fetch(List<String> nodes, Function<String, Path> files) throws IOException {
         console.err()
                 .println("fastdp: collecting "
                         + (nodes.isEmpty() ? "the bundles of the other nodes" : "the bundle of " + nodes.get(0))
@@ -64,7 +59,7 @@ final class RemoteBundleDownloader {
                 continue;
             }
             Path file = files.apply(reply.node());
-            try (OutputStream out = factory.create(file)) {
+            try (OutputStream out = BundleCommand.create(file)) {
                 copy(reply, out);
                 console.out().println(file);
             } catch (IOException e) {

@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.diagnostics;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.diagnostics.PolicyCounters;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.trace.Tracer;
 import java.io.IOException;
@@ -14,9 +15,8 @@ record TraceAgentClient(AgentClient client) implements Tracer.Agent {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     @Override
-    public Tracer.Reply get(String page) throws IOException {
-        AgentClient.Reply reply = client.get(page, TIMEOUT);
-        return new Tracer.Reply(reply.status(), reply.body());
+    public HttpReply get(String page) throws IOException {
+        return client.get(page, TIMEOUT);
     }
 
     @Override

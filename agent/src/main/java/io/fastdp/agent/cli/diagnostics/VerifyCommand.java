@@ -7,6 +7,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
@@ -96,7 +97,7 @@ public final class VerifyCommand {
             progress("removing the endpoints");
             removeEndpoints();
             progress("");
-            removeHook(onSignal);
+            Threads.removeShutdownHook(onSignal); // If the JVM is shutting down, the hook repeats the cleanup.
         }
     }
 
@@ -108,15 +109,6 @@ public final class VerifyCommand {
                     + "\" is not a multicast address, such as 239.1.1.1\n" + Command.VERIFY.usage());
         }
         return group;
-    }
-
-    private static void removeHook(Thread onSignal) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(onSignal);
-        } catch (IllegalStateException e) {
-            // The JVM is shutting down, so the hook repeats the cleanup.
-            return;
-        }
     }
 
     private int test(boolean json, Optional<InetAddress> group) throws IOException {

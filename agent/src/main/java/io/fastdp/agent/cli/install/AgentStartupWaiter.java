@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.install;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.client.AgentClient;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.docker.DaemonSettings;
@@ -98,7 +99,7 @@ final class AgentStartupWaiter {
     private Optional<String> page(String target) {
         try {
             return Optional.of(agent.get(target))
-                    .filter(AgentClient.Reply::isSuccess)
+                    .filter(HttpReply::isSuccess)
                     .map(reply -> reply.body().strip());
         } catch (IOException e) {
             return Optional.empty();

@@ -1,9 +1,8 @@
 package io.fastdp.agent.cli.install;
 
 import io.fastdp.agent.cli.launch.LaunchFlag;
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,16 +23,11 @@ final class WeaveNetChecks {
     /** Reports each router process as a problem. */
     List<InstallCheckResult> conflicts() throws IOException {
         List<InstallCheckResult> notices = new ArrayList<>();
-        if (!host.exists("/proc")) {
-            return notices;
-        }
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(host.path("/proc"), "[0-9]*")) {
-            for (Path process : processes) {
-                if (host.read("/proc/" + process.getFileName() + "/comm").equals(Optional.of("weaver"))) {
-                    notices.add(InstallCheckResult.problem(
-                            "Weave Net is running on this host as process " + process.getFileName(),
-                            "--replace-weave if it runs in Docker; otherwise stop it, which keeps its addresses"));
-                }
+        for (Path process : Directories.matching(host.path("/proc"), "[0-9]*")) {
+            if (host.read("/proc/" + process.getFileName() + "/comm").equals(Optional.of("weaver"))) {
+                notices.add(InstallCheckResult.problem(
+                        "Weave Net is running on this host as process " + process.getFileName(),
+                        "--replace-weave if it runs in Docker; otherwise stop it, which keeps its addresses"));
             }
         }
         return notices;

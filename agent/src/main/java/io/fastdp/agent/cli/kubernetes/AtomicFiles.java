@@ -3,9 +3,9 @@ package io.fastdp.agent.cli.kubernetes;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -93,12 +93,7 @@ final class AtomicFiles {
 
     /** The files of a directory that match a glob pattern, sorted; none if the directory does not exist. */
     static List<Path> matching(Path directory, String pattern) throws IOException {
-        List<Path> found = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, pattern)) {
-                files.forEach(found::add);
-            }
-        }
+        List<Path> found = new ArrayList<>(Directories.matching(directory, pattern));
         found.sort(null);
         return found;
     }

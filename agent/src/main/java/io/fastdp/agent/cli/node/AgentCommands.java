@@ -1,13 +1,13 @@
 package io.fastdp.agent.cli.node;
 
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.ResponsePrinter;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
 import java.io.IOException;
@@ -49,7 +49,7 @@ public final class AgentCommands {
             throw new UsageException(
                     "Invalid 'fastdp status' sub-command: " + words.get(0) + "\n" + Command.STATUS.usage());
         }
-        Reply reply = client.get("/status/" + words.get(0));
+        HttpReply reply = client.get("/status/" + words.get(0));
         boolean off = reply.status() == 404 || reply.body().startsWith(NO_SUCH_SERVICE);
         if (off && words.get(0).equals("dns")) {
             return console.failed(UnavailableFeatureMessages.NAMES);
@@ -60,7 +60,7 @@ public final class AgentCommands {
     public int report(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.REPORT.parse(arguments).requireWords(0, 0);
         var format = read.option(Option.FORMAT);
-        Reply reply = format.isEmpty()
+        HttpReply reply = format.isEmpty()
                 ? client.get("/report")
                 : client.get("/report?" + AgentClient.encoded(Map.of("format", List.of(format.get()))));
         if (!reply.isSuccess() && format.filter(text -> text.contains(".DNS.")).isPresent()) {
@@ -98,7 +98,7 @@ public final class AgentCommands {
         Command.VERSION.requireNoArguments(arguments);
         console.out().println("fastdp " + ProgramVersion.text());
         try {
-            Reply agent = client.get("/report?" + AgentClient.encoded(Map.of("format", List.of("{{.Version}}"))));
+            HttpReply agent = client.get("/report?" + AgentClient.encoded(Map.of("format", List.of("{{.Version}}"))));
             if (agent.isSuccess()) {
                 console.out().println("agent  " + agent.body());
             }
@@ -109,7 +109,7 @@ public final class AgentCommands {
     }
 
     /** Prints the overview between blank lines, as Weave Net does. */
-    private int framed(Reply reply) {
+    private int framed(HttpReply reply) {
         if (!reply.isSuccess() && reply.status() != UNAVAILABLE) {
             return answers.print(reply);
         }

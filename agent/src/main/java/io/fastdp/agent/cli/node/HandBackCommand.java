@@ -2,7 +2,6 @@ package io.fastdp.agent.cli.node;
 
 import io.fastdp.agent.WeaveNetHandBackResult;
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.kubernetes.CniInstaller;
 import io.fastdp.agent.cli.launch.HostIdentity;
 import io.fastdp.agent.cli.terminal.Arguments;
@@ -11,6 +10,7 @@ import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.teardown.NodeTeardown;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.dns.StandbyForwarderClient;
 import io.fastdp.mesh.peer.PeerName;
@@ -77,7 +77,7 @@ public final class HandBackCommand {
         Arguments read = Command.HAND_BACK.parse(arguments).requireWords(0, 0);
         devices.requireRights();
         if (agent.isReachable()) {
-            Reply reply = agent.post("/hand-back", Map.of());
+            HttpReply reply = agent.post("/hand-back", Map.of());
             return reply.isSuccess()
                     ? done(WeaveNetHandBackResult.parse(reply.body()), read)
                     : console.failed(

@@ -1,6 +1,5 @@
 package io.fastdp.agent.cli.node;
 
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
@@ -10,6 +9,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.http.HttpReply;
 import java.io.IOException;
 import java.util.List;
 
@@ -33,16 +33,14 @@ public final class IpamRingCommands {
         Arguments read = Command.PRIME.parse(arguments).requireWords(0, 0);
         var limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         try {
-            Reply reply = client.awaitRing(limit);
+            HttpReply reply = client.awaitRing(limit);
             int status = answers.printIpam(reply);
             if (status == Console.OK) {
                 console.out().println("primed: the range is divided among the nodes");
             }
             return status;
         } catch (AgentTimeoutException e) {
-            String state = client.state();
-            return console.failed(
-                    "not primed after " + read.value(Option.TIMEOUT) + (state.isEmpty() ? "" : ": " + state));
+            return console.failed(client.withState("not primed after " + read.value(Option.TIMEOUT)));
         }
     }
 
@@ -60,7 +58,7 @@ public final class IpamRingCommands {
     }
 
     private int takeOver(String peer) throws IOException {
-        Reply reply = client.takeOver(peer);
+        HttpReply reply = client.takeOver(peer);
         int status = answers.printIpam(reply);
         if (status == Console.OK && reply.body().startsWith("0 IPs")) {
             console.err()

@@ -9,12 +9,12 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.file.Directories;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.firewall.WeaveNpcLeftovers;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,14 +104,9 @@ public final class KubeRemoveCommand {
     }
 
     private static void removeAll(Path folder, String pattern, List<String> removed) throws IOException {
-        if (!Files.isDirectory(folder)) {
-            return;
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, pattern)) {
-            for (Path file : files) {
-                Files.delete(file);
-                removed.add(file.toString());
-            }
+        for (Path file : Directories.matching(folder, pattern)) {
+            Files.delete(file);
+            removed.add(file.toString());
         }
     }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
@@ -13,6 +12,7 @@ import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.groups.GroupListing;
 import io.fastdp.agent.groups.GroupListing.Subscriber;
 import io.fastdp.agent.groups.GroupListingText;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
@@ -54,7 +54,7 @@ public final class MulticastStatusCommand {
     public int run(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.STATUS.parse(arguments).requireWords(1, 2);
         List<String> group = read.words().subList(1, read.words().size());
-        Reply reply =
+        HttpReply reply =
                 client.get("/status/multicast?" + AgentClient.encoded(Map.of("json", List.of("true"), "group", group)));
         if (!reply.isSuccess()) {
             // An earlier release answers 404 without an explanation.
@@ -75,7 +75,7 @@ public final class MulticastStatusCommand {
         return Console.OK;
     }
 
-    private static GroupListing parse(Reply reply) throws IOException {
+    private static GroupListing parse(HttpReply reply) throws IOException {
         try {
             return JsonField.parse(reply.body().getBytes(UTF_8)).as(GroupListing.class);
         } catch (IllegalArgumentException e) {

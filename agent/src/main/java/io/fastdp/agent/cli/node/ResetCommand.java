@@ -1,7 +1,6 @@
 package io.fastdp.agent.cli.node;
 
 import io.fastdp.agent.cli.client.AgentClient;
-import io.fastdp.agent.cli.client.AgentClient.Reply;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
 import io.fastdp.agent.cli.launch.StateFiles;
 import io.fastdp.agent.cli.terminal.Arguments;
@@ -10,6 +9,7 @@ import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.teardown.NodeTeardown;
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
 import io.fastdp.netlink.NetlinkKernel;
@@ -97,7 +97,7 @@ public final class ResetCommand {
 
     private HostResourceNames partsOfAgent() {
         try {
-            Reply reply = agent.get(DbPrefixLocator.HOST_RESOURCES_REQUEST);
+            HttpReply reply = agent.get(DbPrefixLocator.HOST_RESOURCES_REQUEST);
             String[] names = reply.body().split("\n", 3);
             // An agent of another release may not name them.
             return reply.isSuccess() && names.length == 3
@@ -128,7 +128,7 @@ public final class ResetCommand {
     private Optional<String> leave() {
         long start = System.nanoTime();
         try {
-            Reply reply = agent.delete("/peer");
+            HttpReply reply = agent.delete("/peer");
             if (!reply.isSuccess()) {
                 return Optional.of("the agent does not hand over: "
                         + reply.body().strip() + "; 'fastdp reset --force' leaves anyway");

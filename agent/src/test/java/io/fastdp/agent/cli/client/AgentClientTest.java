@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.cli.ScriptedAgent;
+import io.fastdp.base.http.HttpReply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,10 +23,9 @@ class AgentClientTest {
     void aRequestIsRepeatedAfterALateDisconnect() throws IOException {
         agent.hangsUpOn("GET /ring").on("GET /ring", 200, "done");
 
-        AgentClient.Reply reply =
-                new AgentClient(agent.address(), Duration.ZERO).await("GET", "/ring", timeout(30_000));
+        HttpReply reply = new AgentClient(agent.address(), Duration.ZERO).await("GET", "/ring", timeout(30_000));
 
-        assertThat(reply).isEqualTo(new AgentClient.Reply(200, "done"));
+        assertThat(reply).isEqualTo(new HttpReply(200, "done"));
         assertThat(agent.asked()).containsExactly("GET /ring", "GET /ring");
     }
 

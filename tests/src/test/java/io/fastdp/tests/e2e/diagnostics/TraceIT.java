@@ -2,6 +2,7 @@ package io.fastdp.tests.e2e.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
@@ -127,16 +128,16 @@ class TraceIT {
             node.pod("left", "10.32.1.1/12").awaitPing(right, cluster::logs);
             Tracer.Agent agent = new Tracer.Agent() {
                 @Override
-                public Tracer.Reply get(String page) {
+                public HttpReply get(String page) {
                     if (page.contains("&mac=")) {
                         node.run("iptables", "-A", "OUTPUT", "-p", "udp", "--dport", "6784", "-j", "DROP")
                                 .orFail();
                         cluster.agent(1).awaitEstablished("sleeve", 1);
                     }
                     return page.startsWith("/report")
-                            ? new Tracer.Reply(
+                            ? new HttpReply(
                                     200, cluster.agent(1).http(page).orFail().output())
-                            : new Tracer.Reply(404, "");
+                            : new HttpReply(404, "");
                 }
             };
             Tracer tracer = new Tracer(
