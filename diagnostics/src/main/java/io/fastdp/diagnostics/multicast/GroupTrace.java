@@ -14,20 +14,19 @@ import java.util.stream.Stream;
 /**
  * The result of {@code fastdp trace} for a multicast group: what stops the sender, which neighbours get a copy, and which
  * subscribers the probe reached. {@link GroupTraceFormatter} puts it into words. Immutable.
+ *
+ * @param port the UDP port that the user named, or 0
+ * @param sendError why the sender's kernel refused the probe
+ * @param agentError why the local agent could not be asked, so that no node is known
  */
-public final class GroupTrace {
-    final InetAddress group;
-    /** The UDP port that the user named, or 0. */
-    final int port;
-
-    final GroupSender sender;
-    /** Why the sender's kernel refused the probe. */
-    final Optional<String> sendError;
-    /** Why the local agent could not be asked, so that no node is known. */
-    final Optional<String> agentError;
-
-    final GroupView view;
-    final List<Node> nodes;
+public record GroupTrace(
+        InetAddress group,
+        int port,
+        GroupSender sender,
+        Optional<String> sendError,
+        Optional<String> agentError,
+        GroupView view,
+        List<Node> nodes) {
 
     /** What happened to the group's traffic. */
     public enum Outcome {
@@ -96,21 +95,8 @@ public final class GroupTrace {
      */
     record Copy(Node neighbour, List<Node> behind, boolean isSent) {}
 
-    GroupTrace(
-            InetAddress group,
-            int port,
-            GroupSender sender,
-            Optional<String> sendError,
-            Optional<String> agentError,
-            GroupView view,
-            List<Node> nodes) {
-        this.group = group;
-        this.port = port;
-        this.sender = sender;
-        this.sendError = sendError;
-        this.agentError = agentError;
-        this.view = view;
-        this.nodes = nodes.stream().sorted(Comparator.comparing(Node::name)).toList();
+    public GroupTrace {
+        nodes = nodes.stream().sorted(Comparator.comparing(Node::name)).toList();
     }
 
     static GroupTrace withoutAgent(InetAddress group, int port, GroupSender sender, String why) {

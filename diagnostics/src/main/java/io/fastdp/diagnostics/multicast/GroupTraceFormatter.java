@@ -51,7 +51,7 @@ public final class GroupTraceFormatter {
 
     public GroupTraceFormatter(GroupTrace trace) {
         this.trace = trace;
-        this.sender = trace.sender;
+        this.sender = trace.sender();
     }
 
     /** Returns the text, which ends with a newline. */
@@ -82,13 +82,13 @@ public final class GroupTraceFormatter {
     }
 
     private String group() {
-        return InetAddresses.toAddrString(trace.group);
+        return InetAddresses.toAddrString(trace.group());
     }
 
     private String connection() {
         String address = sender.address().map(InetAddresses::toAddrString).orElse(sender.name());
         return (address.equals(sender.name()) ? address : sender.name() + " (" + address + ")") + " to the group "
-                + group() + (trace.port == 0 ? "" : ", " + trace.port + "/udp");
+                + group() + (trace.port() == 0 ? "" : ", " + trace.port() + "/udp");
     }
 
     private String headline() {
@@ -108,7 +108,7 @@ public final class GroupTraceFormatter {
                                                 : "misses " + trace.missed().size() + " of " + subscribers
                                                         + " subscribers");
                     case LEFT ->
-                        trace.agentError.isPresent()
+                        trace.agentError().isPresent()
                                 ? "leaves the sender; its arrival cannot be observed from here"
                                 : subscribers == 0
                                         ? "has no known subscriber; " + unknown
@@ -150,7 +150,7 @@ public final class GroupTraceFormatter {
     }
 
     private Row step(SenderFault fault) {
-        boolean isIpv6 = trace.group instanceof Inet6Address;
+        boolean isIpv6 = trace.group() instanceof Inet6Address;
         // Linux puts a route for ff00::/8 on every interface into the table "local", which it consults first.
         String route = isIpv6
                 ? "'ip -6 route add multicast " + group() + " dev " + sender.device() + " table local'"
@@ -180,7 +180,8 @@ public final class GroupTraceFormatter {
                 new Row(
                         sender.device(),
                         STOPS,
-                        "does not send it: the kernel reports " + trace.sendError.orElseThrow(),
+                        "does not send it: the kernel reports "
+                                + trace.sendError().orElseThrow(),
                         "look for a rule that drops it: 'nft list ruleset' in " + sender.name());
             case NOT_ALLOWED ->
                 new Row(
@@ -207,7 +208,7 @@ public final class GroupTraceFormatter {
                 .filter(fault -> fault != SenderFault.NOT_ALLOWED)
                 .map(this::step)
                 .forEach(steps::add);
-        if (isMisrouted && trace.isProbeSent() && trace.agentError.isEmpty()) {
+        if (isMisrouted && trace.isProbeSent() && trace.agentError().isEmpty()) {
             steps.add(new Row(
                     sender.device(), PASSES, "sends the probe anyway, like a program that selects this interface"));
         }
@@ -215,18 +216,21 @@ public final class GroupTraceFormatter {
     }
 
     private List<Row> nodeSteps() {
-        if (trace.agentError.isPresent()) {
+        if (trace.agentError().isPresent()) {
             return List.of(new Row(
-                    "agent", UNKNOWN, "cannot be asked for the copies and the subscribers: " + trace.agentError.get()));
+                    "agent",
+                    UNKNOWN,
+                    "cannot be asked for the copies and the subscribers: "
+                            + trace.agentError().get()));
         }
         if (trace.senderFaults().contains(SenderFault.NOT_ALLOWED)) {
             return List.of(step(SenderFault.NOT_ALLOWED));
         }
         String what = trace.isAlwaysFlooded()
                 ? "never applies to this group, so every node gets a copy"
-                : !trace.view.isSnooping()
+                : !trace.view().isSnooping()
                         ? "is off, so every neighbour gets a copy"
-                        : trace.view
+                        : trace.view()
                                 .kernelError()
                                 .map(error -> "is on, but VXLAN carries all groups: " + error)
                                 .orElse("is on, so copies go only towards subscribers");
@@ -280,7 +284,7 @@ public final class GroupTraceFormatter {
     }
 
     private boolean isFiltered() {
-        return trace.view.isSnooping() && !trace.isAlwaysFlooded();
+        return trace.view().isSnooping() && !trace.isAlwaysFlooded();
     }
 
     private static Stream<Node> served(Copy copy) {
@@ -289,7 +293,7 @@ public final class GroupTraceFormatter {
 
     private boolean hasSubscribers(Copy copy) {
         return served(copy)
-                .anyMatch(node -> trace.view.announcementOf(node.peer()).subscribers() > 0
+                .anyMatch(node -> trace.view().announcementOf(node.peer()).subscribers() > 0
                         || node.members().stream()
                                 .flatMap(found -> found.members().stream())
                                 .anyMatch(Member::isSubscriber));
@@ -303,18 +307,18 @@ public final class GroupTraceFormatter {
         }
         String overlay =
                 "over " + (neighbour.isSleeve() ? "sleeve" : "VXLAN") + (neighbour.isEncrypted() ? ", encrypted" : "");
-        if (trace.view.withheld().contains(neighbour.peer())) {
+        if (trace.view().withheld().contains(neighbour.peer())) {
             return overlay + "; no subscriber is announced there, but the filter is not in force";
         }
         if (!isFiltered()) {
             return overlay + (copy.behind().isEmpty() ? "" : "; relayed to " + names(copy.behind()));
         }
         List<String> reasons = served(copy)
-                .filter(node -> trace.view.announcementOf(node.peer()).wantsCopy())
+                .filter(node -> trace.view().announcementOf(node.peer()).wantsCopy())
                 .sorted(Comparator.comparing(
-                        node -> trace.view.announcementOf(node.peer()).subscribers() == 0))
+                        node -> trace.view().announcementOf(node.peer()).subscribers() == 0))
                 .map(node -> (node.equals(neighbour) ? "" : "relayed to " + node.name() + ": ")
-                        + reason(trace.view.announcementOf(node.peer())))
+                        + reason(trace.view().announcementOf(node.peer())))
                 .toList();
         return reasons.isEmpty()
                 ? overlay + "; it was the next hop to a subscriber until a few seconds ago"
@@ -353,7 +357,7 @@ public final class GroupTraceFormatter {
     }
 
     private String whyUnknown(Node node) {
-        int announced = trace.view.announcementOf(node.peer()).subscribers();
+        int announced = trace.view().announcementOf(node.peer()).subscribers();
         return node.trouble() + (announced == 0 ? "" : "; it has announced " + count(announced, "subscriber"));
     }
 
@@ -375,7 +379,7 @@ public final class GroupTraceFormatter {
                 : new Row(
                         member.name(),
                         "reached",
-                        on + "; no program there listens at port " + trace.port,
+                        on + "; no program there listens at port " + trace.port(),
                         "compare the ports of the sender and of " + member.name() + ": 'ss -lun' there lists them");
     }
 
@@ -455,10 +459,10 @@ public final class GroupTraceFormatter {
                 trace.outcome().name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 headline(),
                 toDo(),
-                trace.agentError,
+                trace.agentError(),
                 group(),
                 trace.isAlwaysFlooded(),
-                trace.agentError.isEmpty() ? Optional.of(trace.view.isSnooping()) : Optional.empty(),
+                trace.agentError().isEmpty() ? Optional.of(trace.view().isSnooping()) : Optional.empty(),
                 Stream.concat(senderSteps().stream(), nodeSteps().stream()).toList(),
                 trace.isProbeSent() ? trace.copies().stream().map(this::entry).toList() : List.of(),
                 worstFirst().map(this::entry).toList(),

@@ -17,36 +17,18 @@ import java.util.stream.Stream;
 /**
  * The result of {@code fastdp trace}: a packet's predicted path, compared with the path on which it was observed.
  * Immutable.
+ *
+ * @param destinationName the name of the requested destination
+ * @param span the kernel's counters before and after the probe
+ * @param remote the destination node's result, if the packet goes to another node
  */
-public final class Trace {
-    private final String destinationName;
-    private final TraceContext context;
-    private final PredictedPath predicted;
-    private final ObservedPath observed;
-    private final Span span;
-    private final Optional<RemoteTrace> remote;
-
-    /**
-     * Combines the prediction and the observation.
-     *
-     * @param destinationName the name of the requested destination
-     * @param span the kernel's counters before and after the probe
-     * @param remote the destination node's result, if the packet goes to another node
-     */
-    Trace(
-            String destinationName,
-            TraceContext context,
-            PredictedPath predicted,
-            ObservedPath observed,
-            Span span,
-            Optional<RemoteTrace> remote) {
-        this.destinationName = destinationName;
-        this.context = context;
-        this.predicted = predicted;
-        this.observed = observed;
-        this.span = span;
-        this.remote = remote;
-    }
+public record Trace(
+        String destinationName,
+        TraceContext context,
+        PredictedPath predicted,
+        ObservedPath observed,
+        Span span,
+        Optional<RemoteTrace> remote) {
 
     /** What happened to the probe. */
     public enum Outcome {
@@ -59,22 +41,6 @@ public final class Trace {
         LOST,
         /** The probe left for a destination that cannot be observed, and no reply is expected. */
         LEFT
-    }
-
-    TraceContext context() {
-        return context;
-    }
-
-    PredictedPath predicted() {
-        return predicted;
-    }
-
-    ObservedPath observed() {
-        return observed;
-    }
-
-    Optional<RemoteTrace> remote() {
-        return remote;
     }
 
     /** Returns all steps, on both nodes. */
@@ -90,10 +56,6 @@ public final class Trace {
                 .map(Row::step)
                 .filter(step -> step.verdict() == Verdict.STOPS)
                 .findFirst();
-    }
-
-    String destinationName() {
-        return destinationName;
     }
 
     /** Returns what happened to the probe. */
