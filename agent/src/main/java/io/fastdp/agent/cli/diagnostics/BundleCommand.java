@@ -26,12 +26,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.channels.Channels;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -41,7 +37,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * {@code fastdp bundle}: writes a support bundle, one archive with a node's diagnostic data and no secrets. Confined to
@@ -89,12 +84,10 @@ public final class BundleCommand {
             return bundleOtherNodes(
                     options, List.of(options.option(Option.BUNDLE_NODE).get()), baseName);
         }
-        int status = bundleThisNode(
-                options,
-                now,
-                options.words().isEmpty()
-                        ? baseName + ".tar.gz"
-                        : options.words().get(0));
+        String name = options.words().isEmpty()
+                ? baseName + ".tar.gz"
+                : options.words().get(0);
+        int status = new OutputFile(name, console).writeWhole(out -> write(out, options, now));
         return options.has(Option.ALL_NODES)
                 ? Math.max(status, bundleOtherNodes(options, List.of(), baseName))
                 : status;
@@ -104,36 +97,9 @@ public final class BundleCommand {
         return new RemoteBundleDownloader(new PeerRpcClient(agent), options.has(Option.ANONYMOUS), console)
                 .fetch(
                         nodes,
-                        node -> Path.of(
-                                options.words().isEmpty()
-                                        ? baseName + "-" + node.replaceAll("[^\\w.-]", "_") + ".tar.gz"
-                                        : options.words().get(0)));
-    }
-
-    private int bundleThisNode(Arguments options, Instant now, String name) throws IOException {
-        if (name.equals("-")) {
-            write(console.out(), options, now);
-            return Console.OK;
-        }
-        Path file = Path.of(name);
-        try (OutputStream out = create(file)) {
-            write(out, options, now);
-        } catch (FileAlreadyExistsException e) {
-            return console.failed(file + " already exists: choose another file, or remove it");
-        } catch (IOException e) {
-            Files.deleteIfExists(file);
-            return console.failed("cannot write " + file + ": " + IoReason.of(e));
-        }
-        console.out().println(file);
-        return Console.OK;
-    }
-
-    /** Creates a new file that only its owner can read. */
-    static OutputStream create(Path file) throws IOException {
-        return Channels.newOutputStream(Files.newByteChannel(
-                file,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+                        node -> options.words().isEmpty()
+                                ? baseName + "-" + node.replaceAll("[^\\w.-]", "_") + ".tar.gz"
+                                : options.words().get(0));
     }
 
     private void write(OutputStream out, Arguments options, Instant now) throws IOException {

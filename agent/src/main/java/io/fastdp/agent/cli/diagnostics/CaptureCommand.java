@@ -11,6 +11,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.device.NetAdminCapability;
@@ -21,13 +22,10 @@ import io.fastdp.diagnostics.trace.Capture;
 import io.fastdp.diagnostics.trace.Capture.Limits;
 import io.fastdp.diagnostics.trace.Capture.Summary;
 import io.fastdp.diagnostics.trace.CaptureRpcHandler;
-import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Inet6Address;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -152,19 +150,15 @@ public final class CaptureCommand {
         Summary writeTo(OutputStream out) throws IOException;
     }
 
-    private int write(Optional<String> named, Source source) throws IOException {
-        if (named.equals(Optional.of("-"))) {
-            return printSummary(source.writeTo(console.out()), "standard output");
-        }
-        Path file = Path.of(named.orElse("fastdp-capture-"
-                + Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + ".pcapng"));
-        try (OutputStream out = BundleCommand.create(file)) {
-            return printSummary(source.writeTo(out), file.toString());
-        } catch (FileAlreadyExistsException e) {
-            return console.failed(file + " already exists: choose another file, or remove it");
-        } catch (IOException e) {
-            return console.failed("cannot write " + file + ": " + IoReason.of(e));
-        }
+    private int write(Optional<String> named, Source source) {
+        OutputFile file = new OutputFile(
+                named.orElse("fastdp-capture-"
+                        + Instant.now()
+                                .truncatedTo(ChronoUnit.SECONDS)
+                                .toString()
+                                .replace(":", "") + ".pcapng"),
+                console);
+        return file.write(out -> printSummary(source.writeTo(out), file));
     }
 
     /** Runs the capture. On Ctrl-C, the process exits as soon as the file is complete. */
@@ -184,18 +178,15 @@ public final class CaptureCommand {
             return capture.run(out, "fastdp " + ProgramVersion.text(), limits, isStopped::get);
         } finally {
             complete.countDown();
-            if (!isStopped.get()) {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            }
+            Threads.removeShutdownHook(hook);
         }
     }
 
-    private int printSummary(Summary summary, String where) {
+    private void printSummary(Summary summary, OutputFile where) {
         console.err()
                 .println("fastdp: " + summary.packets() + " packets in " + where + " (" + summary.end() + ")"
                         + (summary.lost() == 0
                                 ? ""
                                 : "; " + summary.lost() + " more were dropped because they arrived too fast"));
-        return Console.OK;
     }
 }

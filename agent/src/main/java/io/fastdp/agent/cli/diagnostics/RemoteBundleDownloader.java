@@ -6,11 +6,8 @@ import io.fastdp.diagnostics.bundle.BundleRpcHandler;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Request;
 import io.fastdp.diagnostics.bundle.BundleRpcHandler.Response;
 import io.fastdp.diagnostics.rpc.RpcReply;
-import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -42,10 +39,10 @@ final class RemoteBundleDownloader {
      * Downloads the bundle of each node into a file.
      *
      * @param nodes peer names or nicknames; empty for all other nodes
-     * @param files maps a node's name to its file
+     * @param files maps a node's name to the name of its {@link OutputFile}
      * @return the exit status, which is a failure unless all bundles were downloaded
      */
-    int fetch(List<String> nodes, Function<String, Path> files) throws IOException {
+    int fetch(List<String> nodes, Function<String, String> files) throws IOException {
         console.err()
                 .println("fastdp: collecting "
                         + (nodes.isEmpty() ? "the bundles of the other nodes" : "the bundle of " + nodes.get(0))
@@ -58,14 +55,8 @@ final class RemoteBundleDownloader {
                         reply.node() + ": " + reply.refusal().get() + "\non " + reply.node() + ": fastdp bundle");
                 continue;
             }
-            Path file = files.apply(reply.node());
-            try (OutputStream out = BundleCommand.create(file)) {
-                copy(reply, out);
-                console.out().println(file);
-            } catch (IOException e) {
-                Files.deleteIfExists(file);
-                status = console.failed(reply.node() + ": " + IoReason.of(e));
-            }
+            OutputFile file = new OutputFile(files.apply(reply.node()), console);
+            status = Math.max(status, file.writeWhole(out -> copy(reply, out)));
         }
         return status;
     }
@@ -78,7 +69,7 @@ final class RemoteBundleDownloader {
             byte[] chunk =
                     Base64.getDecoder().decode(reply.answerOrThrow().chunk().orElse(""));
             if (chunk.length == 0) {
-                throw new IOException("its bundle is truncated");
+                throw new IOException("the bundle of " + created.node() + " is truncated");
             }
             out.write(chunk);
             from += chunk.length;

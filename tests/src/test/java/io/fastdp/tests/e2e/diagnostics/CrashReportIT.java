@@ -12,6 +12,7 @@ import io.fastdp.tests.lab.Node;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,12 @@ class CrashReportIT {
 
             assertThat(bundle(node, folder.resolve("other"), "--node=node02"))
                     .contains("agent/status.txt\n", cluster.node(2).peerName(), "kernel/routes.txt\n");
+
+            Path existing = Files.writeString(folder.resolve("notes"), "mine");
+            assertThat(node.fastdp("bundle", "--node=node02", existing.toString())
+                            .errors())
+                    .contains("already exists");
+            assertThat(existing).hasContent("mine");
 
             cluster.agent(1).kill();
             CommandResult killed = node.fastdp("events", prefix).orFail();

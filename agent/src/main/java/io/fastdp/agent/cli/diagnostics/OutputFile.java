@@ -1,0 +1,76 @@
+package io.fastdp.agent.cli.diagnostics;
+
+import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.netlink.IoReason;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+
+/**
+ * Where a bundle or a capture goes: standard output for the name {@code -}, or else a new file that only its owner can
+ * read. An existing file is never changed or removed.
+ */
+record OutputFile(String name, Console console) {
+
+    interface Content {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    boolean isStandardOutput() {
+        return name.equals("-");
+    }
+
+    /** Writes content that is useless if incomplete, so a failure removes the new file. Prints the file's name. */
+    int writeWhole(Content content) {
+        int status = write(out -> {
+            try {
+                content.writeTo(out);
+            } catch (IOException e) {
+                if (!isStandardOutput()) {
+                    Files.deleteIfExists(Path.of(name));
+                }
+                throw e;
+            }
+        });
+        if (status == Console.OK && !isStandardOutput()) {
+            console.out().println(name);
+        }
+        return status;
+    }
+
+    /** Reports a failure on the console, keeps what was written before it, and returns the exit status. */
+    int write(Content content) {
+        try {
+            if (isStandardOutput()) {
+                content.writeTo(console.out());
+            } else {
+                try (OutputStream out = create()) {
+                    content.writeTo(out);
+                }
+            }
+            return Console.OK;
+        } catch (FileAlreadyExistsException e) {
+            return console.failed(name + " already exists: choose another file, or remove it");
+        } catch (IOException e) {
+            return console.failed("cannot write " + this + ": " + IoReason.of(e));
+        }
+    }
+
+    private OutputStream create() throws IOException {
+        return Channels.newOutputStream(Files.newByteChannel(
+                Path.of(name),
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))));
+    }
+
+    @Override
+    public String toString() {
+        return isStandardOutput() ? "standard output" : name;
+    }
+}
