@@ -18,6 +18,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Compares fastdp's data paths with hand-built equivalents of flannel's, and saves a chart and a table. */
+// To add a data path, add constants to Network and Candidate. To add a kind of measurement, add one to Measure. Ratio
+// lists
+// the rows of the table and their goals.
 @AnyKernel
 class ComparisonBench {
 
@@ -43,6 +46,9 @@ class ComparisonBench {
             }
         }
         Files.writeString(Environment.results().resolve("comparison.md"), RatioTable.markdown(results));
+        if (selection.isComplete()) {
+            Files.writeString(Environment.results().resolve("headlines.md"), Headlines.markdown(results));
+        }
         chart(results, machine).save(Environment.results());
     }
 
@@ -52,11 +58,12 @@ class ComparisonBench {
                 .map(measure -> panel(measure, results.get(measure)))
                 .toList();
         List<String> notes = List.of(
-                "Bars are medians of %d interleaved rounds; whiskers span the middle half of the rounds."
-                        .formatted(selection.rounds()),
+                "Bars are medians of interleaved rounds (streams: %d, others: %d); whiskers span the middle half of the rounds."
+                        .formatted(selection.rounds(Measure.STREAM_OFFLOAD), selection.rounds(Measure.UDP)),
                 "Small packets have 64 bytes of payload; kpps is 1000 packets per second. A round trip carries one byte each way.",
                 "Nodes are network namespaces on one machine; their network cards are veth devices.",
                 "Hand-built paths imitate what other products configure. The products themselves did not run.",
+                "The data path openvswitch and encryption by the kernel are not part of this comparison.",
                 "Machine: " + machine + ".");
         return new BarChart("Traffic between containers on two nodes", panels, notes);
     }
@@ -64,7 +71,7 @@ class ComparisonBench {
     /** The order rotates and changes direction, so that no candidate always runs first or after the same other one. */
     private Map<Candidate, Samples> sampleInTurns(Measure measure, Traffic traffic) throws IOException {
         Map<Candidate, List<Double>> values = new EnumMap<>(Candidate.class);
-        for (int round = -WARM_UP_ROUNDS; round < selection.rounds(); round++) {
+        for (int round = -WARM_UP_ROUNDS; round < selection.rounds(measure); round++) {
             List<Candidate> order = new ArrayList<>(paths.keySet());
             Collections.rotate(order, round / 2);
             if (round % 2 != 0) {

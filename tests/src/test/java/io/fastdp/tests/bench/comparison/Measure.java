@@ -48,6 +48,11 @@ enum Measure {
         return tunnelOffload;
     }
 
+    /** Streams vary the most, and need that many rounds for a margin of about 3 points. */
+    int defaultRounds() {
+        return this == STREAM_OFFLOAD || this == STREAM_PLAIN ? 500 : 120;
+    }
+
     /** The rates on one CPU serve to compare paths, and are not what an application would reach. */
     boolean isInChart() {
         return this != TCP_OFFLOAD && this != TCP_PLAIN;

@@ -10,8 +10,13 @@ import java.util.Set;
 /** A candidate that is related to another, with its goals in percent of that reference. */
 record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals) {
 
+    static final Ratio TUNNEL =
+            new Ratio(Candidate.VXLAN, Candidate.TUNNEL, goals(Goal.atLeast(97), Measure.UDP, Goal.atLeast(97)));
+    static final Ratio DIRECT = new Ratio(
+            Candidate.DIRECT, Candidate.ROUTES, goals(Goal.atLeast(95), Measure.ROUND_TRIP, Goal.atMost(105)));
+
     private static final List<Ratio> ALL = List.of(
-            new Ratio(Candidate.VXLAN, Candidate.TUNNEL, goals(Goal.atLeast(97), Measure.UDP, Goal.atLeast(97))),
+            TUNNEL,
             new Ratio(Candidate.VXLAN, Candidate.ROUTES, Map.of()),
             new Ratio(
                     Candidate.VXLAN,
@@ -19,8 +24,7 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
                     Map.of(Measure.UDP, Goal.atLeast(98), Measure.ROUND_TRIP, Goal.atMost(102))),
             new Ratio(Candidate.ISOLATED, Candidate.VXLAN, Map.of()),
             new Ratio(Candidate.UNSELECTED, Candidate.VXLAN, Map.of()),
-            new Ratio(
-                    Candidate.DIRECT, Candidate.ROUTES, goals(Goal.atLeast(95), Measure.ROUND_TRIP, Goal.atMost(105))),
+            DIRECT,
             new Ratio(Candidate.VXLAN_NODES, Candidate.NODES, Map.of(Measure.UDP, Goal.atLeast(98))),
             new Ratio(Candidate.DIRECT_NODES, Candidate.NODES, Map.of()),
             new Ratio(Candidate.TUNNEL_COPY, Candidate.TUNNEL, Map.of()));

@@ -17,17 +17,16 @@ final class RatioTable {
         for (Ratio ratio : Ratio.among(results.values().iterator().next().keySet())) {
             table.append("\n| %s | %s |"
                     .formatted(ratio.candidate().label(), ratio.reference().label()));
-            results.forEach((measure, samples) -> table.append(cell(ratio, measure, ratio.percent(samples))));
+            results.forEach((measure, samples) -> table.append(cell(ratio.percent(samples))));
         }
         return table.append("\n\n").toString();
     }
 
     /** The margin is the longer half of the confidence interval. */
-    private static String cell(Ratio ratio, Measure measure, Samples percent) {
+    private static String cell(Samples percent) {
         double median = percent.median();
         Interval confidence = percent.confidence();
         double margin = Math.max(median - confidence.low(), confidence.high() - median);
-        boolean met = ratio.goal(measure).map(goal -> goal.isMetBy(median)).orElse(true);
-        return String.format(Locale.ROOT, " %.1f ± %.1f %%%s |", median, margin, met ? "" : " (missed)");
+        return String.format(Locale.ROOT, " %.1f ± %.1f %% |", median, margin);
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RatioTableTest {
 
     @Test
-    void cellsHaveMedianAndMarginAndMarkMissedGoals() {
+    void cellsHaveMedianAndMargin() {
         Map<Candidate, Samples> samples = Map.of(
                 Candidate.VXLAN, new Samples(List.of(94.0, 190.0, 98.0)),
                 Candidate.TUNNEL, new Samples(List.of(100.0, 200.0, 100.0)));
@@ -21,7 +21,7 @@ class RatioTableTest {
 
                 | path | relative to | Small UDP packets | TCP round-trip time |
                 |---|---|--:|--:|
-                | fastdp, VXLAN devices | hand-built VXLAN (like flannel vxlan) | 95.0 ± 3.0 % (missed) | 95.0 ± 3.0 % |
+                | fastdp, VXLAN devices | hand-built VXLAN (like flannel vxlan) | 95.0 ± 3.0 % | 95.0 ± 3.0 % |
 
                 """);
     }

@@ -4,33 +4,42 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** The part of the comparison that runs. */
-record Selection(List<Candidate> candidates, List<Measure> measures, int rounds) {
+/** The part of the comparison that runs. Without {@code chosenRounds}, each measure has its own number of rounds. */
+record Selection(List<Candidate> candidates, List<Measure> measures, OptionalInt chosenRounds) {
 
     static final String VARIABLE = "FASTDP_E2E_COMPARISON";
-    static final int DEFAULT_ROUNDS = 120;
 
     /**
      * Parses a list such as {@code vxlan,tunnel,udp,50}: names of candidates and measures, and a number of rounds. If it
-     * names no candidate, all are selected, and likewise for measures.
+     * names no candidate, all are selected, and likewise for measures. The names are those of the constants, in lower
+     * case and with hyphens.
      */
     static Selection parse(String text) {
         List<String> words = new ArrayList<>(List.of(text.split("[,\\s]+", -1)));
         words.removeIf(String::isEmpty);
         List<Candidate> candidates = take(Candidate.values(), words);
         List<Measure> measures = take(Measure.values(), words);
-        int rounds = DEFAULT_ROUNDS;
+        OptionalInt rounds = OptionalInt.empty();
         for (String word : words) {
             if (!word.matches("[1-9]\\d{0,5}")) {
                 throw new IllegalArgumentException(
                         "%s has '%s'; use a number of rounds, the paths %s or the measures %s"
                                 .formatted(VARIABLE, word, names(Candidate.values()), names(Measure.values())));
             }
-            rounds = Integer.parseInt(word);
+            rounds = OptionalInt.of(Integer.parseInt(word));
         }
         return new Selection(candidates, measures, rounds);
+    }
+
+    int rounds(Measure measure) {
+        return chosenRounds.orElse(measure.defaultRounds());
+    }
+
+    boolean isComplete() {
+        return candidates.size() == Candidate.values().length && measures.size() == Measure.values().length;
     }
 
     /** Returns the constants that the words name, or all of them, and removes their names from the words. */
