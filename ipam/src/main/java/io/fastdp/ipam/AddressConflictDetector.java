@@ -108,7 +108,6 @@ final class AddressConflictDetector {
 
     /** Whether an address in use here belongs to this other peer. */
     private boolean isOwnedBy(long address, PeerName owner) {
-        return ledger.isStray(address)
-                && ledger.ring().ownerOf(address).filter(owner::equals).isPresent();
+        return ledger.isStray(address) && ledger.ring().isOwner(owner, address);
     }
 }

@@ -405,7 +405,7 @@ final class AddressLedger {
                     ? Optional.empty()
                     : Optional.of("there is space without a ring: " + space.spans());
         }
-        Optional<String> violation = ring.check().map(found -> found.text());
+        Optional<String> violation = ring.check();
         List<Span> all = new ArrayList<>(unconfirmedRanges.stale());
         all.addAll(space.spans());
         List<Span> ours = Spans.join(ring.ownedSpans());
@@ -415,7 +415,7 @@ final class AddressLedger {
     }
 
     private boolean isOurs(long address) {
-        return ring.ownerOf(address).filter(ring.self()::equals).isPresent();
+        return ring.isOwner(ring.self(), address);
     }
 
     private void gain(Span span) {

@@ -39,7 +39,7 @@ import java.util.function.DoubleSupplier;
  * broken, {@link #handle} throws and returns none of the event's effects. The allocator must then be replaced by one
  * that starts from the last saved state.
  */
-public final class Allocator {
+public final class Allocator implements AllocatorLogic {
     private final AllocatorConfig config;
     private final AllocatorOutbox outbox = new AllocatorOutbox();
     private final AddressLedger ledger;
@@ -96,6 +96,7 @@ public final class Allocator {
      * @return the effects to carry out, in order
      * @throws RuntimeException if an invariant is violated, or would have been
      */
+    @Override
     public List<AllocatorEffect> handle(AllocatorEvent event, Instant now) {
         pass(event, time.at(now), now.getEpochSecond());
         Optional<String> fault = ledger.fault();
@@ -317,11 +318,13 @@ public final class Allocator {
     }
 
     /** The state for reports and status pages. */
+    @Override
     public AllocatorStatus status() {
         return view.status(clashes.found(), ringReceiver.losing(), takeover.unclaimed());
     }
 
     /** Returns everything that must survive a restart. The result is valid until the next event. */
+    @Override
     public AllocatorSnapshot snapshot() {
         return new AllocatorSnapshot(ledger.ring(), ledger.assignments(), metadata());
     }

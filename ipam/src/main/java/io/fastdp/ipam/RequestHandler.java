@@ -269,11 +269,7 @@ final class RequestHandler {
     void denied(PeerName peer, Span range) {
         pending.takeClaims(waiting -> {
                     long number = Ipv4.toLong(waiting.claim().address().address());
-                    return range.contains(number)
-                            && ledger.ring()
-                                    .ownerOf(number)
-                                    .filter(peer::equals)
-                                    .isPresent();
+                    return range.contains(number) && ledger.ring().isOwner(peer, number);
                 })
                 .forEach(waiting -> claims.denied(waiting, peer));
     }

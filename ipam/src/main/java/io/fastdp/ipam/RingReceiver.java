@@ -198,7 +198,7 @@ final class RingReceiver {
         }
         SplitBrainResolution healing = SplitBrainResolution.between(before, received, peers::runsWeaveNet);
         if (healing instanceof KeepOurs keep) {
-            if (involvesWeaveNet(received) || peers.runsWeaveNet(received.self())) {
+            if (received.involves(peers::runsWeaveNet) || peers.runsWeaveNet(received.self())) {
                 // A Weave Net peer never adopts our ring, so there is nothing to wait for.
                 return false;
             }
@@ -215,11 +215,6 @@ final class RingReceiver {
         exchange.askForStrays(now);
         outbox.broadcast();
         return true;
-    }
-
-    private boolean involvesWeaveNet(Ring ring) {
-        return ring.seeds().stream().anyMatch(peers::runsWeaveNet)
-                || ring.shares().keySet().stream().anyMatch(peers::runsWeaveNet);
     }
 
     private void note(List<Ring.Segment> ranges, String fate) {

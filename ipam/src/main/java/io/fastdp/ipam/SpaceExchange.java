@@ -165,7 +165,7 @@ final class SpaceExchange {
     private void want(long address, PeerName peer, Instant now) {
         // The address is in use at the requester if that is a split-brain peer, or if it asks us for an address that we
         // do not own.
-        boolean used = ledger.splitBrainPeers().isKnown(peer) || !isOwner(ledger.self(), address);
+        boolean used = ledger.splitBrainPeers().isKnown(peer) || !ledger.ring().isOwner(ledger.self(), address);
         wanted.note(address, peer, used, now);
     }
 
@@ -201,17 +201,13 @@ final class SpaceExchange {
         if (wanted.isEmpty()) {
             return;
         }
-        wanted.prune((address, peer) -> isOwner(peer, address), now);
+        wanted.prune((address, peer) -> ledger.ring().isOwner(peer, address), now);
         for (long address : wanted.addresses()) {
             if (ledger.space().isFree(address)) {
                 // Even if that peer is unreachable: its containers go on running.
                 give(Span.ofAddress(address), wanted.takeLatest(address));
             }
         }
-    }
-
-    private boolean isOwner(PeerName peer, long address) {
-        return ledger.ring().ownerOf(address).filter(peer::equals).isPresent();
     }
 
     void tick(Instant now) {

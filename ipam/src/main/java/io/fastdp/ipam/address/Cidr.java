@@ -47,7 +47,7 @@ public record Cidr(Inet4Address address, int prefixLength) {
             throw invalid(text);
         }
         OptionalLong address = Ipv4.parse(text.substring(0, slash));
-        int prefix = prefixLength(text.substring(slash + 1));
+        int prefix = Ipv4.decimal(text.substring(slash + 1), BITS);
         if (address.isEmpty() || prefix < 0) {
             throw invalid(text);
         }
@@ -74,12 +74,6 @@ public record Cidr(Inet4Address address, int prefixLength) {
         return (Ipv4.toLong(address) & ~mask()) == 0;
     }
 
-    /** All addresses of the network, first and last included. */
-    public AddressRange range() {
-        long first = Ipv4.toLong(address) & mask();
-        return new AddressRange(Ipv4.ofLong(first), Ipv4.ofLong(first + size() - 1));
-    }
-
     /** How many addresses the network has, 1 to 2^32. */
     public long size() {
         return 1L << (BITS - prefixLength);
@@ -92,7 +86,7 @@ public record Cidr(Inet4Address address, int prefixLength) {
 
     /** Whether the two networks share an address. */
     public boolean overlaps(Cidr other) {
-        return range().overlaps(other.range());
+        return Span.of(this).overlaps(Span.of(other));
     }
 
     /** {@code a.b.c.d/n}. */
@@ -103,15 +97,6 @@ public record Cidr(Inet4Address address, int prefixLength) {
 
     private long mask() {
         return Ipv4.SPACE - size();
-    }
-
-    private static int prefixLength(String text) {
-        boolean plain = !text.isEmpty() && text.length() <= 2 && text.chars().allMatch(c -> c >= '0' && c <= '9');
-        if (!plain || (text.length() == 2 && text.charAt(0) == '0')) {
-            return -1;
-        }
-        int length = Integer.parseInt(text);
-        return length <= BITS ? length : -1;
     }
 
     private static IllegalArgumentException invalid(String text) {

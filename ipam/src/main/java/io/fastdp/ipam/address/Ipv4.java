@@ -1,15 +1,16 @@
 package io.fastdp.ipam.address;
 
+import io.fastdp.netlink.IpAddresses;
 import java.net.Inet4Address;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /** Converts IPv4 addresses to and from dotted-quad text and unsigned 32-bit numbers. Stateless. */
 public final class Ipv4 {
     private static final int OCTETS = 4;
-    private static final int OCTET_DIGITS = 3;
     private static final int OCTET_MAX = 255;
+    private static final Pattern DECIMAL = Pattern.compile("0|[1-9][0-9]{0,2}");
 
     /** How many addresses there are; as a number the end, exclusive, of a span that reaches the last address. */
     public static final long SPACE = 1L << 32;
@@ -18,12 +19,7 @@ public final class Ipv4 {
 
     /** The address as an unsigned number of 32 bits. */
     public static long toLong(Inet4Address address) {
-        byte[] octets = address.getAddress();
-        long value = 0;
-        for (byte octet : octets) {
-            value = (value << 8) | (octet & 0xff);
-        }
-        return value;
+        return Integer.toUnsignedLong(ByteBuffer.wrap(address.getAddress()).getInt());
     }
 
     /** The address with this number; throws {@link IllegalArgumentException} unless it is 0 to 2^32-1. */
@@ -31,12 +27,8 @@ public final class Ipv4 {
         if (value < 0 || value >= SPACE) {
             throw new IllegalArgumentException("not an IPv4 address: " + value);
         }
-        byte[] octets = {(byte) (value >>> 24), (byte) (value >>> 16), (byte) (value >>> 8), (byte) value};
-        try {
-            return (Inet4Address) InetAddress.getByAddress(octets);
-        } catch (UnknownHostException e) {
-            throw new AssertionError("four octets are always an address", e);
-        }
+        return (Inet4Address)
+                IpAddresses.of(ByteBuffer.allocate(OCTETS).putInt((int) value).array());
     }
 
     /** The dotted quad of the address with this number; 2^32 is refused like anything else that is no address. */
@@ -46,31 +38,23 @@ public final class Ipv4 {
 
     /** Performs no DNS lookup, and refuses leading zeros, which some parsers read as octal. */
     static OptionalLong parse(String text) {
+        String[] octets = text.split("\\.", -1);
+        if (octets.length != OCTETS) {
+            return OptionalLong.empty();
+        }
         long value = 0;
-        int position = 0;
-        for (int octet = 0; octet < OCTETS; octet++) {
-            if (octet > 0) {
-                if (position >= text.length() || text.charAt(position) != '.') {
-                    return OptionalLong.empty();
-                }
-                position++;
-            }
-            int start = position;
-            int number = 0;
-            while (position < text.length() && position - start < OCTET_DIGITS && isDigit(text.charAt(position))) {
-                number = number * 10 + text.charAt(position) - '0';
-                position++;
-            }
-            boolean leadingZero = position - start > 1 && text.charAt(start) == '0';
-            if (position == start || leadingZero || number > OCTET_MAX) {
+        for (String octet : octets) {
+            int number = decimal(octet, OCTET_MAX);
+            if (number < 0) {
                 return OptionalLong.empty();
             }
             value = (value << 8) | number;
         }
-        return position == text.length() ? OptionalLong.of(value) : OptionalLong.empty();
+        return OptionalLong.of(value);
     }
 
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
+    /** Parses up to three ASCII digits without a leading zero. Returns -1 for other text, and above the maximum. */
+    static int decimal(String text, int max) {
+        return DECIMAL.matcher(text).matches() && Integer.parseInt(text) <= max ? Integer.parseInt(text) : -1;
     }
 }

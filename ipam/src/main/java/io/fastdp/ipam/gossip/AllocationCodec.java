@@ -14,6 +14,7 @@ import io.fastdp.mesh.wire.GobType;
 import io.fastdp.mesh.wire.GobValue;
 import io.fastdp.mesh.wire.GobWriter;
 import io.fastdp.mesh.wire.ProtocolException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.Set;
 
 /**
  * Encodes and decodes what peers send each other for IP address allocation: the gossiped state and the unicast messages
- * (docs/develop/protocol.md, allocation). Stateless. The decoders throw only {@link MalformedAllocationException}, and their
+ * (docs/develop/protocol.md, allocation). Stateless. The decoders throw only {@link ProtocolException}, and their
  * memory use is proportional to the size of the input.
  */
 public final class AllocationCodec {
@@ -48,7 +49,7 @@ public final class AllocationCodec {
     /**
      * Reads a gossiped or broadcast state. The ring in it may break the rules of a ring, which only its merge checks.
      */
-    public static AllocationState decodeState(byte[] payload) throws MalformedAllocationException {
+    public static AllocationState decodeState(byte[] payload) throws ProtocolException {
         return decode(payload, "an allocation state", AllocationCodec::state);
     }
 
@@ -68,9 +69,9 @@ public final class AllocationCodec {
     }
 
     /** Reads a message that was sent to us alone. */
-    public static AllocationMessage decodeMessage(byte[] payload) throws MalformedAllocationException {
+    public static AllocationMessage decodeMessage(byte[] payload) throws ProtocolException {
         if (payload.length == 0) {
-            throw new MalformedAllocationException("allocation: empty message");
+            throw new ProtocolException("allocation: empty message");
         }
         byte[] stream = Arrays.copyOfRange(payload, 1, payload.length);
         int kind = payload[0] & 0xff;
@@ -78,7 +79,7 @@ public final class AllocationCodec {
             case SPACE_REQUEST -> new SpaceRequest(decode(stream, "a space request", AllocationCodec::range));
             case RING_UPDATE -> new RingUpdate(decodeState(stream));
             case DENIED -> new Denied(decode(stream, "a denial", AllocationCodec::range));
-            default -> throw new MalformedAllocationException("allocation: message of unknown kind " + kind);
+            default -> throw new ProtocolException("allocation: message of unknown kind " + kind);
         };
     }
 
@@ -88,18 +89,18 @@ public final class AllocationCodec {
     }
 
     /** The one value that a stream consists of. */
-    static <T> T decode(byte[] stream, String what, Reader<T> reader) throws MalformedAllocationException {
+    static <T> T decode(byte[] stream, String what, Reader<T> reader) throws ProtocolException {
         try {
             GobReader values = GobReader.of(stream);
             T value = reader.read(values.next(what));
-            if (values.next().isPresent()) {
-                throw new MalformedAllocationException("allocation: a second value after " + what);
+            if (values.next().isEmpty()) {
+                return value;
             }
-            return value;
         } catch (ProtocolException e) {
-            throw new MalformedAllocationException(
+            throw new ProtocolException(
                     "cannot read " + what + " of " + stream.length + " octets: " + e.getMessage(), e);
         }
+        throw new ProtocolException("allocation: a second value after " + what);
     }
 
     private static AllocationState state(GobValue value) throws ProtocolException {
@@ -150,10 +151,10 @@ public final class AllocationCodec {
     }
 
     private static byte[] behind(int kind, byte[] stream) {
-        byte[] message = new byte[1 + stream.length];
-        message[0] = (byte) kind;
-        System.arraycopy(stream, 0, message, 1, stream.length);
-        return message;
+        return ByteBuffer.allocate(1 + stream.length)
+                .put((byte) kind)
+                .put(stream)
+                .array();
     }
 
     /** Fields that are not on the wire keep these values. */
@@ -178,23 +179,5 @@ public final class AllocationCodec {
     private static final class RangeFields {
         private long start;
         private long end;
-    }
-
-    /**
-     * Thrown if bytes from a peer are not a valid allocation payload. The caller closes that connection; nothing else
-     * is affected. The decoders of this package throw no other exception.
-     */
-    public static final class MalformedAllocationException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        /** What was being read and what is wrong with it. */
-        public MalformedAllocationException(String message) {
-            super(message);
-        }
-
-        /** What was being read, what is wrong with it, and the failure that showed it. */
-        public MalformedAllocationException(String message, Throwable cause) {
-            super(message, cause);
-        }
     }
 }

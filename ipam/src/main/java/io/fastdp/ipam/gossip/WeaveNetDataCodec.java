@@ -2,7 +2,6 @@ package io.fastdp.ipam.gossip;
 
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
-import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.GobSlot;
@@ -19,7 +18,7 @@ import java.util.TreeMap;
 /**
  * Encodes and decodes the IP allocator's state in Weave Net's data file, so that a node can migrate from Weave Net and
  * back with its address ranges and allocations. The file uses the same types in gob, Go's serialization format, as the
- * gossip. Stateless; corrupt values cause only {@link MalformedAllocationException}.
+ * gossip. Stateless; corrupt values cause only {@link ProtocolException}.
  */
 public final class WeaveNetDataCodec {
     private static final int MAX_TEXTS = 10_000;
@@ -53,7 +52,7 @@ public final class WeaveNetDataCodec {
     }
 
     /** The value of the key {@code ring}. */
-    public static Ring ring(byte[] stored) throws MalformedAllocationException {
+    public static Ring ring(byte[] stored) throws ProtocolException {
         return AllocationCodec.decode(
                 stored, "a stored ring", value -> RingCodec.read(value, new GossipPrimitivesCodec()));
     }
@@ -69,7 +68,7 @@ public final class WeaveNetDataCodec {
     }
 
     /** The value of the key {@code peername}. */
-    public static PeerName peerName(byte[] stored) throws MalformedAllocationException {
+    public static PeerName peerName(byte[] stored) throws ProtocolException {
         return AllocationCodec.decode(stored, "a stored peer name", value -> new GossipPrimitivesCodec().name(value));
     }
 
@@ -79,7 +78,7 @@ public final class WeaveNetDataCodec {
     }
 
     /** The value of the key {@code directPeers}. */
-    public static List<String> texts(byte[] stored) throws MalformedAllocationException {
+    public static List<String> texts(byte[] stored) throws ProtocolException {
         return AllocationCodec.decode(stored, "stored texts", value -> {
             List<String> texts = new ArrayList<>();
             value.asSlice(element -> {
@@ -100,7 +99,7 @@ public final class WeaveNetDataCodec {
     }
 
     /** The value of the key {@code ownedAddresses}: identifier by identifier, sorted. */
-    public static Map<String, Owned> ownedAddresses(byte[] stored) throws MalformedAllocationException {
+    public static Map<String, Owned> ownedAddresses(byte[] stored) throws ProtocolException {
         return AllocationCodec.decode(stored, "stored addresses", value -> {
             Map<String, Owned> owned = new TreeMap<>();
             value.asMap((identifier, content) -> {

@@ -114,7 +114,7 @@ final class JournalEntryDecoder {
         Ring ring = new Ring(
                 span(), name(), list(this::name), list(() -> new RingEntry(number(), name(), number(), number())));
         if (ring.check().isPresent()) {
-            throw new MalformedSavedException("ring: " + ring.check().get().text());
+            throw new MalformedSavedException("ring: " + ring.check().get());
         }
         return ring;
     }

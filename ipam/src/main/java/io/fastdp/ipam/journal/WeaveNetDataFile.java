@@ -5,11 +5,11 @@ import io.fastdp.ipam.AddressAssignments;
 import io.fastdp.ipam.AllocatorSnapshot;
 import io.fastdp.ipam.bolt.BoltFile;
 import io.fastdp.ipam.bolt.BoltFile.MalformedBoltException;
-import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.gossip.WeaveNetDataCodec;
 import io.fastdp.ipam.journal.SavedAllocations.MalformedSavedException;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.ProtocolException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -51,7 +51,7 @@ public final class WeaveNetDataFile {
     public static SavedAllocations read(ByteBuffer octets, Consumer<String> leftOut) throws MalformedSavedException {
         try {
             return new WeaveNetDataFile(BoltFile.open(octets), leftOut).content();
-        } catch (MalformedBoltException | MalformedAllocationException e) {
+        } catch (MalformedBoltException | ProtocolException e) {
             throw new MalformedSavedException("Weave Net's data file: " + e.getMessage(), e);
         }
     }
@@ -65,7 +65,7 @@ public final class WeaveNetDataFile {
         try {
             Optional<byte[]> name = new WeaveNetDataFile(BoltFile.open(octets), ignored -> {}).value(PEER_NAME);
             return name.isPresent() ? Optional.of(WeaveNetDataCodec.peerName(name.get())) : Optional.empty();
-        } catch (MalformedBoltException | MalformedAllocationException e) {
+        } catch (MalformedBoltException | ProtocolException e) {
             return Optional.empty();
         }
     }
@@ -82,8 +82,7 @@ public final class WeaveNetDataFile {
         }
     }
 
-    private SavedAllocations content()
-            throws MalformedSavedException, MalformedBoltException, MalformedAllocationException {
+    private SavedAllocations content() throws MalformedSavedException, MalformedBoltException, ProtocolException {
         Optional<byte[]> version = value(VERSION);
         if (version.isPresent() && (version.get().length != VERSION_OCTETS || version.get()[0] != MAJOR_VERSION)) {
             throw new MalformedSavedException(
@@ -98,7 +97,7 @@ public final class WeaveNetDataFile {
 
     /** Without the peer name or the ring, neither fastdp nor Weave Net can use the rest. */
     private Optional<AllocatorSnapshot> snapshot()
-            throws MalformedSavedException, MalformedBoltException, MalformedAllocationException {
+            throws MalformedSavedException, MalformedBoltException, ProtocolException {
         Optional<byte[]> name = value(PEER_NAME);
         Optional<byte[]> stored = value(RING);
         if (name.isEmpty() || stored.isEmpty()) {
@@ -107,14 +106,12 @@ public final class WeaveNetDataFile {
         PeerName holder = WeaveNetDataCodec.peerName(name.get());
         Ring ring = WeaveNetDataCodec.ring(stored.get()).heldBy(holder);
         if (ring.check().isPresent()) {
-            throw new MalformedSavedException(
-                    "stored ring: " + ring.check().get().text());
+            throw new MalformedSavedException("stored ring: " + ring.check().get());
         }
         return Optional.of(AllocatorSnapshot.of(ring, AddressAssignments.of(assignments(), leftOut)));
     }
 
-    private SortedMap<String, AddressAssignment> assignments()
-            throws MalformedBoltException, MalformedAllocationException {
+    private SortedMap<String, AddressAssignment> assignments() throws MalformedBoltException, ProtocolException {
         SortedMap<String, AddressAssignment> assignments = new TreeMap<>();
         Optional<byte[]> owned = value(OWNED_ADDRESSES);
         if (owned.isPresent()) {

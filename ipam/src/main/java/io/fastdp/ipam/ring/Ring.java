@@ -95,8 +95,8 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
         return new Ring(universe, self, ascending, RingDivision.of(universe, ascending)).requireValid();
     }
 
-    /** The invariant that this ring violates, if any. */
-    public Optional<Violation> check() {
+    /** The invariant that this ring violates, if any, in Weave Net's wording. */
+    public Optional<String> check() {
         return RingInvariants.check(this);
     }
 
@@ -140,6 +140,17 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
         return universe.contains(address) && !isEmpty()
                 ? Optional.of(entryCovering(address).peer())
                 : Optional.empty();
+    }
+
+    /** Whether the address is in a range of this peer. */
+    public boolean isOwner(PeerName peer, long address) {
+        return ownerOf(address).filter(peer::equals).isPresent();
+    }
+
+    /** Whether one of these peers seeded the ring or owns a range of it. */
+    public boolean involves(Predicate<PeerName> peers) {
+        return seeds.stream().anyMatch(peers)
+                || entries.stream().map(RingEntry::peer).anyMatch(peers);
     }
 
     /** How many addresses each peer owns. */
@@ -282,7 +293,7 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
 
     private Ring requireValid() {
         check().ifPresent(violation -> {
-            throw new IllegalStateException("the change would break the ring: " + violation.text());
+            throw new IllegalStateException("the change would break the ring: " + violation);
         });
         return this;
     }
@@ -314,24 +325,4 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
      * @param entry the entry whose range they are in
      */
     public record Segment(Span span, RingEntry entry) {}
-
-    /**
-     * A violated ring invariant.
-     *
-     * @param kind which invariant is violated
-     * @param text the message, in Weave Net's wording
-     */
-    public record Violation(Kind kind, String text) {
-        /** The rules of a valid ring. */
-        public enum Kind {
-            /** Tokens must ascend. */
-            NOT_SORTED,
-            /** No token twice. */
-            REPEATED_TOKEN,
-            /** Tokens lie inside the universe. */
-            OUT_OF_RANGE,
-            /** A range has no more free addresses than addresses. */
-            TOO_MUCH_FREE
-        }
-    }
 }

@@ -1,7 +1,6 @@
 package io.fastdp.ipam.ring;
 
 import io.fastdp.ipam.address.Ipv4;
-import io.fastdp.ipam.ring.Ring.Violation.Kind;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,40 +12,36 @@ import java.util.Optional;
 final class RingInvariants {
     private RingInvariants() {}
 
-    static Optional<Ring.Violation> check(Ring ring) {
+    static Optional<String> check(Ring ring) {
         return order(ring.entries())
                 .or(() -> ring.entries().stream()
                         .filter(entry -> !ring.universe().contains(entry.token()))
                         .findFirst()
-                        .map(entry -> new Ring.Violation(Kind.OUT_OF_RANGE, "Token is out of range")))
+                        .map(entry -> "Token is out of range"))
                 .or(() -> freeCounts(ring));
     }
 
-    private static Optional<Ring.Violation> order(List<RingEntry> entries) {
+    private static Optional<String> order(List<RingEntry> entries) {
         boolean repeated = false;
         for (int i = 1; i < entries.size(); i++) {
             long step = entries.get(i).token() - entries.get(i - 1).token();
             if (step < 0) {
-                return Optional.of(new Ring.Violation(Kind.NOT_SORTED, "Ring not sorted"));
+                return Optional.of("Ring not sorted");
             }
             repeated |= step == 0;
         }
-        return repeated
-                ? Optional.of(new Ring.Violation(Kind.REPEATED_TOKEN, "Token appears twice in ring"))
-                : Optional.empty();
+        return repeated ? Optional.of("Token appears twice in ring") : Optional.empty();
     }
 
-    private static Optional<Ring.Violation> freeCounts(Ring ring) {
+    private static Optional<String> freeCounts(Ring ring) {
         List<RingEntry> entries = ring.entries();
         for (int i = 0; i < entries.size(); i++) {
             RingEntry entry = entries.get(i);
             long next = entries.get((i + 1) % entries.size()).token();
             long size = ring.distance(entry.token(), next);
             if (entry.free() > size) {
-                return Optional.of(new Ring.Violation(
-                        Kind.TOO_MUCH_FREE,
-                        "Entry " + Ipv4.format(entry.token()) + "-" + Ipv4.format(next)
-                                + " reporting too much free space: " + entry.free() + " > " + size));
+                return Optional.of("Entry " + Ipv4.format(entry.token()) + "-" + Ipv4.format(next)
+                        + " reporting too much free space: " + entry.free() + " > " + size);
             }
         }
         return Optional.empty();

@@ -84,11 +84,9 @@ final class RingMerger {
     }
 
     private MergeResult accept(Ring merged) {
-        Optional<Ring.Violation> violation = merged.check();
+        Optional<String> violation = merged.check();
         if (violation.isPresent()) {
-            return refuse(
-                    Cause.INVALID,
-                    "Merge of incoming data causes: " + violation.get().text());
+            return refuse(Cause.INVALID, "Merge of incoming data causes: " + violation.get());
         }
         List<Span> before = ours.ownedSpans();
         List<Span> after = merged.ownedSpans();
@@ -104,9 +102,9 @@ final class RingMerger {
     }
 
     private Optional<Refused> incompatible() {
-        Optional<Ring.Violation> violation = received.check();
+        Optional<String> violation = received.check();
         if (violation.isPresent()) {
-            return Optional.of(refuse(Cause.INVALID, violation.get().text()));
+            return Optional.of(refuse(Cause.INVALID, violation.get()));
         }
         if (!ours.seeds().isEmpty()
                 && !received.seeds().isEmpty()

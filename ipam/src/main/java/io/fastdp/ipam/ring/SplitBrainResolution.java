@@ -3,9 +3,8 @@ package io.fastdp.ipam.ring;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
 import io.fastdp.mesh.peer.PeerName;
-import java.util.Collection;
+import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -70,7 +69,7 @@ public sealed interface SplitBrainResolution {
 
     /** The ring that survives comes first. */
     static Comparator<Ring> precedence(Predicate<PeerName> weaveNet) {
-        return Comparator.<Ring, Boolean>comparing(ring -> !involves(ring, weaveNet))
+        return Comparator.<Ring, Boolean>comparing(ring -> !ring.involves(weaveNet))
                 .thenComparing(ring -> ring.entries().size() == 1)
                 .thenComparing(ring -> -ring.seeds().size())
                 .thenComparing(Ring::seeds, SplitBrainResolution::compareNames);
@@ -86,19 +85,7 @@ public sealed interface SplitBrainResolution {
         }
     }
 
-    private static boolean involves(Ring ring, Predicate<PeerName> peers) {
-        return ring.seeds().stream().anyMatch(peers)
-                || ring.entries().stream().map(RingEntry::peer).anyMatch(peers);
-    }
-
-    private static int compareNames(Collection<PeerName> left, Collection<PeerName> right) {
-        Iterator<PeerName> others = right.iterator();
-        for (PeerName name : left) {
-            int order = others.hasNext() ? name.compareTo(others.next()) : 1;
-            if (order != 0) {
-                return order;
-            }
-        }
-        return others.hasNext() ? -1 : 0;
+    private static int compareNames(List<PeerName> left, List<PeerName> right) {
+        return Arrays.compare(left.toArray(PeerName[]::new), right.toArray(PeerName[]::new));
     }
 }

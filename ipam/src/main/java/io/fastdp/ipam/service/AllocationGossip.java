@@ -2,7 +2,6 @@ package io.fastdp.ipam.service;
 
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.gossip.AllocationCodec;
-import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.gossip.AllocationState;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.ipam.service.BatchProcessor.Job;
@@ -79,12 +78,8 @@ final class AllocationGossip implements ComparedGossiper {
 
     @Override
     public void onUnicast(PeerName source, byte[] payload, Delivery delivery) throws ProtocolException {
-        try {
-            var message = AllocationCodec.decodeMessage(payload);
-            deliver(new Job(new AllocatorEvent.MessageReceived(source, message), delivery, false));
-        } catch (MalformedAllocationException e) {
-            throw refusal(e);
-        }
+        var message = AllocationCodec.decodeMessage(payload);
+        deliver(new Job(new AllocatorEvent.MessageReceived(source, message), delivery, false));
     }
 
     @Override
@@ -98,13 +93,9 @@ final class AllocationGossip implements ComparedGossiper {
     }
 
     private void receive(Optional<PeerName> source, byte[] payload, Delivery delivery) throws ProtocolException {
-        try {
-            AllocationState state = AllocationCodec.decodeState(payload);
-            clocks.observe(source, state.now());
-            deliver(new Job(new AllocatorEvent.StateReceived(source, state), delivery, source.isPresent()));
-        } catch (MalformedAllocationException e) {
-            throw refusal(e);
-        }
+        AllocationState state = AllocationCodec.decodeState(payload);
+        clocks.observe(source, state.now());
+        deliver(new Job(new AllocatorEvent.StateReceived(source, state), delivery, source.isPresent()));
     }
 
     private void deliver(Job job) {
@@ -114,10 +105,6 @@ final class AllocationGossip implements ComparedGossiper {
             return;
         }
         inbox.accept(job);
-    }
-
-    private static ProtocolException refusal(MalformedAllocationException reason) {
-        return new ProtocolException(String.valueOf(reason.getMessage()), reason);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.fastdp.ipam.service;
 
-import io.fastdp.ipam.Allocator;
 import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorEvent;
+import io.fastdp.ipam.AllocatorLogic;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorSnapshot;
 import io.fastdp.ipam.AllocatorStatus;
@@ -85,13 +85,11 @@ public final class AllocatorService implements AddressControl, AutoCloseable {
      * @param clock the time of day
      */
     public static AllocatorService of(
-            Allocator allocator, Store store, BiFunction<String, Gossiper, GossipChannel> mesh, InstantSource clock) {
-        return of(AllocatorLogic.of(allocator), store, mesh, clock);
-    }
-
-    static AllocatorService of(
-            AllocatorLogic logic, Store store, BiFunction<String, Gossiper, GossipChannel> mesh, InstantSource clock) {
-        return new AllocatorService(logic, store, owner -> mesh.apply(AllocationGossip.CHANNEL, owner), clock);
+            AllocatorLogic allocator,
+            Store store,
+            BiFunction<String, Gossiper, GossipChannel> mesh,
+            InstantSource clock) {
+        return new AllocatorService(allocator, store, owner -> mesh.apply(AllocationGossip.CHANNEL, owner), clock);
     }
 
     /** Handles the first event on the caller's thread, so that {@link #status} shows the saved state, and then starts the thread. */

@@ -10,6 +10,7 @@ import io.fastdp.ipam.AllocatorEffect.Refuse;
 import io.fastdp.ipam.AllocatorEffect.Reply;
 import io.fastdp.ipam.AllocatorEffect.Unicast;
 import io.fastdp.ipam.AllocatorEvent;
+import io.fastdp.ipam.AllocatorLogic;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.gossip.AllocationCodec;

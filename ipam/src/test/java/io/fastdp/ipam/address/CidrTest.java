@@ -21,7 +21,7 @@ class CidrTest {
         "192.168.7.9/30, 192.168.7.8, 192.168.7.11, 4",
     })
     void rangeSpansTheWholeNetwork(String text, String first, String last, long size) {
-        AddressRange range = Cidr.parse(text).range();
+        Span range = Span.of(Cidr.parse(text));
 
         assertThat(range).hasToString(first + "-" + last);
         assertThat(range.size()).isEqualTo(size).isEqualTo(Cidr.parse(text).size());
@@ -102,12 +102,5 @@ class CidrTest {
                 assertThat(refused).hasMessageStartingWith("invalid CIDR address: ");
             }
         }
-    }
-
-    @Test
-    void rangeRefusesTheWrongOrder() {
-        assertThatThrownBy(() -> new AddressRange(Cidr.parseAddress("10.0.0.2"), Cidr.parseAddress("10.0.0.1")))
-                .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("10.0.0.2-10.0.0.1");
     }
 }

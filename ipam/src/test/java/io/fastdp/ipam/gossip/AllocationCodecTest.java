@@ -10,7 +10,6 @@ import io.fastdp.ipam.election.AcceptedValue;
 import io.fastdp.ipam.election.NodeId;
 import io.fastdp.ipam.election.PaxosClaims;
 import io.fastdp.ipam.election.ProposalId;
-import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.gossip.AllocationMessage.SpaceRequest;
 import io.fastdp.ipam.gossip.WeaveNetDataCodec.Owned;
 import io.fastdp.ipam.ring.Ring;
@@ -18,6 +17,7 @@ import io.fastdp.ipam.ring.RingEntry;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.wire.GobWriter;
+import io.fastdp.mesh.wire.ProtocolException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -42,7 +42,7 @@ class AllocationCodecTest {
     private static final int FIRST_TYPE = 70;
 
     @Test
-    void rangeHasTheOctetsOfWeaveNet() throws MalformedAllocationException {
+    void rangeHasTheOctetsOfWeaveNet() throws ProtocolException {
         String whole =
                 "0025ff810301010552616e676501ff82000102010553746172740106000103456e6401060000000fff8201fc0a20000001"
                         + "fc0a30000000";
@@ -79,7 +79,7 @@ class AllocationCodecTest {
     }
 
     @Test
-    void peersThatAreGoneAreInFieldsAfterThoseOfWeaveNet() throws MalformedAllocationException {
+    void peersThatAreGoneAreInFieldsAfterThoseOfWeaveNet() throws ProtocolException {
         AllocationState plain = AllocationState.observing(NOW, NODE1);
         AllocationState withDepartures = plain.withDepartures(new DepartureNotice(Set.of(P2), Set.of(P1)));
 
@@ -92,7 +92,7 @@ class AllocationCodecTest {
     }
 
     @Test
-    void storedRingHasTheOctetsOfWeaveNet() throws MalformedAllocationException {
+    void storedRingHasTheOctetsOfWeaveNet() throws ProtocolException {
         String ring =
                 "45ff830301010452696e6701ff84000105010553746172740106000103456e640106000104506565720106000107456e747"
                         + "269657301ff88000105536565647301ff8a00000016ff8702010107656e747269657301ff880001ff86000034ff85030102ff860"
@@ -107,7 +107,7 @@ class AllocationCodecTest {
     }
 
     @Test
-    void storedNameAddressesAndTextsHaveTheOctetsOfWeaveNet() throws MalformedAllocationException {
+    void storedNameAddressesAndTextsHaveTheOctetsOfWeaveNet() throws ProtocolException {
         String name = "090600fa020000000001";
         String owned =
                 "0fffa1040102ffa200010c01ff9c000027ff9b030102ff9c000102010b4973436f6e7461696e65720102000105436964727301ff"
@@ -127,7 +127,7 @@ class AllocationCodecTest {
     }
 
     @Test
-    void stateOfTheLargestNetworkSurvives() throws MalformedAllocationException {
+    void stateOfTheLargestNetworkSurvives() throws ProtocolException {
         Random random = new Random(1);
         List<RingEntry> entries = new ArrayList<>();
         Map<PeerName, String> names = new LinkedHashMap<>();
@@ -144,7 +144,7 @@ class AllocationCodecTest {
     }
 
     @Test
-    void electionOfAThousandVotersSurvives() throws MalformedAllocationException {
+    void electionOfAThousandVotersSurvives() throws ProtocolException {
         NodeId proposer = new NodeId(PeerName.of(1L << 41), PeerUid.of(-1));
         ProposalId proposal = new ProposalId(1, proposer);
         List<PeerName> seedPeers = LongStream.range(0, 501)
@@ -162,7 +162,7 @@ class AllocationCodecTest {
     }
 
     @Test
-    void universeUpToTheLastAddressHasAnEndOfZeroOnTheWire() throws MalformedAllocationException {
+    void universeUpToTheLastAddressHasAnEndOfZeroOnTheWire() throws ProtocolException {
         Span top = new Span(Ipv4.SPACE - 256, Ipv4.SPACE);
 
         byte[] message = AllocationCodec.encodeMessage(new SpaceRequest(top));
@@ -191,7 +191,7 @@ class AllocationCodecTest {
     })
     void malformedMessageIsRefusedWithTheReason(String hex, String problem) {
         assertThatThrownBy(() -> AllocationCodec.decodeMessage(octets(hex)))
-                .isInstanceOf(MalformedAllocationException.class)
+                .isInstanceOf(ProtocolException.class)
                 .hasMessageContaining(problem);
     }
 
@@ -211,7 +211,7 @@ class AllocationCodecTest {
         assertThat(List.of(tooManyNames, tooManySeeds, tooLongAName, tooManyEntries))
                 .allSatisfy(state -> assertThatThrownBy(
                                 () -> AllocationCodec.decodeState(AllocationCodec.encodeState(state)))
-                        .isInstanceOf(MalformedAllocationException.class)
+                        .isInstanceOf(ProtocolException.class)
                         .hasMessageContaining("allocation: more than"));
     }
 

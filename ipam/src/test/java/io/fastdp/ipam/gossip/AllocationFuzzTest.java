@@ -2,10 +2,10 @@ package io.fastdp.ipam.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.mesh.testing.Fuzzing;
 import io.fastdp.mesh.wire.GobWriter;
+import io.fastdp.mesh.wire.ProtocolException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ class AllocationFuzzTest {
 
     @Test
     void stateThatIsAcceptedSurvivesReencoding() {
-        int accepted = Fuzzing.run(SEED, STATES, MalformedAllocationException.class, input -> {
+        int accepted = Fuzzing.run(SEED, STATES, ProtocolException.class, input -> {
             AllocationState state = AllocationCodec.decodeState(input);
             assertThat(AllocationCodec.decodeState(AllocationCodec.encodeState(state)))
                     .isEqualTo(state);
@@ -33,7 +33,7 @@ class AllocationFuzzTest {
                 .map(AllocationVector::octets)
                 .toList();
 
-        int accepted = Fuzzing.run(SEED, valid, MalformedAllocationException.class, input -> {
+        int accepted = Fuzzing.run(SEED, valid, ProtocolException.class, input -> {
             AllocationMessage message = AllocationCodec.decodeMessage(input);
             assertThat(AllocationCodec.decodeMessage(AllocationCodec.encodeMessage(message)))
                     .isEqualTo(message);
@@ -43,7 +43,7 @@ class AllocationFuzzTest {
     }
 
     @Test
-    void ringThatIsAcceptedIsMergedOrRefusedAndNeverTakesAddressesInUse() throws MalformedAllocationException {
+    void ringThatIsAcceptedIsMergedOrRefusedAndNeverTakesAddressesInUse() throws ProtocolException {
         Ring ours = AllocationVector.in("ipam-state")
                 .filter(vector -> vector.name().equals("ring-2-owners-after-donation"))
                 .map(AllocationVector::state)
@@ -54,7 +54,7 @@ class AllocationFuzzTest {
         int accepted = Fuzzing.run(
                 SEED,
                 STATES,
-                MalformedAllocationException.class,
+                ProtocolException.class,
                 input -> AllocationCodec.decodeState(input)
                         .ring()
                         .ifPresent(received -> HostileRing.check(ours, received)));
@@ -71,10 +71,10 @@ class AllocationFuzzTest {
                 .toList();
         List<byte[]> all = Stream.concat(rings.stream(), STATES.stream()).toList();
 
-        assertThat(Fuzzing.run(SEED, rings, MalformedAllocationException.class, WeaveNetDataCodec::ring))
+        assertThat(Fuzzing.run(SEED, rings, ProtocolException.class, WeaveNetDataCodec::ring))
                 .isPositive();
-        Fuzzing.run(SEED, all, MalformedAllocationException.class, WeaveNetDataCodec::ownedAddresses);
-        Fuzzing.run(SEED, all, MalformedAllocationException.class, WeaveNetDataCodec::texts);
-        Fuzzing.run(SEED, all, MalformedAllocationException.class, WeaveNetDataCodec::peerName);
+        Fuzzing.run(SEED, all, ProtocolException.class, WeaveNetDataCodec::ownedAddresses);
+        Fuzzing.run(SEED, all, ProtocolException.class, WeaveNetDataCodec::texts);
+        Fuzzing.run(SEED, all, ProtocolException.class, WeaveNetDataCodec::peerName);
     }
 }

@@ -2,13 +2,13 @@ package io.fastdp.ipam.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.gossip.AllocationMessage.Denied;
 import io.fastdp.ipam.gossip.AllocationMessage.RingUpdate;
 import io.fastdp.ipam.gossip.AllocationMessage.SpaceRequest;
 import io.fastdp.ipam.ring.MergeResult;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.mesh.wire.GobWriter;
+import io.fastdp.mesh.wire.ProtocolException;
 import java.util.HexFormat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,13 +38,13 @@ class AllocationVectorsTest {
 
     @ParameterizedTest
     @MethodSource("states")
-    void stateIsRead(AllocationVector vector) throws MalformedAllocationException {
+    void stateIsRead(AllocationVector vector) throws ProtocolException {
         assertThat(AllocationCodec.decodeState(vector.octets())).isEqualTo(vector.state());
     }
 
     @ParameterizedTest
     @MethodSource("states")
-    void stateHasTheOctetsOfWeaveNet(AllocationVector vector) throws MalformedAllocationException {
+    void stateHasTheOctetsOfWeaveNet(AllocationVector vector) throws ProtocolException {
         // Read first, since Weave Net writes its maps in any order.
         AllocationState state = AllocationCodec.decodeState(vector.octets());
 
@@ -55,14 +55,14 @@ class AllocationVectorsTest {
 
     @ParameterizedTest
     @MethodSource("states")
-    void stateSurvivesOurOwnNumbersForTypes(AllocationVector vector) throws MalformedAllocationException {
+    void stateSurvivesOurOwnNumbersForTypes(AllocationVector vector) throws ProtocolException {
         assertThat(AllocationCodec.decodeState(AllocationCodec.encodeState(vector.state())))
                 .isEqualTo(vector.state());
     }
 
     @ParameterizedTest
     @MethodSource("states")
-    void ringOfAStateIsTakenByAPeerWithoutOne(AllocationVector vector) throws MalformedAllocationException {
+    void ringOfAStateIsTakenByAPeerWithoutOne(AllocationVector vector) throws ProtocolException {
         AllocationState state = AllocationCodec.decodeState(vector.octets());
 
         state.ring().ifPresent(received -> {
@@ -77,7 +77,7 @@ class AllocationVectorsTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void messageIsRead(AllocationVector vector) throws MalformedAllocationException {
+    void messageIsRead(AllocationVector vector) throws ProtocolException {
         assertThat(AllocationCodec.decodeMessage(vector.octets())).isEqualTo(message(vector));
     }
 

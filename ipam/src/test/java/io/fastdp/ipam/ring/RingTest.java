@@ -309,24 +309,22 @@ class RingTest {
 
     @ParameterizedTest
     @CsvSource({
-        ".128 p1 v0/1 · .0 p1 v0/1, NOT_SORTED, Ring not sorted",
-        ".0 p1 v0/1 · .0 p2 v0/1, REPEATED_TOKEN, Token appears twice in ring",
-        ".0 p1 v0/1 · .256 p2 v0/1, OUT_OF_RANGE, Token is out of range",
-        ".0 p1 v0/129 · .128 p2 v0/1, TOO_MUCH_FREE,"
-                + " Entry 10.0.0.0-10.0.0.128 reporting too much free space: 129 > 128",
-        ".8 p1 v0/1 · .128 p2 v0/137, TOO_MUCH_FREE,"
-                + " Entry 10.0.0.128-10.0.0.8 reporting too much free space: 137 > 136",
-        ".0 p1 v0/257, TOO_MUCH_FREE, Entry 10.0.0.0-10.0.0.0 reporting too much free space: 257 > 256",
+        ".128 p1 v0/1 · .0 p1 v0/1, Ring not sorted",
+        ".0 p1 v0/1 · .0 p2 v0/1, Token appears twice in ring",
+        ".0 p1 v0/1 · .256 p2 v0/1, Token is out of range",
+        ".0 p1 v0/129 · .128 p2 v0/1, Entry 10.0.0.0-10.0.0.128 reporting too much free space: 129 > 128",
+        ".8 p1 v0/1 · .128 p2 v0/137, Entry 10.0.0.128-10.0.0.8 reporting too much free space: 137 > 136",
+        ".0 p1 v0/257, Entry 10.0.0.0-10.0.0.0 reporting too much free space: 257 > 256",
     })
-    void brokenRingIsDetected(String entries, Ring.Violation.Kind kind, String text) {
-        assertThat(ring(1, entries).check()).contains(new Ring.Violation(kind, text));
+    void brokenRingIsDetected(String entries, String text) {
+        assertThat(ring(1, entries).check()).contains(text);
     }
 
     @Test
     void tokenBeforeTheUniverseIsOutOfRange() {
         Ring ring = new Ring(DEFAULT, peer(1), List.of(), List.of(new RingEntry(0, peer(1), 0, 0)));
 
-        assertThat(ring.check()).map(Ring.Violation::text).contains("Token is out of range");
+        assertThat(ring.check()).contains("Token is out of range");
     }
 
     @Test

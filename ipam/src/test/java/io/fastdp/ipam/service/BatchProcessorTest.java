@@ -6,12 +6,12 @@ import io.fastdp.ipam.AddressAssignment;
 import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorEffect;
 import io.fastdp.ipam.AllocatorEvent;
+import io.fastdp.ipam.AllocatorLogic;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorSnapshot;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.gossip.AllocationCodec;
-import io.fastdp.ipam.gossip.AllocationCodec.MalformedAllocationException;
 import io.fastdp.ipam.gossip.AllocationState;
 import io.fastdp.ipam.service.BatchProcessor.Job;
 import io.fastdp.mesh.gossip.Delivery;
@@ -294,7 +294,7 @@ class BatchProcessorTest {
             try {
                 AllocationState sent = AllocationCodec.decodeState(data.encode().get(0));
                 story.add("pass on " + sent.now());
-            } catch (MalformedAllocationException e) {
+            } catch (ProtocolException e) {
                 throw new AssertionError(e);
             }
         }

@@ -28,7 +28,7 @@ public final class SimulatedAllocator {
         gossip = new AllocationGossip(this::put, new ClockSkewDetector(scheduler::now));
         BatchProcessor.Outgoing outgoing =
                 new BatchProcessor.Outgoing(gossip, mesh.channel(AllocationGossip.CHANNEL, gossip), callers);
-        work = new BatchProcessor(AllocatorLogic.of(allocator), new NoDisk(), outgoing, callers, scheduler::now);
+        work = new BatchProcessor(allocator, new NoDisk(), outgoing, callers, scheduler::now);
         scheduler.schedule(AllocatorService.TICK, this::tick);
     }
 
