@@ -2,31 +2,11 @@ package io.fastdp.firewall.backend;
 
 import io.fastdp.netlink.route.IpPrefix;
 
-/** A match condition of a firewall rule, independent of the backend. Immutable. */
+/**
+ * A match condition of a firewall rule, independent of the backend. The component {@code is} is false if the condition
+ * is negated. Immutable.
+ */
 public sealed interface FilterMatch {
-    /** Calls the visitor's method for this kind of condition. */
-    void accept(Visitor handler);
-
-    /** Has one method for each kind of condition. The parameter {@code is} is false if the condition is negated. */
-    interface Visitor {
-        void device(boolean incoming, String name, boolean is);
-
-        void network(boolean source, IpPrefix network, boolean is);
-
-        void port(Protocol protocol, int port);
-
-        /** The source is not an address of this host. */
-        void nonLocalSource();
-
-        void connection(ConnectionState state, boolean is);
-
-        /** The destination is in a range that this node owns. */
-        void ownedDestination();
-
-        /** The packet is bridged rather than routed; only iptables has this condition. */
-        void bridged();
-    }
-
     /** Protocols with ports. */
     enum Protocol {
         TCP,
@@ -69,58 +49,23 @@ public sealed interface FilterMatch {
     }
 
     /** Matches the input or output device. */
-    record Device(boolean incoming, String name, boolean is) implements FilterMatch {
-        @Override
-        public void accept(Visitor handler) {
-            handler.device(incoming, name, is);
-        }
-    }
+    record Device(boolean incoming, String name, boolean is) implements FilterMatch {}
 
     /** Matches the source or destination address. */
-    record Network(boolean source, IpPrefix network, boolean is) implements FilterMatch {
-        @Override
-        public void accept(Visitor handler) {
-            handler.network(source, network, is);
-        }
-    }
+    record Network(boolean source, IpPrefix network, boolean is) implements FilterMatch {}
 
     /** Matches the protocol and destination port. */
-    record Port(Protocol protocol, int port) implements FilterMatch {
-        @Override
-        public void accept(Visitor handler) {
-            handler.port(protocol, port);
-        }
-    }
+    record Port(Protocol protocol, int port) implements FilterMatch {}
 
-    /** See {@link Visitor#nonLocalSource}. */
-    record NonLocalSource() implements FilterMatch {
-        @Override
-        public void accept(Visitor handler) {
-            handler.nonLocalSource();
-        }
-    }
+    /** The source is not an address of this host. */
+    record NonLocalSource() implements FilterMatch {}
 
     /** Matches the conntrack state. */
-    record Conntrack(ConnectionState state, boolean is) implements FilterMatch {
-        @Override
-        public void accept(Visitor handler) {
-            handler.connection(state, is);
-        }
-    }
+    record Conntrack(ConnectionState state, boolean is) implements FilterMatch {}
 
-    /** See {@link Visitor#ownedDestination}. */
-    record OwnedDestination() implements FilterMatch {
-        @Override
-        public void accept(Visitor handler) {
-            handler.ownedDestination();
-        }
-    }
+    /** The destination is in a range that this node owns. */
+    record OwnedDestination() implements FilterMatch {}
 
-    /** See {@link Visitor#bridged}. */
-    record Bridged() implements FilterMatch {
-        @Override
-        public void accept(Visitor handler) {
-            handler.bridged();
-        }
-    }
+    /** The packet is bridged rather than routed; only iptables has this condition. */
+    record Bridged() implements FilterMatch {}
 }

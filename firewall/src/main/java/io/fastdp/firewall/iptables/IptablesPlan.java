@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -32,6 +33,9 @@ public final class IptablesPlan {
     private final IptablesTables found;
     private final StringBuilder input = new StringBuilder();
     private final List<Removal> removals = new ArrayList<>();
+
+    /** The lines of the table that is being planned. */
+    private final List<String> lines = new ArrayList<>();
 
     private IptablesPlan(IptablesTables found) {
         this.found = found;
@@ -78,27 +82,26 @@ public final class IptablesPlan {
     static IptablesPlan install(HostRules wanted, Set<FilterRule> known, IptablesTables found) {
         IptablesPlan plan = new IptablesPlan(found);
         Set<List<String>> ours = canonical(known);
-        plan.table("filter", lines -> {
-            plan.policyChains(wanted, lines);
-            wanted.expose().ifPresent(rules -> plan.chain("filter", HostRules.EXPOSE, rules, lines));
-            plan.forward(wanted.forward(), ours, lines);
-            plan.input(wanted.input(), ours, lines);
+        plan.table("filter", () -> {
+            plan.policyChains(wanted);
+            wanted.expose().ifPresent(rules -> plan.chain("filter", HostRules.EXPOSE, rules));
+            plan.forward(wanted.forward(), ours);
+            plan.input(wanted.input(), ours);
             if (wanted.expose().isEmpty()) {
-                plan.dropChain("filter", HostRules.EXPOSE, lines);
+                plan.dropChain("filter", HostRules.EXPOSE);
             }
-            plan.encryption("filter", lines);
-            plan.canary("filter", lines);
+            plan.encryption("filter");
+            plan.canary("filter");
         });
-        plan.table("nat", lines -> {
-            plan.chain("nat", HostRules.NAT, wanted.nat(), lines);
-            plan.ordered("nat", "POSTROUTING", wanted.bridged(), ours, i -> "-I POSTROUTING " + (i + 1), lines);
-            plan.ordered(
-                    "nat", "POSTROUTING", List.of(TO_NAT), canonical(Set.of(TO_NAT)), i -> "-A POSTROUTING", lines);
-            plan.canary("nat", lines);
+        plan.table("nat", () -> {
+            plan.chain("nat", HostRules.NAT, wanted.nat());
+            plan.ordered("nat", "POSTROUTING", wanted.bridged(), ours, i -> "-I POSTROUTING " + (i + 1));
+            plan.ordered("nat", "POSTROUTING", List.of(TO_NAT), canonical(Set.of(TO_NAT)), i -> "-A POSTROUTING");
+            plan.canary("nat");
         });
-        plan.table("mangle", lines -> {
-            plan.encryption("mangle", lines);
-            plan.canary("mangle", lines);
+        plan.table("mangle", () -> {
+            plan.encryption("mangle");
+            plan.canary("mangle");
         });
         return plan;
     }
@@ -107,22 +110,22 @@ public final class IptablesPlan {
     static IptablesPlan uninstall(Set<FilterRule> known, IptablesTables found) {
         IptablesPlan plan = new IptablesPlan(found);
         Set<List<String>> ours = canonical(known);
-        plan.table("filter", lines -> {
-            plan.remove("filter", "FORWARD", ours, lines);
-            plan.input(List.of(), ours, lines);
-            plan.dropChain("filter", HostRules.EXPOSE, lines);
-            plan.encryption("filter", lines);
-            plan.dropChain("filter", CANARY, lines);
+        plan.table("filter", () -> {
+            plan.remove("filter", "FORWARD", ours);
+            plan.input(List.of(), ours);
+            plan.dropChain("filter", HostRules.EXPOSE);
+            plan.encryption("filter");
+            plan.dropChain("filter", CANARY);
         });
-        plan.table("nat", lines -> {
-            plan.remove("nat", "POSTROUTING", ours, lines);
-            plan.remove("nat", "POSTROUTING", canonical(Set.of(TO_NAT)), lines);
-            plan.dropChain("nat", HostRules.NAT, lines);
-            plan.dropChain("nat", CANARY, lines);
+        plan.table("nat", () -> {
+            plan.remove("nat", "POSTROUTING", ours);
+            plan.remove("nat", "POSTROUTING", canonical(Set.of(TO_NAT)));
+            plan.dropChain("nat", HostRules.NAT);
+            plan.dropChain("nat", CANARY);
         });
-        plan.table("mangle", lines -> {
-            plan.encryption("mangle", lines);
-            plan.dropChain("mangle", CANARY, lines);
+        plan.table("mangle", () -> {
+            plan.encryption("mangle");
+            plan.dropChain("mangle", CANARY);
         });
         return plan;
     }
@@ -130,26 +133,16 @@ public final class IptablesPlan {
     /** Plans the removal of the policy controller's chains and of the jumps to them. */
     public static IptablesPlan withoutPolicy(IptablesTables found) {
         IptablesPlan plan = new IptablesPlan(found);
-        plan.table("filter", lines -> {
-            List<String> chains = found.chains("filter")
-                    .filter(name -> name.startsWith(HostRules.POLICY))
-                    .toList();
-            found.chains("filter")
-                    .filter(name -> !chains.contains(name))
-                    .forEach(chain -> plan.delete(
-                            "filter", chain, rule -> IptablesSyntax.jumpsTo(rule, HostRules.POLICY), lines));
-            plan.drop("filter", chains, lines);
-        });
+        plan.table(
+                "filter",
+                () -> plan.dropAll(
+                        "filter", HostRules.POLICY, (chain, rule) -> IptablesSyntax.jumpsTo(rule, HostRules.POLICY)));
         return plan;
     }
 
-    private interface Lines {
-        void into(List<String> lines);
-    }
-
-    private void table(String name, Lines content) {
-        List<String> lines = new ArrayList<>();
-        content.into(lines);
+    private void table(String name, Runnable content) {
+        lines.clear();
+        content.run();
         if (!lines.isEmpty()) {
             input.append('*').append(name).append('\n');
             lines.forEach(line -> input.append(line).append('\n'));
@@ -169,7 +162,7 @@ public final class IptablesPlan {
      * Creates missing chains of the policy controller, as a jump needs them; the controller fills them. Fails if they
      * were created in the meantime, instead of emptying them.
      */
-    private void policyChains(HostRules wanted, List<String> lines) {
+    private void policyChains(HostRules wanted) {
         wanted.forward().stream()
                 .map(rule -> rule.verdict().chain())
                 .filter(Set.of(HostRules.POLICY, HostRules.POLICY_EGRESS)::contains)
@@ -178,7 +171,7 @@ public final class IptablesPlan {
     }
 
     /** Replaces a chain of the agent if it differs. The lines flush and refill it within the table's atomic update. */
-    private void chain(String table, String chain, List<FilterRule> rules, List<String> lines) {
+    private void chain(String table, String chain, List<FilterRule> rules) {
         List<List<String>> there = found.rules(table, chain).stream()
                 .map(IptablesSyntax::canonical)
                 .toList();
@@ -189,14 +182,14 @@ public final class IptablesPlan {
         }
     }
 
-    private void dropChain(String table, String chain, List<String> lines) {
+    private void dropChain(String table, String chain) {
         if (found.chain(table, chain).isPresent()) {
-            drop(table, List.of(chain), lines);
+            drop(table, List.of(chain));
         }
     }
 
     /** Deletes chains, which may jump to each other. */
-    private void drop(String table, List<String> chains, List<String> lines) {
+    private void drop(String table, List<String> chains) {
         if (found.hasHandles()) {
             chains.forEach(chain -> removals.add(new Removal(Scope.RULES, table, chain, 0)));
             chains.forEach(chain -> removals.add(new Removal(Scope.CHAIN, table, chain, 0)));
@@ -207,7 +200,7 @@ public final class IptablesPlan {
     }
 
     /** Deletes the rules of a chain that match the predicate. */
-    private void delete(String table, String chain, Predicate<List<String>> which, List<String> lines) {
+    private void delete(String table, String chain, Predicate<List<String>> which) {
         List<List<String>> rules = found.rules(table, chain);
         for (int i = 0; i < rules.size(); i++) {
             if (which.test(rules.get(i))) {
@@ -223,22 +216,26 @@ public final class IptablesPlan {
     /**
      * Removes Weave Net's rules that drop packets without its encryption mark, since the agent does not set that mark.
      */
-    private void encryption(String table, List<String> lines) {
-        List<String> chains =
-                found.chains(table).filter(name -> name.startsWith(ENCRYPTION)).toList();
-        found.chains(table)
-                .filter(name -> !chains.contains(name))
-                .forEach(chain -> delete(
-                        table,
-                        chain,
-                        // Calico uses the same mark, in chains of its own.
-                        rule -> (chain.equals("OUTPUT") && rule.contains(ENCRYPTED_MARK))
-                                || rule.stream().anyMatch(word -> word.startsWith(ENCRYPTION)),
-                        lines));
-        drop(table, chains, lines);
+    private void encryption(String table) {
+        dropAll(
+                table,
+                ENCRYPTION,
+                // Calico uses the same mark, in chains of its own.
+                (chain, rule) -> (chain.equals("OUTPUT") && rule.contains(ENCRYPTED_MARK))
+                        || rule.stream().anyMatch(word -> word.startsWith(ENCRYPTION)));
     }
 
-    private void canary(String table, List<String> lines) {
+    /** Deletes the chains whose name has a prefix, and the rules of other chains that belong to them. */
+    private void dropAll(String table, String prefix, BiPredicate<String, List<String>> belongs) {
+        found.chains(table)
+                .filter(chain -> !chain.startsWith(prefix))
+                .forEach(chain -> delete(table, chain, rule -> belongs.test(chain, rule)));
+        drop(
+                table,
+                found.chains(table).filter(chain -> chain.startsWith(prefix)).toList());
+    }
+
+    private void canary(String table) {
         if (found.chain(table, CANARY).isEmpty()) {
             lines.add(":" + CANARY + " - [0:0]");
         }
@@ -249,7 +246,7 @@ public final class IptablesPlan {
      * passes kube-proxy's rules first, which reject connections to services without endpoints. Such connections would
      * otherwise hang.
      */
-    private void forward(List<FilterRule> wanted, Set<List<String>> ours, List<String> lines) {
+    private void forward(List<FilterRule> wanted, Set<List<String>> ours) {
         List<FilterRule> first =
                 wanted.stream().takeWhile(rule -> !rule.matchesOutbound()).toList();
         Set<List<String>> last = canonical(Set.copyOf(wanted.subList(first.size(), wanted.size())));
@@ -276,10 +273,10 @@ public final class IptablesPlan {
         int skipped = behind;
         IntFunction<String> where = i -> "-I FORWARD " + (i + 1 + (i < first.size() ? 0 : skipped));
         if (isTooEarly || !isInstalled("filter", "FORWARD", wanted, ours)) {
-            remove("filter", "FORWARD", ours, lines);
-            insert(wanted, where, lines);
+            remove("filter", "FORWARD", ours);
+            insert(wanted, where);
         } else {
-            removeDuplicates("filter", "FORWARD", ours, lines);
+            removeDuplicates("filter", "FORWARD", ours);
         }
     }
 
@@ -289,17 +286,12 @@ public final class IptablesPlan {
      * @param where returns the start of the line that inserts the rule with the given index
      */
     private void ordered(
-            String table,
-            String chain,
-            List<FilterRule> wanted,
-            Set<List<String>> ours,
-            IntFunction<String> where,
-            List<String> lines) {
+            String table, String chain, List<FilterRule> wanted, Set<List<String>> ours, IntFunction<String> where) {
         if (!isInstalled(table, chain, wanted, ours)) {
-            remove(table, chain, ours, lines);
-            insert(wanted, where, lines);
+            remove(table, chain, ours);
+            insert(wanted, where);
         } else {
-            removeDuplicates(table, chain, ours, lines);
+            removeDuplicates(table, chain, ours);
         }
     }
 
@@ -317,42 +309,33 @@ public final class IptablesPlan {
     }
 
     /** Deletes all but the first copy of each rule of the agent. */
-    private void removeDuplicates(String table, String chain, Set<List<String>> ours, List<String> lines) {
+    private void removeDuplicates(String table, String chain, Set<List<String>> ours) {
         Set<List<String>> seen = new HashSet<>();
-        delete(
-                table,
-                chain,
-                rule -> {
-                    List<String> normal = IptablesSyntax.canonical(rule);
-                    return ours.contains(normal) && !seen.add(normal);
-                },
-                lines);
+        delete(table, chain, rule -> {
+            List<String> normal = IptablesSyntax.canonical(rule);
+            return ours.contains(normal) && !seen.add(normal);
+        });
     }
 
-    private void remove(String table, String chain, Set<List<String>> ours, List<String> lines) {
-        delete(table, chain, rule -> ours.contains(IptablesSyntax.canonical(rule)), lines);
+    private void remove(String table, String chain, Set<List<String>> ours) {
+        delete(table, chain, rule -> ours.contains(IptablesSyntax.canonical(rule)));
     }
 
-    private static void insert(List<FilterRule> rules, IntFunction<String> where, List<String> lines) {
+    private void insert(List<FilterRule> rules, IntFunction<String> where) {
         for (int i = 0; i < rules.size(); i++) {
             lines.add(where.apply(i) + " " + IptablesSyntax.line(IptablesSyntax.words(rules.get(i))));
         }
     }
 
     /** Appends missing INPUT rules after those of other programs, and deletes the agent's obsolete ones. */
-    private void input(List<FilterRule> wanted, Set<List<String>> ours, List<String> lines) {
+    private void input(List<FilterRule> wanted, Set<List<String>> ours) {
         List<List<String>> missing =
                 new ArrayList<>(wanted.stream().map(IptablesPlan::canonical).toList());
-        delete(
-                "filter",
-                "INPUT",
-                rule -> {
-                    List<String> normal = IptablesSyntax.canonical(rule);
-                    boolean isMarked =
-                            rule.contains(HostRules.CONTROL_PORT_COMMENT) || rule.contains(HostRules.DNS_COMMENT);
-                    return !missing.remove(normal) && (isMarked || ours.contains(normal));
-                },
-                lines);
+        delete("filter", "INPUT", rule -> {
+            List<String> normal = IptablesSyntax.canonical(rule);
+            boolean isMarked = rule.contains(HostRules.CONTROL_PORT_COMMENT) || rule.contains(HostRules.DNS_COMMENT);
+            return !missing.remove(normal) && (isMarked || ours.contains(normal));
+        });
         for (FilterRule rule : wanted) {
             if (missing.remove(canonical(rule))) {
                 lines.add("-A INPUT " + IptablesSyntax.line(IptablesSyntax.words(rule)));

@@ -2,17 +2,15 @@ package io.fastdp.firewall.iptables;
 
 import io.fastdp.firewall.backend.FilterMatch;
 import io.fastdp.firewall.backend.FilterMatch.ConnectionState;
-import io.fastdp.firewall.backend.FilterMatch.Protocol;
 import io.fastdp.firewall.backend.FilterRule;
 import io.fastdp.firewall.backend.HostRules;
-import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
 /** Converts rules to iptables command-line arguments, and parses and formats lines of {@code iptables-save}. Pure. */
-public final class IptablesSyntax implements FilterMatch.Visitor {
+public final class IptablesSyntax {
     private final List<String> words = new ArrayList<>();
 
     private IptablesSyntax() {}
@@ -20,7 +18,7 @@ public final class IptablesSyntax implements FilterMatch.Visitor {
     /** Returns the arguments of a rule, without the chain name. */
     public static List<String> words(FilterRule rule) {
         IptablesSyntax text = new IptablesSyntax();
-        rule.matches().forEach(match -> match.accept(text));
+        rule.matches().forEach(text::match);
         if (!rule.comment().isEmpty()) {
             text.add("-m", "comment", "--comment", rule.comment());
         }
@@ -47,29 +45,28 @@ public final class IptablesSyntax implements FilterMatch.Visitor {
         add(more);
     }
 
-    @Override
-    public void device(boolean incoming, String name, boolean is) {
-        add(is, incoming ? "-i" : "-o", name);
+    private void match(FilterMatch match) {
+        if (match instanceof FilterMatch.Device device) {
+            add(device.is(), device.incoming() ? "-i" : "-o", device.name());
+        } else if (match instanceof FilterMatch.Network network) {
+            add(network.is(), network.source() ? "-s" : "-d", network.network().toString());
+        } else if (match instanceof FilterMatch.Port port) {
+            String name = port.protocol().name().toLowerCase(Locale.ROOT);
+            add("-p", name, "-m", name, "--dport", Integer.toString(port.port()));
+        } else if (match instanceof FilterMatch.NonLocalSource) {
+            add("-m", "addrtype", "!", "--src-type", "LOCAL");
+        } else if (match instanceof FilterMatch.Conntrack conntrack) {
+            connection(conntrack.state(), conntrack.is());
+        } else if (match instanceof FilterMatch.OwnedDestination) {
+            add("-m", "set", "--match-set", HostRules.OWNED, "dst");
+        } else if (match instanceof FilterMatch.Bridged) {
+            add("-m", "physdev", "--physdev-is-bridged");
+        } else {
+            throw new IllegalArgumentException("unknown case: " + match);
+        }
     }
 
-    @Override
-    public void network(boolean source, IpPrefix network, boolean is) {
-        add(is, source ? "-s" : "-d", network.toString());
-    }
-
-    @Override
-    public void port(Protocol protocol, int port) {
-        String name = protocol.name().toLowerCase(Locale.ROOT);
-        add("-p", name, "-m", name, "--dport", Integer.toString(port));
-    }
-
-    @Override
-    public void nonLocalSource() {
-        add("-m", "addrtype", "!", "--src-type", "LOCAL");
-    }
-
-    @Override
-    public void connection(ConnectionState state, boolean is) {
+    private void connection(ConnectionState state, boolean is) {
         if (state == ConnectionState.NEW) {
             add("-m", "state");
             add(is, "--state", "NEW");
@@ -77,16 +74,6 @@ public final class IptablesSyntax implements FilterMatch.Visitor {
             add("-m", "conntrack");
             add(is, "--ctstate", "RELATED,ESTABLISHED");
         }
-    }
-
-    @Override
-    public void ownedDestination() {
-        add("-m", "set", "--match-set", HostRules.OWNED, "dst");
-    }
-
-    @Override
-    public void bridged() {
-        add("-m", "physdev", "--physdev-is-bridged");
     }
 
     /**

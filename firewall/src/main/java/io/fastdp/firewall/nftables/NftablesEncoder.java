@@ -9,6 +9,7 @@ import io.fastdp.firewall.backend.HostRules;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.ipam.address.Spans;
 import io.fastdp.netlink.nft.FieldType;
@@ -20,20 +21,17 @@ import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.TableName;
-import io.fastdp.netlink.route.IpPrefix;
 import java.util.Collection;
 import java.util.List;
 
 /** Converts the agent's rules to the chains, sets and rules of its nftables table. Pure. */
-final class NftablesEncoder implements FilterMatch.Visitor {
+final class NftablesEncoder {
     static final TableName TABLE = AgentTable.HOST_RULES.in(NftFamily.IP);
     static final NftSet OWNED =
             NftSet.of(HostRules.OWNED, FieldType.IPV4_ADDRESS).ofRanges();
 
     private static final int IPPROTO_TCP = 6;
     private static final int IPPROTO_UDP = 17;
-
-    private final NftRule.Builder rule = NftRule.builder();
 
     private NftablesEncoder() {}
 
@@ -66,17 +64,14 @@ final class NftablesEncoder implements FilterMatch.Visitor {
 
     private static List<NftElement> ranges(Collection<Cidr> networks) {
         return Spans.join(networks.stream().map(Span::of).toList()).stream()
-                .map(Span::cidrs)
-                .map(parts -> NftElement.range(
-                        FieldValue.address(parts.get(0).range().first()),
-                        FieldValue.address(parts.get(parts.size() - 1).range().last())))
+                .map(span -> NftElement.range(
+                        FieldValue.address(Ipv4.ofLong(span.start())), FieldValue.address(Ipv4.ofLong(span.end() - 1))))
                 .toList();
     }
 
     private static NftRule rule(FilterRule rule) {
-        NftablesEncoder text = new NftablesEncoder();
-        rule.matches().forEach(match -> match.accept(text));
-        NftRule.Builder built = text.rule.comment(rule.comment());
+        NftRule.Builder built = NftRule.builder().comment(rule.comment());
+        rule.matches().forEach(match -> add(match, built));
         return switch (rule.verdict().kind()) {
             case ACCEPT -> built.accept();
             case DROP -> built.drop();
@@ -87,50 +82,28 @@ final class NftablesEncoder implements FilterMatch.Visitor {
         };
     }
 
-    @Override
-    public void device(boolean incoming, String name, boolean is) {
-        if (incoming) {
-            rule.incoming(name, is);
-        } else {
-            rule.outgoing(name, is);
+    private static NftRule.Builder add(FilterMatch match, NftRule.Builder rule) {
+        if (match instanceof FilterMatch.Device device) {
+            return device.incoming()
+                    ? rule.incoming(device.name(), device.is())
+                    : rule.outgoing(device.name(), device.is());
+        } else if (match instanceof FilterMatch.Network network) {
+            return network.source()
+                    ? rule.source(network.network(), network.is())
+                    : rule.destination(network.network(), network.is());
+        } else if (match instanceof FilterMatch.Port port) {
+            return rule.destinationPort(port.protocol() == Protocol.TCP ? IPPROTO_TCP : IPPROTO_UDP, port.port());
+        } else if (match instanceof FilterMatch.NonLocalSource) {
+            return rule.sourceIsNotLocal();
+        } else if (match instanceof FilterMatch.Conntrack conntrack) {
+            return conntrack.state() == ConnectionState.NEW
+                    ? rule.isNew(conntrack.is())
+                    : rule.established(conntrack.is());
+        } else if (match instanceof FilterMatch.OwnedDestination) {
+            return rule.destinationIn(HostRules.OWNED);
+        } else if (match instanceof FilterMatch.Bridged) {
+            throw new IllegalArgumentException("the nftables backend has no match for bridged packets");
         }
-    }
-
-    @Override
-    public void network(boolean source, IpPrefix network, boolean is) {
-        if (source) {
-            rule.source(network, is);
-        } else {
-            rule.destination(network, is);
-        }
-    }
-
-    @Override
-    public void port(Protocol protocol, int port) {
-        rule.destinationPort(protocol == Protocol.TCP ? IPPROTO_TCP : IPPROTO_UDP, port);
-    }
-
-    @Override
-    public void nonLocalSource() {
-        rule.sourceIsNotLocal();
-    }
-
-    @Override
-    public void connection(ConnectionState state, boolean is) {
-        if (state == ConnectionState.NEW) {
-            rule.isNew(is);
-        } else {
-            rule.established(is);
-        }
-    }
-
-    @Override
-    public void ownedDestination() {
-        rule.destinationIn(HostRules.OWNED);
-    }
-
-    @Override
-    public void bridged() {
-        throw new IllegalArgumentException("the nftables backend has no match for bridged packets");
+        throw new IllegalArgumentException("unknown case: " + match);
     }
 }
