@@ -45,11 +45,9 @@ final class AntiSpoofingTable {
     private static final String REFUSE = "refuse-source";
 
     private final CompilerSettings settings;
-    private final FilterChains filter;
 
-    AntiSpoofingTable(CompilerSettings settings, FilterChains filter) {
+    AntiSpoofingTable(CompilerSettings settings) {
         this.settings = settings;
-        this.filter = filter;
     }
 
     /**
@@ -105,7 +103,7 @@ final class AntiSpoofingTable {
                 Chain.of(FROM_POD, fromPod()),
                 Chain.at(NftHook.FORWARD, FILTER, "unrouted", forwarded()),
                 Chain.of(BETWEEN, betweenPods()),
-                filter.refusing(REFUSE, "source", List.of()));
+                FilterChains.refusing(REFUSE, "source", List.of()));
     }
 
     private List<Rule> forwarded() {

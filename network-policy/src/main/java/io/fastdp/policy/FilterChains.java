@@ -254,9 +254,9 @@ final class FilterChains {
     }
 
     /** A chain that logs the reason, counts and drops, after some exceptions. */
-    Chain refusing(String name, String reason, List<Rule> exceptions) {
+    static Chain refusing(String name, String reason, List<Rule> exceptions) {
         List<Rule> rules = new ArrayList<>(exceptions);
-        rules.add(Rule.of(new RuleAction.Log(settings.logGroup(), reason)));
+        rules.add(Rule.of(new RuleAction.Log(CompilerSettings.LOG_GROUP, reason)));
         rules.add(Rule.of(new RuleAction.Count(name)));
         rules.add(Rule.of(NftVerdict.DROP));
         return Chain.of(name, rules);

@@ -70,7 +70,7 @@ final class NodePolicyCompiler {
     NodePolicyCompiler(CompilerSettings settings) {
         this.settings = settings;
         this.filter = new FilterChains(settings);
-        this.guard = new AntiSpoofingTable(settings, filter);
+        this.guard = new AntiSpoofingTable(settings);
     }
 
     boolean isLocal(ActivePod member) {
@@ -118,7 +118,7 @@ final class NodePolicyCompiler {
             Set<AttachedContainer> isolated = new HashSet<>();
             for (AttachedContainer each : cluster.attachments()) {
                 if (cluster.isUnknown(each) || (!now.complete() && each.pod().isPresent())) {
-                    setVerdicts(each.addresses(), this::unknown);
+                    setVerdicts(each.addresses(), Run::unknown);
                     isolated.add(each);
                 } else if (cluster.podOf(each).isEmpty()) {
                     setVerdicts(each.addresses(), type -> NftVerdict.ACCEPT);
@@ -128,7 +128,7 @@ final class NodePolicyCompiler {
                 List<AttachedContainer> attached =
                         cluster.attachments(member.pod().name());
                 if (!now.complete()) {
-                    setVerdicts(member.addresses(), this::unknown);
+                    setVerdicts(member.addresses(), Run::unknown);
                     isolated.addAll(attached);
                     continue;
                 }
@@ -160,10 +160,8 @@ final class NodePolicyCompiler {
             return verdicts.computeIfAbsent(FilterChains.map(type, family), name -> new TreeMap<>());
         }
 
-        private NftVerdict unknown(PolicyType type) {
-            return settings.openUntilKnown() && !now.complete()
-                    ? NftVerdict.ACCEPT
-                    : NftVerdict.goTo(FilterChains.unknown(type));
+        private static NftVerdict unknown(PolicyType type) {
+            return NftVerdict.goTo(FilterChains.unknown(type));
         }
 
         /** Adds the chains of a pod's isolation, which pods with the same policies share. */
@@ -190,7 +188,7 @@ final class NodePolicyCompiler {
                 add(FilterChains.selves(
                         family, verdicts(PolicyType.INGRESS, family).keySet()));
                 List<Range> own = own(family);
-                if (!own.isEmpty() && (now.complete() || !settings.openUntilKnown())) {
+                if (!own.isEmpty()) {
                     SetSpec set = PolicyChain.ranges("own" + family.number(), own, FieldType.address(family));
                     add(set);
                     ownSets.put(family, set.name());

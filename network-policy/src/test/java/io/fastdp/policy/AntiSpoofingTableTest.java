@@ -31,7 +31,7 @@ class AntiSpoofingTableTest {
     private static final int IPV6 = 0x86dd;
 
     private static PolicyState state(boolean multicast) {
-        PolicyState state = new PolicyState(new CompilerSettings("here", 86, multicast, false, true));
+        PolicyState state = new PolicyState(new CompilerSettings("here", multicast, true));
         state.changed(Kind.NAMESPACE, tree("{'metadata': {'name': 'shop'}}"));
         for (String name : List.of("web", "free")) {
             state.changed(
@@ -163,7 +163,7 @@ class AntiSpoofingTableTest {
 
     @Test
     void guardCanBeSwitchedOff() {
-        PolicyState state = new PolicyState(new CompilerSettings("here", 86, true, false, false));
+        PolicyState state = new PolicyState(new CompilerSettings("here", true, false));
 
         assertThat(state.compile().tables()).extracting(Table::name).containsExactly(PolicyState.FILTER);
     }

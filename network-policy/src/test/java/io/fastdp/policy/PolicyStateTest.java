@@ -86,16 +86,6 @@ class PolicyStateTest {
     }
 
     @Test
-    void operatorMayLeavePodsOpenUntilPoliciesAreKnown() {
-        PolicyState open = new PolicyState(new CompilerSettings("here", 86, true, true, true));
-        open.changed(Kind.POD, pod("web", "1", "here", "{}", WEB));
-        open.own(List.of(Range.of(AddressParser.prefix("10.1.0.0/16").orElseThrow())));
-
-        assertThat(refusal(open.compile(), CLIENT, WEB)).isEmpty();
-        assertThat(refusal(open.compile(), CLIENT, address("10.1.0.9"))).isEmpty();
-    }
-
-    @Test
     void containerIsClosedUntilItsPodIsListed() {
         addShop();
         NamespacedName late = new NamespacedName("shop", "late");

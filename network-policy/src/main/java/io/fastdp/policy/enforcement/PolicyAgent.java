@@ -98,7 +98,7 @@ public final class PolicyAgent implements PolicyControl {
                     e.getMessage());
             guards = false;
         }
-        return new CompilerSettings(node, CompilerSettings.LOG_GROUP, options.allowMulticast(), false, guards);
+        return new CompilerSettings(node, options.allowMulticast(), guards);
     }
 
     private void begin(PolicyHost host, PolicyWatches watches, PolicyTables tables) {

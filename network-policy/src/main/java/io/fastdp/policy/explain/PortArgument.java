@@ -3,6 +3,7 @@ package io.fastdp.policy.explain;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PolicyRule.PortRange;
 import io.fastdp.policy.model.Protocol;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -70,12 +71,9 @@ record PortArgument(Optional<Protocol> protocol, String port) {
     }
 
     private static Optional<Protocol> protocol(String name) {
-        for (Protocol each : Protocol.values()) {
-            if (each.name().equalsIgnoreCase(name)) {
-                return Optional.of(each);
-            }
-        }
-        return Optional.empty();
+        return Arrays.stream(Protocol.values())
+                .filter(each -> each.name().equalsIgnoreCase(name))
+                .findFirst();
     }
 
     /**

@@ -2,7 +2,6 @@ package io.fastdp.policy.model;
 
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -22,20 +21,12 @@ public record IpBlock(IpPrefix network, List<IpPrefix> except) implements Policy
 
     /** Whether the address is in the block or in one of its exceptions. */
     public boolean covers(InetAddress address) {
-        return contains(network, address);
+        return network.contains(address);
     }
 
     /** Whether the address is in one of the exceptions. */
     public boolean excepts(InetAddress address) {
-        return except.stream().anyMatch(each -> contains(each, address));
-    }
-
-    private static boolean contains(IpPrefix prefix, InetAddress address) {
-        byte[] octets = address.getAddress();
-        byte[] first = prefix.network().getAddress();
-        return octets.length == first.length
-                && Arrays.compareUnsigned(first, octets) <= 0
-                && Arrays.compareUnsigned(octets, prefix.last().getAddress()) <= 0;
+        return except.stream().anyMatch(each -> each.contains(address));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.fastdp.policy.model;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -59,17 +60,9 @@ public record LabelSelector(List<Requirement> requirements) {
                 return byKey;
             }
             int byOperator = operator.compareTo(other.operator);
-            return byOperator != 0 ? byOperator : compare(values, other.values);
-        }
-
-        private static int compare(List<String> one, List<String> other) {
-            for (int i = 0; i < Math.min(one.size(), other.size()); i++) {
-                int difference = one.get(i).compareTo(other.get(i));
-                if (difference != 0) {
-                    return difference;
-                }
-            }
-            return Integer.compare(one.size(), other.size());
+            return byOperator != 0
+                    ? byOperator
+                    : Arrays.compare(values.toArray(String[]::new), other.values.toArray(String[]::new));
         }
 
         /** In the syntax of {@code kubectl -l}. */

@@ -138,31 +138,8 @@ public final class PackedKeys {
         return new PackedKeys(length, all);
     }
 
-    /** Receives the index of each key of two collections, in sort order. */
-    interface Comparison {
-        void onlyBefore(int index);
-
-        void onlyAfter(int index);
-
-        void both(int before, int after);
-    }
-
-    static void compare(PackedKeys before, PackedKeys after, Comparison to) {
-        int old = 0;
-        int current = 0;
-        while (old < before.size() || current < after.size()) {
-            int order = old == before.size() ? 1 : current == after.size() ? -1 : before.compare(old, after, current);
-            if (order < 0) {
-                to.onlyBefore(old++);
-            } else if (order > 0) {
-                to.onlyAfter(current++);
-            } else {
-                to.both(old++, current++);
-            }
-        }
-    }
-
-    private int compare(int index, PackedKeys other, int otherIndex) {
+    /** Compares a key of this set with one of another. */
+    int compare(int index, PackedKeys other, int otherIndex) {
         return Arrays.compareUnsigned(
                 packed,
                 index * length,

@@ -6,6 +6,7 @@ import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.table.Ranges.Range;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
@@ -72,8 +73,8 @@ public record SetSpec(NftSet set, PackedKeys keys, List<NftVerdict> verdicts) {
     public Range range(int index) {
         byte[] ends = keys.get(index).octets();
         int length = ends.length / 2;
-        byte[] last = new byte[length];
-        System.arraycopy(ends, length, last, 0, length);
-        return new Range(FieldValue.of(java.util.Arrays.copyOf(ends, length)), FieldValue.of(last));
+        return new Range(
+                FieldValue.of(Arrays.copyOf(ends, length)),
+                FieldValue.of(Arrays.copyOfRange(ends, length, ends.length)));
     }
 }

@@ -177,26 +177,27 @@ public final class TableDiff {
     private void elements(SetSpec before, SetSpec after) {
         IntStream.Builder removed = IntStream.builder();
         IntStream.Builder added = IntStream.builder();
-        PackedKeys.compare(before.keys(), after.keys(), new PackedKeys.Comparison() {
-            @Override
-            public void onlyBefore(int index) {
-                removed.add(index);
-            }
-
-            @Override
-            public void onlyAfter(int index) {
-                added.add(index);
-            }
-
-            @Override
-            public void both(int old, int current) {
+        PackedKeys was = before.keys();
+        PackedKeys is = after.keys();
+        int old = 0;
+        int current = 0;
+        // Both sets are sorted, so one pass finds the differences.
+        while (old < was.size() || current < is.size()) {
+            int order = old == was.size() ? 1 : current == is.size() ? -1 : was.compare(old, is, current);
+            if (order < 0) {
+                removed.add(old++);
+            } else if (order > 0) {
+                added.add(current++);
+            } else {
                 if (before.set().verdicts()
                         && !before.verdicts().get(old).equals(after.verdicts().get(current))) {
                     removed.add(old);
                     added.add(current);
                 }
+                old++;
+                current++;
             }
-        });
+        }
         // Deletions first: the kernel refuses an existing element with another verdict, and overlapping ranges.
         change(before, removed.build(), make::deleteElements);
         change(after, added.build(), make::addElements);

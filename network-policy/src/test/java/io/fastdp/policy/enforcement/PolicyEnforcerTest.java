@@ -128,7 +128,7 @@ class PolicyEnforcerTest {
 
     private PolicyEnforcer enforcer() {
         return new PolicyEnforcer(
-                new CompilerSettings(NODE, CompilerSettings.LOG_GROUP, options.allowMulticast(), false, true),
+                new CompilerSettings(NODE, options.allowMulticast(), true),
                 host,
                 tables,
                 new Connections(),
