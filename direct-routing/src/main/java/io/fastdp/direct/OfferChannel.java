@@ -25,7 +25,8 @@ final class OfferChannel {
     private final GossipChannel channel;
 
     OfferChannel(Mesh mesh) {
-        this.channel = mesh.channel(NAME, new Receiver());
+        UnicastGossiper receiver = this::receive;
+        this.channel = mesh.channel(NAME, receiver);
     }
 
     void send(PeerName peer, Offer offer) {
@@ -39,12 +40,9 @@ final class OfferChannel {
         }
     }
 
-    private final class Receiver implements UnicastGossiper {
-        @Override
-        public void onUnicast(PeerName source, byte[] payload) {
-            if (waiting.size() < MAX_WAITING) {
-                Offer.decode(payload).ifPresent(offer -> waiting.put(source, offer));
-            }
+    private void receive(PeerName source, byte[] payload) {
+        if (waiting.size() < MAX_WAITING) {
+            Offer.decode(payload).ifPresent(offer -> waiting.put(source, offer));
         }
     }
 }

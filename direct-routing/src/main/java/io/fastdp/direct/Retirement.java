@@ -17,19 +17,15 @@ import org.slf4j.LoggerFactory;
  * Removes the kernel state of direct routing after the agent was restarted without the flag. The node stops sending at
  * once, but goes on receiving for as long as a peer may still send. Thread-safe.
  */
-final class Retirement implements Closeable {
+final class Retirement {
     private static final Logger LOG = LoggerFactory.getLogger(Retirement.class);
 
-    private final NetlinkKernel kernel;
-    private final DirectRoutingHost host;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private Retirement() {}
 
-    private Retirement(NetlinkKernel kernel, DirectRoutingHost host) {
-        this.kernel = kernel;
-        this.host = host;
-    }
-
-    /** Returns empty if no earlier agent has left anything. */
+    /**
+     * Returns empty if no earlier agent has left anything. Closing the result cancels the removal, which the next agent
+     * then starts again.
+     */
     static Optional<Closeable> start(NetlinkKernel kernel, DirectRoutingHost host) {
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             if (!DirectKernel.isInstalled(route)) {
@@ -40,13 +36,13 @@ final class Retirement implements Closeable {
             // What cannot be read may exist, so it is removed all the same.
             LOG.warn("Unable to look for the state of direct routing, or to stop it: {}", e.getMessage());
         }
-        Retirement retirement = new Retirement(kernel, host);
+        CountDownLatch closed = new CountDownLatch(1);
         host.receiving(true);
-        Threads.start(DirectRouting.THREAD, retirement::run);
-        return Optional.of(retirement);
+        Threads.start(DirectRouting.THREAD, () -> remove(kernel, host, closed));
+        return Optional.of(closed::countDown);
     }
 
-    private void run() {
+    private static void remove(NetlinkKernel kernel, DirectRoutingHost host, CountDownLatch closed) {
         try {
             while (!closed.await(DirectPaths.ACCEPT_LEASE.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
@@ -61,11 +57,5 @@ final class Retirement implements Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** Cancels the removal, which the next agent then starts again. */
-    @Override
-    public void close() {
-        closed.countDown();
     }
 }

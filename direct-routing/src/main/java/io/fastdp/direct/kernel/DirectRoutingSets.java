@@ -6,7 +6,6 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
@@ -19,7 +18,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A snapshot of the nftables sets with which the kernel decides, for one IP version, which packets it routes directly
@@ -44,11 +42,7 @@ public final class DirectRoutingSets {
         try (NftNetlink nft = NftNetlink.open(kernel)) {
             for (TableName table : new TableName[] {host, AgentTable.DIRECT.in(NftFamily.BRIDGE)}) {
                 for (NftSet set : nft.sets(table)) {
-                    sets.put(
-                            set.name(),
-                            nft.elements(table, set).stream()
-                                    .map(NftElement::first)
-                                    .collect(Collectors.toSet()));
+                    sets.put(set.name(), DirectTables.read(nft, table.family(), set));
                 }
             }
             return sets.containsKey(HostTable.ACCEPTED.name())

@@ -16,7 +16,6 @@ import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftCounter;
 import io.fastdp.netlink.nft.NftElement;
-import io.fastdp.netlink.nft.NftErrors;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftSet;
@@ -261,7 +260,7 @@ final class DirectTables {
         return links(read(nft, NftFamily.IP, HostTable.VALID_MARK));
     }
 
-    private static Set<FieldValue> read(NftNetlink nft, NftFamily family, NftSet set) throws NetlinkException {
+    static Set<FieldValue> read(NftNetlink nft, NftFamily family, NftSet set) throws NetlinkException {
         return nft.elements(AgentTable.DIRECT.in(family), set).stream()
                 .map(NftElement::first)
                 .collect(Collectors.toSet());
@@ -277,16 +276,8 @@ final class DirectTables {
 
     /** Makes all packets take the tunnel at once, instead of at the end of the lease. */
     static void stopSending(NftNetlink nft) throws NetlinkException {
-        try {
-            nft.commit(List.of(
-                    BridgeTable.TABLE.flushSet(
-                            BridgeTable.senders(IpVersion.IPV4).name()),
-                    BridgeTable.TABLE.flushSet(
-                            BridgeTable.senders(IpVersion.IPV6).name())));
-        } catch (NetlinkException e) {
-            if (!NftErrors.isAbsent(e)) {
-                throw e;
-            }
-        }
+        nft.commit(List.of(
+                BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.IPV4).name()),
+                BridgeTable.TABLE.flushSet(BridgeTable.senders(IpVersion.IPV6).name())));
     }
 }

@@ -31,10 +31,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
@@ -53,8 +51,8 @@ public final class IpamIntegration {
     private final AllocatorService host;
     private final AllocatorEvent.Start first;
     private final WeaveNetPeerDetector weaveDetector;
-    private final PeerSetChanges reachable = new PeerSetChanges(AllocatorEvent.PeersReachable::new);
-    private final PeerSetChanges weavePeers = new PeerSetChanges(AllocatorEvent.WeaveNetPeers::new);
+    private Set<PeerName> reachable = Set.of();
+    private Set<PeerName> weavePeers = Set.of();
 
     private IpamIntegration(
             LaunchConfig config,
@@ -133,7 +131,11 @@ public final class IpamIntegration {
     }
 
     public void onView(MeshView view) {
-        reachable.of(names(view)).ifPresent(host::post);
+        Set<PeerName> peers = names(view);
+        if (!peers.equals(reachable)) {
+            reachable = peers;
+            host.post(new AllocatorEvent.PeersReachable(peers));
+        }
     }
 
     public void onTargets(MeshEvent.TargetsChanged event) {
@@ -143,29 +145,15 @@ public final class IpamIntegration {
 
     /** Tells the allocator which peers run Weave Net. Called periodically. */
     public void reportWeavePeers(MeshView view, EndpointClaims claims, Duration now) {
-        weavePeers
-                .of(weaveDetector.update(names(view), claims.knownPeers(), now))
-                .ifPresent(host::post);
+        Set<PeerName> peers = weaveDetector.update(names(view), claims.knownPeers(), now);
+        if (!peers.equals(weavePeers)) {
+            weavePeers = peers;
+            host.post(new AllocatorEvent.WeaveNetPeers(peers));
+        }
     }
 
     private static Set<PeerName> names(MeshView view) {
         return view.topology().peers().stream().map(PeerDescription::name).collect(Collectors.toUnmodifiableSet());
-    }
-
-    /** Produces an allocator event whenever a set of peers changes; the set starts empty. Confined to one thread. */
-    private static final class PeerSetChanges {
-        private final Function<Set<PeerName>, AllocatorEvent> event;
-        private Set<PeerName> reported = Set.of();
-
-        PeerSetChanges(Function<Set<PeerName>, AllocatorEvent> event) {
-            this.event = event;
-        }
-
-        Optional<AllocatorEvent> of(Set<PeerName> peers) {
-            boolean known = peers.equals(reported);
-            reported = peers;
-            return known ? Optional.empty() : Optional.of(event.apply(peers));
-        }
     }
 
     /** The address ranges that a peer owns in the ring. */

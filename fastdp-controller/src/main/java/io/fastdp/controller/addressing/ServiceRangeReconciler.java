@@ -3,6 +3,7 @@ package io.fastdp.controller.addressing;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
@@ -245,11 +246,9 @@ public final class ServiceRangeReconciler {
         if (pods.isEmpty()) {
             return Optional.empty();
         }
-        int more = pods.size() - MAX_NAMED;
         return Optional.of(
                 "pods have addresses that Kubernetes may give to Services; delete them, so that they get new ones: "
-                        + String.join(", ", pods.subList(0, Math.min(MAX_NAMED, pods.size())))
-                        + (more > 0 ? " and " + more + " more" : ""));
+                        + Abridged.join(pods, MAX_NAMED));
     }
 
     private static String name(

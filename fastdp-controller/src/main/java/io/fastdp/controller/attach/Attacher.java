@@ -368,7 +368,7 @@ public final class Attacher {
 
     /** The IPv6 addresses of the bridge that are derived from this address, under any prefix. */
     public List<IpPrefix> derivedIpv6(Cidr address) throws IOException {
-        return own().derivedIpv6(address);
+        return ContainerEndConfigurer.derivedIpv6(route, bridge(), address);
     }
 
     /** Removes exactly this address from the bridge. */
@@ -443,10 +443,8 @@ public final class Attacher {
     }
 
     private Optional<Link> hostEndOf(Link inner, Link master) throws NetlinkException {
-        Optional<Link> outer = inner.details().peer().isPresent()
-                ? route.links().get(inner.details().peer().get())
-                : Optional.empty();
-        return outer.filter(link -> link.master()
+        return ContainerEndConfigurer.peerOf(inner, route)
+                .filter(link -> link.master()
                         .map(master.index()::equals)
                         // A port without a bridge belongs to an interrupted attachment.
                         .orElseGet(() -> DeviceNames.isPort(link)))

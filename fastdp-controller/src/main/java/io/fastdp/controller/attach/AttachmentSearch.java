@@ -158,7 +158,8 @@ public final class AttachmentSearch {
         }
     }
 
-    private static void inside(NetworkNamespace namespace, List<Link> ports, Visitor visitor) throws IOException {
+    /** Visits the container end of each of these ports, which all lead into this namespace. */
+    public static void inside(NetworkNamespace namespace, List<Link> ports, Visitor visitor) throws IOException {
         try (RouteNetlink inside = RouteNetlink.open(namespace.kernel())) {
             for (Link port : ports) {
                 Optional<Link> inner = ContainerEndConfigurer.peerOf(port, inside);

@@ -1,7 +1,6 @@
 package io.fastdp.controller.attach;
 
 import io.fastdp.controller.device.LinkSettings;
-import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.InterfaceAddress;
@@ -58,11 +57,6 @@ record BridgeAddresses(RouteNetlink route, Link bridge) {
 
     void remove(IpPrefix address) throws NetlinkException {
         route.addresses().delete(new InterfaceAddress(bridge.index(), address));
-    }
-
-    /** The bridge's IPv6 addresses that are derived from an IPv4 address, under any prefix. */
-    List<IpPrefix> derivedIpv6(Cidr address) throws NetlinkException {
-        return ContainerEndConfigurer.derivedIpv6(route, bridge, address);
     }
 
     /** Moves containers' routes from one gateway to another. */

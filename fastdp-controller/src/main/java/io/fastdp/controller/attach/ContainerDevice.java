@@ -3,7 +3,6 @@ package io.fastdp.controller.attach;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -52,8 +51,7 @@ public record ContainerDevice(
         List<ContainerDevice> found = new ArrayList<>();
         AttachmentSearch search = new AttachmentSearch(route);
         var unusedHidden = search.visitNamespaces(
-                search.ports(master.get()),
-                (namespace, ports) -> found.addAll(namespace.call(() -> inside(Path.of(namespace.toString()), ports))));
+                search.ports(master.get()), (namespace, ports) -> found.addAll(inside(namespace, ports)));
         found.sort(Comparator.comparing(ContainerDevice::device));
         return found;
     }
@@ -89,26 +87,21 @@ public record ContainerDevice(
         }
     }
 
-    private static List<ContainerDevice> inside(Path namespace, List<Link> ports) throws IOException {
+    private static List<ContainerDevice> inside(NetworkNamespace namespace, List<Link> ports) throws IOException {
         List<ContainerDevice> found = new ArrayList<>();
-        try (RouteNetlink inside = RouteNetlink.open(NetlinkKernel.host())) {
-            for (Link port : ports) {
-                Optional<Link> inner = ContainerEndConfigurer.peerOf(port, inside);
-                if (inner.isPresent()) {
-                    Set<IpPrefix> addresses = ContainerEndConfigurer.addresses(inside, inner.get());
-                    Attachment noted = Attachment.seen(port, inner.get().mac(), addresses);
-                    found.add(new ContainerDevice(
-                            noted.identifier().orElse(""),
-                            noted.pod(),
-                            port.name(),
-                            namespace,
-                            inner.get().name(),
-                            inner.get().mac(),
-                            inner.get().isRunning(),
-                            addresses.stream().map(IpPrefix::address).collect(Collectors.toUnmodifiableSet())));
-                }
-            }
-        }
+        AttachmentSearch.inside(namespace, ports, (port, inside, inner) -> {
+            Set<IpPrefix> addresses = ContainerEndConfigurer.addresses(inside, inner);
+            Attachment noted = Attachment.seen(port, inner.mac(), addresses);
+            found.add(new ContainerDevice(
+                    noted.identifier().orElse(""),
+                    noted.pod(),
+                    port.name(),
+                    Path.of(namespace.toString()),
+                    inner.name(),
+                    inner.mac(),
+                    inner.isRunning(),
+                    addresses.stream().map(IpPrefix::address).collect(Collectors.toUnmodifiableSet())));
+        });
         return found;
     }
 }

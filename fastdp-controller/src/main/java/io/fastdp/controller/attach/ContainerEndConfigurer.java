@@ -78,7 +78,7 @@ public final class ContainerEndConfigurer {
             prepareIpv6(link.name(), options.mtu().orElse(link.mtu()));
         }
         for (Cidr each : options.ipv4() ? request.addresses() : List.<Cidr>of()) {
-            if (addAddress(inside, link, each)) {
+            if (inside.addresses().add(new InterfaceAddress(link.index(), each.prefix()))) {
                 added.add(each);
             }
         }
@@ -206,16 +206,11 @@ public final class ContainerEndConfigurer {
                 : Optional.empty();
     }
 
-    /** Adds an address; returns false if the link has it. */
-    static boolean addAddress(RouteNetlink inside, Link link, Cidr address) throws NetlinkException {
-        return inside.addresses().add(interfaceAddress(link, address));
-    }
-
     /**
      * Removes an address, and its derived IPv6 addresses under any prefix; returns whether the link had one of them.
      */
     static boolean removeAddress(RouteNetlink inside, Link link, Cidr address) throws NetlinkException {
-        boolean removed = inside.addresses().delete(interfaceAddress(link, address));
+        boolean removed = inside.addresses().delete(new InterfaceAddress(link.index(), address.prefix()));
         for (IpPrefix each : derivedIpv6(inside, link, address)) {
             removed |= inside.addresses().delete(new InterfaceAddress(link.index(), each));
         }
@@ -235,9 +230,5 @@ public final class ContainerEndConfigurer {
                 .map(InterfaceAddress::prefix)
                 .filter(prefix -> !prefix.address().isLinkLocalAddress())
                 .collect(Collectors.toUnmodifiableSet());
-    }
-
-    private static InterfaceAddress interfaceAddress(Link link, Cidr address) {
-        return new InterfaceAddress(link.index(), address.prefix());
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The complete configuration of an agent. Command-line flags take precedence over environment variables, and both over
@@ -70,13 +71,9 @@ public record LaunchConfig(
 
     /** The line printed once at start: {@code Command line options: map[name:value …]}, without secrets. */
     public String optionLine() {
-        StringBuilder line = new StringBuilder("Command line options: map[");
-        String separator = "";
-        for (var option : given.entrySet()) {
-            line.append(separator).append(option.getKey()).append(':').append(option.getValue());
-            separator = " ";
-        }
-        return line.append(']').toString();
+        return given.entrySet().stream()
+                .map(option -> option.getKey() + ":" + option.getValue())
+                .collect(Collectors.joining(" ", "Command line options: map[", "]"));
     }
 
     /**

@@ -43,17 +43,13 @@ public final class KernelModules {
         load("openvswitch", MODPROBE_TIMEOUT);
         // Linux 7.3 has no such module, and needs only the one that the link loads.
         load("vport-vxlan", MODPROBE_TIMEOUT);
-        makeAndDeleteVxlanLink(route);
+        // Loads the tunnel code through rtnetlink, which can load modules without that deadlock.
+        hasVxlan(route);
     }
 
     /** Whether this process has the capability to load modules. */
     public static boolean mayLoad() {
         return NetAdminCapability.has(CAP_SYS_MODULE);
-    }
-
-    /** Whether the kernel creates a VXLAN device. It loads the module by itself. No agent may be starting. */
-    public static boolean hasVxlan(RouteNetlink route) throws NetlinkException {
-        return makeAndDeleteVxlanLink(route);
     }
 
     /** Built-in modules are not always listed; loading them again is harmless. */
@@ -86,11 +82,11 @@ public final class KernelModules {
     }
 
     /**
-     * Loads the tunnel code through rtnetlink, which can load modules without that deadlock.
+     * Whether the kernel creates a VXLAN device. It loads the module by itself. No other agent may be starting.
      *
      * @return false if the kernel answers that it has no VXLAN
      */
-    private static boolean makeAndDeleteVxlanLink(RouteNetlink route) throws NetlinkException {
+    public static boolean hasVxlan(RouteNetlink route) throws NetlinkException {
         try {
             route.links().create(LinkSpec.vxlan(DeviceNames.PROBE, ANY_PORT));
         } catch (NetlinkException e) {

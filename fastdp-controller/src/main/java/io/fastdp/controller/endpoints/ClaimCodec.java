@@ -2,6 +2,7 @@ package io.fastdp.controller.endpoints;
 
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.netlink.MacAddress;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
@@ -78,9 +79,9 @@ final class ClaimCodec {
     /**
      * Reads a payload.
      *
-     * @throws MalformedClaimsException the payload is malformed; none of its claims is used
+     * @throws ProtocolException the payload is malformed; none of its claims is used
      */
-    static List<EndpointClaim> decode(byte[] payload) throws MalformedClaimsException {
+    static List<EndpointClaim> decode(byte[] payload) throws ProtocolException {
         ByteBuffer in = ByteBuffer.wrap(payload);
         List<EndpointClaim> claims = new ArrayList<>();
         if (!in.hasRemaining() || in.get() != FORMAT_VERSION) {
@@ -97,7 +98,7 @@ final class ClaimCodec {
                 claims.add(decodeOne(peer, in));
             }
         } catch (BufferUnderflowException | UnknownHostException e) {
-            throw new MalformedClaimsException("endpoint claim at offset " + start + " of " + payload.length
+            throw new ProtocolException("endpoint claim at offset " + start + " of " + payload.length
                     + " octets is truncated or has an address that is neither IPv4 nor IPv6");
         }
         return claims;
@@ -123,14 +124,5 @@ final class ClaimCodec {
 
     private static long get48(ByteBuffer in) {
         return (long) Short.toUnsignedInt(in.getShort()) << 32 | Integer.toUnsignedLong(in.getInt());
-    }
-
-    /** Thrown when a payload on the endpoint gossip channel cannot be decoded. */
-    static final class MalformedClaimsException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        MalformedClaimsException(String message) {
-            super(message);
-        }
     }
 }

@@ -8,6 +8,7 @@ import io.fastdp.mesh.gossip.ComparedGossiper;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -187,7 +188,7 @@ public final class EndpointGossip implements ComparedGossiper {
         List<EndpointClaim> received;
         try {
             received = ClaimCodec.decode(payload);
-        } catch (ClaimCodec.MalformedClaimsException e) {
+        } catch (ProtocolException e) {
             // The neighbour may only have relayed the message, so its connection stays.
             if (malformed.getAndIncrement() == 0) {
                 LOG.warn("Ignored a message on channel {}: {}", CHANNEL, e.getMessage());

@@ -123,8 +123,6 @@ public sealed interface Effect {
     record Log(Level level, String text) implements Effect {
         /** The importance of a line. */
         public enum Level {
-            /** Details for debugging. */
-            DEBUG,
             /** An operator may want to know. */
             INFO,
             /** The agent repaired or refused something. */

@@ -6,6 +6,7 @@ import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowKeys;
 import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.VportNumber;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
@@ -89,11 +90,7 @@ public final class MissedFrame {
     }
 
     private MacAddress mac(int offset) {
-        long value = 0;
-        for (int i = offset; i < offset + 6; i++) {
-            value = value << 8 | (frame[i] & 0xff);
-        }
-        return MacAddress.of(value);
+        return MacAddress.read(ByteBuffer.wrap(frame, offset, MacAddress.BYTES));
     }
 
     @Override

@@ -188,7 +188,6 @@ public final class EffectRunner implements AgentLoop.Output {
 
     private void log(Effect.Log effect) {
         switch (effect.level()) {
-            case DEBUG -> LOG.debug("{}", effect.text());
             case INFO -> LOG.info("{}", effect.text());
             case WARN -> LOG.warn("{}", effect.text());
             case ERROR -> LOG.error("{}", effect.text());

@@ -77,11 +77,6 @@ record AddressAnnouncement(InetAddress address, MacAddress sender, boolean annou
     }
 
     private static boolean isZero(byte[] address) {
-        for (byte octet : address) {
-            if (octet != 0) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.equals(address, new byte[address.length]);
     }
 }

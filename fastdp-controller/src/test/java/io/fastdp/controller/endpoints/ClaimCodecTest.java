@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.net.InetAddresses;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class ClaimCodecTest {
     }
 
     @Test
-    void decodingUndoesEncoding() throws ClaimCodec.MalformedClaimsException {
+    void decodingUndoesEncoding() throws ProtocolException {
         for (int seed = 0; seed < 500; seed++) {
             List<EndpointClaim> claims = random(new Random(seed));
 
@@ -54,7 +55,7 @@ class ClaimCodecTest {
     }
 
     @Test
-    void manyClaimsAreSplitIntoPayloadsThatTheMeshCarries() throws ClaimCodec.MalformedClaimsException {
+    void manyClaimsAreSplitIntoPayloadsThatTheMeshCarries() throws ProtocolException {
         List<EndpointClaim> claims = new ArrayList<>();
         for (int i = 0; i < 250_000; i++) {
             claims.add(TestClaims.gone(i % 7, i, i));
@@ -69,7 +70,7 @@ class ClaimCodecTest {
     }
 
     @Test
-    void anInterfaceWithTooManyAddressesAnnouncesTheFirst() throws ClaimCodec.MalformedClaimsException {
+    void anInterfaceWithTooManyAddressesAnnouncesTheFirst() throws ProtocolException {
         ImmutableSet.Builder<InetAddress> many = ImmutableSet.builder();
         for (int i = 0; i < 300; i++) {
             many.add(InetAddresses.fromInteger(0x0a000000 + i));
@@ -83,7 +84,7 @@ class ClaimCodecTest {
     }
 
     @Test
-    void laterFormsAndEmptyPayloadsAreIgnored() throws ClaimCodec.MalformedClaimsException {
+    void laterFormsAndEmptyPayloadsAreIgnored() throws ProtocolException {
         assertThat(ClaimCodec.decode(new byte[0])).isEmpty();
         assertThat(ClaimCodec.decode(new byte[] {2, 1, 2, 3})).isEmpty();
     }
@@ -100,7 +101,7 @@ class ClaimCodecTest {
                 continue; // ends after the first claim
             }
             assertThatThrownBy(() -> ClaimCodec.decode(cut))
-                    .isInstanceOf(ClaimCodec.MalformedClaimsException.class)
+                    .isInstanceOf(ProtocolException.class)
                     .hasMessageContaining("offset " + (length < 28 ? 1 : 28) + " of " + length);
         }
     }
@@ -111,7 +112,7 @@ class ClaimCodecTest {
                 .get(0);
         payload[23] = 3;
 
-        assertThatThrownBy(() -> ClaimCodec.decode(payload)).isInstanceOf(ClaimCodec.MalformedClaimsException.class);
+        assertThatThrownBy(() -> ClaimCodec.decode(payload)).isInstanceOf(ProtocolException.class);
     }
 
     @Test
@@ -128,7 +129,7 @@ class ClaimCodecTest {
             try {
                 List<EndpointClaim> read = ClaimCodec.decode(hostile);
                 TestClaims.located(EndpointClaims.NONE.merge(read).claims());
-            } catch (ClaimCodec.MalformedClaimsException e) {
+            } catch (ProtocolException e) {
                 assertThat(e).hasMessageContaining("offset");
             } catch (RuntimeException e) {
                 throw new AssertionError("payload " + HEX.formatHex(hostile), e);

@@ -13,6 +13,7 @@ import com.google.common.collect.Maps;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -211,7 +212,7 @@ class EndpointGossipTest {
     }
 
     @Test
-    void claimsThatWaitForTheSameNeighbourAreSentAsOne() throws ClaimCodec.MalformedClaimsException {
+    void claimsThatWaitForTheSameNeighbourAreSentAsOne() throws ProtocolException {
         GossipData first =
                 gossip.onGossip(payload(present(2, 7, 5), present(2, 8, 9))).orElseThrow();
         GossipData second =
@@ -253,7 +254,7 @@ class EndpointGossipTest {
             for (byte[] payload : data.orElseThrow().encode()) {
                 claims.addAll(ClaimCodec.decode(payload));
             }
-        } catch (ClaimCodec.MalformedClaimsException e) {
+        } catch (ProtocolException e) {
             throw new AssertionError(e);
         }
         return text(claims);

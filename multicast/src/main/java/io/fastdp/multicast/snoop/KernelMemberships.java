@@ -10,7 +10,6 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /** Finds the memberships that queries miss, by reading the tables of each container's network namespace. */
@@ -29,19 +28,12 @@ final class KernelMemberships {
         List<Link> hostEnds = search.ports(bridge).stream()
                 .filter(port -> wanted.contains(port.index()))
                 .toList();
-        search.visitNamespaces(hostEnds, (namespace, ports) -> {
-            try (RouteNetlink inside = RouteNetlink.open(namespace.kernel())) {
-                for (Link port : ports) {
-                    Optional<LinkIndex> peer = port.details().peer();
-                    Optional<Link> inner = peer.isPresent() ? inside.links().get(peer.get()) : Optional.empty();
-                    if (inner.isPresent()) {
-                        List<InetAddress> groups =
-                                namespace.call(() -> read(inner.get().index()));
-                        table.onListed(port.index(), inner.get().mac(), groups, now);
-                    }
-                }
-            }
-        });
+        search.visitNamespaces(
+                hostEnds,
+                (namespace, ports) -> AttachmentSearch.inside(namespace, ports, (port, inside, inner) -> {
+                    List<InetAddress> groups = namespace.call(() -> read(inner.index()));
+                    table.onListed(port.index(), inner.mac(), groups, now);
+                }));
     }
 
     private static List<InetAddress> read(LinkIndex link) throws IOException {

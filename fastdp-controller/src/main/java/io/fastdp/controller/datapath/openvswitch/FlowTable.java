@@ -196,13 +196,9 @@ final class FlowTable {
     /** The flows of a dump that neither this agent nor an earlier one installed. */
     List<Flow> foreignFlows(Collection<Flow> dump) {
         Set<Ufid> known = ufids();
-        List<Flow> foreign = new ArrayList<>();
-        for (Flow flow : dump) {
-            if (flow.ufid().filter(known::contains).isEmpty()) {
-                foreign.add(flow);
-            }
-        }
-        return foreign;
+        return dump.stream()
+                .filter(flow -> flow.ufid().filter(known::contains).isEmpty())
+                .toList();
     }
 
     UfidChecksum checksum() {

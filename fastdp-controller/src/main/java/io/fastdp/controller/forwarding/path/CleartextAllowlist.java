@@ -22,7 +22,7 @@ public record CleartextAllowlist(ImmutableSet<Network> networks) {
      * Narrows the list to the neighbours in it, because a VXLAN device, unlike a flow, accepts frames from any address.
      */
     public CleartextAllowlist among(NeighbourPaths links) {
-        return new CleartextAllowlist(paths(links)
+        return new CleartextAllowlist(links.vxlanPaths()
                 .map(VxlanPath::remote)
                 .filter(remote -> networks.stream().anyMatch(network -> network.contains(remote)))
                 .map(Network::of)
@@ -36,20 +36,13 @@ public record CleartextAllowlist(ImmutableSet<Network> networks) {
                 networks.stream().map(Network::first).collect(ImmutableSet.toImmutableSet()));
     }
 
-    private static Stream<VxlanPath> paths(NeighbourPaths links) {
-        return Stream.concat(
-                links.connections().values().stream()
-                        .filter(each -> each.excluded().isEmpty())
-                        .map(NeighbourConnection::link),
-                links.kept().values().stream().map(NeighbourPaths.Kept::link));
-    }
-
     /**
      * The IPsec policies for IPv4, and for IPv6 if any path uses it. Without such a path, no flow or device accepts
      * IPv6 packets.
      */
     public ImmutableSet<Policy> policies(Set<Integer> udpPorts, NeighbourPaths links) {
-        boolean ipv6 = Stream.concat(links.connections().values().stream().map(NeighbourConnection::link), paths(links))
+        boolean ipv6 = Stream.concat(
+                        links.connections().values().stream().map(NeighbourConnection::link), links.vxlanPaths())
                 .anyMatch(VxlanPath::isIpv6);
         return ImmutableSet.<Policy>builder()
                 .addAll(policies(udpPorts, Network.ANY))

@@ -1,5 +1,7 @@
 package io.fastdp.controller.forwarding.path;
 
+import java.util.Locale;
+
 /**
  * The reason why a connection does not use the fast datapath and falls back to sleeve. Immutable.
  *
@@ -10,29 +12,23 @@ public record FallbackReason(Kind kind, String text) {
     /** The reason codes. */
     public enum Kind {
         /** This node has no datapath. */
-        NO_DATAPATH("no_datapath"),
+        NO_DATAPATH,
         /** The peer does not offer it, or cannot be addressed there. */
-        NOT_OFFERED("not_offered"),
+        NOT_OFFERED,
         /** Frames must be encrypted, and the kernel cannot do so. */
-        ENCRYPTION("encryption"),
+        ENCRYPTION,
         /** No heartbeat has been acknowledged yet. */
-        UNPROVED("unproved"),
+        UNPROVED,
         /** The peer reports that our frames do not arrive. */
-        NOT_RECEIVED("not_received"),
+        NOT_RECEIVED,
         /** No heartbeat of the peer arrives. */
-        SILENCE("silence"),
+        SILENCE,
         /** The path does not carry the smallest MTU of IPv6. */
-        TOO_SMALL("too_small");
-
-        private final String label;
-
-        Kind(String label) {
-            this.label = label;
-        }
+        TOO_SMALL;
 
         /** The label in the metrics. */
         public String label() {
-            return label;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

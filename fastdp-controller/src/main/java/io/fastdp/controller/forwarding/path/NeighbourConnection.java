@@ -7,6 +7,7 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -56,21 +57,15 @@ public record NeighbourConnection(
     /** The overlay that carries our frames. */
     public enum Carrier {
         /** The kernel, over VXLAN. */
-        FASTDP("fastdp"),
+        FASTDP,
         /** The sleeve thread. */
-        SLEEVE("sleeve"),
+        SLEEVE,
         /** None yet. */
-        NONE("none");
-
-        private final String text;
-
-        Carrier(String text) {
-            this.text = text;
-        }
+        NONE;
 
         /** The name in feature lists, pages and logs. */
         public String text() {
-            return text;
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

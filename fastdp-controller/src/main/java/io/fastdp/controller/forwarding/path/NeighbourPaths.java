@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +71,15 @@ public final class NeighbourPaths {
     /** Paths whose connection the other end closed or that timed out, while a held peer needs them. */
     public ImmutableMap<PeerName, Kept> kept() {
         return kept;
+    }
+
+    /** The paths of all connections that may use VXLAN, and the kept paths. */
+    public Stream<VxlanPath> vxlanPaths() {
+        return Stream.concat(
+                connections.values().stream()
+                        .filter(each -> each.excluded().isEmpty())
+                        .map(NeighbourConnection::link),
+                kept.values().stream().map(Kept::link));
     }
 
     /**

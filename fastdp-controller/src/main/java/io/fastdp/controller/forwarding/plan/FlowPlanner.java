@@ -13,8 +13,6 @@ import io.fastdp.controller.forwarding.learning.MacRange;
 import io.fastdp.controller.forwarding.learning.ReactiveFlowMatch;
 import io.fastdp.controller.forwarding.learning.UnknownSenderLimiter;
 import io.fastdp.controller.forwarding.learning.UnknownUnicastLimiter;
-import io.fastdp.controller.forwarding.path.NeighbourConnection;
-import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.controller.forwarding.path.NextHop;
 import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.forwarding.plan.FlowPlan.Planned;
@@ -37,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Computes the flows of the openvswitch datapath from the node's forwarding state. The flows are installed in advance,
@@ -307,13 +304,7 @@ public final class FlowPlanner {
     /** Heartbeats have flows so that the kernel's count of misses contains only unplanned frames. */
     /** A kept path keeps its flow, because a restarted peer's first heartbeat may arrive before a new flow would. */
     private void planHeartbeats() {
-        Stream.concat(
-                        state.links().connections().values().stream()
-                                .filter(neighbour -> neighbour.excluded().isEmpty())
-                                .map(NeighbourConnection::link),
-                        state.links().kept().values().stream().map(NeighbourPaths.Kept::link))
-                .distinct()
-                .forEach(this::planHeartbeat);
+        state.links().vxlanPaths().distinct().forEach(this::planHeartbeat);
     }
 
     private void planHeartbeat(VxlanPath path) {
