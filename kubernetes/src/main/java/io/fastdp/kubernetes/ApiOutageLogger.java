@@ -2,7 +2,6 @@ package io.fastdp.kubernetes;
 
 import io.fastdp.kubernetes.api.ApiException;
 import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +12,7 @@ final class ApiOutageLogger {
     private static final int FAILURE_THRESHOLD = 2;
 
     private final Timing timing;
-    private Optional<Duration> since = Optional.empty();
+    private Duration since = Duration.ZERO;
     private int failures;
 
     ApiOutageLogger(Timing timing) {
@@ -21,8 +20,8 @@ final class ApiOutageLogger {
     }
 
     void failed(ApiException failure) {
-        if (since.isEmpty()) {
-            since = Optional.of(timing.now());
+        if (failures == 0) {
+            since = timing.now();
         }
         failures++;
         if (failures == FAILURE_THRESHOLD) {
@@ -34,10 +33,9 @@ final class ApiOutageLogger {
 
     void succeeded() {
         if (failures >= FAILURE_THRESHOLD) {
-            Duration lasted = timing.now().minus(since.orElse(timing.now()));
+            Duration lasted = timing.now().minus(since);
             LOG.info("The API server is available again after {} s", lasted.toSeconds());
         }
-        since = Optional.empty();
         failures = 0;
     }
 }

@@ -32,9 +32,4 @@ public enum VportType {
         }
         return UNKNOWN;
     }
-
-    /** The UDP port attribute is part of this kind. */
-    boolean hasUdpPort() {
-        return this == VXLAN || this == GENEVE;
-    }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.kubernetes.api;
 
 import io.fastdp.base.concurrent.Futures;
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
@@ -32,11 +33,7 @@ final class ApiHttpClient {
 
     private final ApiServerConfig config;
     private final Duration timeout;
-    private final Executor reading = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "fastdp-kube-http");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Executor reading = Executors.newCachedThreadPool(Threads.named("fastdp-kube-http"));
     private @Nullable HttpClient client;
     /** The source address and CA version with which the client was created. */
     private String clientVersion = "";

@@ -1,5 +1,6 @@
 package io.fastdp.kubernetes.watch;
 
+import io.fastdp.base.concurrent.Threads;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import java.io.Closeable;
 import java.time.Duration;
@@ -25,11 +26,7 @@ public final class ClusterWatch implements Closeable {
     }
 
     private static ScheduledExecutorService thread() {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "fastdp-watch");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, Threads.named("fastdp-watch"));
         executor.setRemoveOnCancelPolicy(true);
         return executor;
     }

@@ -10,9 +10,7 @@ import io.fastdp.kubernetes.objects.ApiStatus;
 import io.fastdp.kubernetes.objects.ObjectList;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -111,9 +109,10 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
         }
         String target = resource.path()
                 + (isListing()
-                        ? "?limit=" + limits.pageSize() + (next.isEmpty() ? "" : "&continue=" + encoded(next))
+                        ? "?limit=" + limits.pageSize()
+                                + (next.isEmpty() ? "" : "&continue=" + ApiServerClient.encoded(next))
                         : "?watch=true&allowWatchBookmarks=true&timeoutSeconds=" + watchSeconds() + "&resourceVersion="
-                                + encoded(version));
+                                + ApiServerClient.encoded(version));
         parser = parser();
         items = new ListItemSplitter(parser);
         startNanos = System.nanoTime();
@@ -135,10 +134,6 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     private long watchSeconds() {
         long limit = limits.watchTime().toSeconds();
         return Math.max(1, limit - ThreadLocalRandom.current().nextLong(limit / 2 + 1));
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 
     private void schedule(Duration delay, Runnable task) {

@@ -44,13 +44,7 @@ final class AddressCodec {
 
     /** Whether the address is of another namespace. Kernels that ignore the requested one send those of the socket's own. */
     static boolean isOfOtherNamespace(ByteBuffer payload) {
-        AttributeReader attributes = new FixedHeader(payload, IFADDRMSG, "ifaddrmsg").attributes();
-        while (attributes.next()) {
-            if (attributes.type() == IFA_TARGET_NETNSID) {
-                return true;
-            }
-        }
-        return false;
+        return new FixedHeader(payload, IFADDRMSG, "ifaddrmsg").attributes().seek(IFA_TARGET_NETNSID);
     }
 
     private static AttributeWriter header(int family, int prefixLength, int flags, LinkIndex link) {

@@ -4,6 +4,7 @@ import static io.fastdp.netlink.route.Rtnetlink.*;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
+import io.fastdp.netlink.IpAddresses;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -189,11 +190,7 @@ final class RouteCodec {
     }
 
     private static InetAddress any(int family) {
-        try {
-            return InetAddress.getByAddress(new byte[family == AF_INET ? 4 : 16]);
-        } catch (java.net.UnknownHostException e) {
-            throw new AssertionError("4 and 16 bytes are lengths of addresses", e);
-        }
+        return IpAddresses.of(new byte[family == AF_INET ? 4 : 16]);
     }
 
     /** The attributes of a route, in no order. */

@@ -1,10 +1,10 @@
 package io.fastdp.odp.testing;
 
 import io.fastdp.netlink.AttributeReader;
-import io.fastdp.netlink.AttributeWriter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -71,12 +71,7 @@ record RawAttributes(Map<Integer, byte[]> byType) {
     }
 
     static boolean isZero(byte[] bytes) {
-        for (byte b : bytes) {
-            if (b != 0) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.equals(bytes, new byte[bytes.length]);
     }
 
     static byte[] and(byte[] value, byte[] mask) {
@@ -85,9 +80,5 @@ record RawAttributes(Map<Integer, byte[]> byType) {
             both[i] &= i < mask.length ? mask[i] : 0;
         }
         return both;
-    }
-
-    static void put(AttributeWriter writer, int type, byte[] payload) {
-        writer.bytes(type, payload);
     }
 }

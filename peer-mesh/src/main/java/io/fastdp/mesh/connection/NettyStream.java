@@ -87,11 +87,8 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements ByteStre
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         String reason = ConnectErrors.text(cause);
         String path = "tcp " + Addresses.text(local) + "->" + Addresses.text(remote) + ": ";
-        if (ConnectErrors.isPathFailure(reason)) {
-            end(new StreamEnd(CloseReason.TIMEOUT, "read " + path + "read: " + reason));
-        } else {
-            end(new StreamEnd(CloseReason.REMOTE_CLOSED, "read " + path + "read: " + reason));
-        }
+        CloseReason kind = ConnectErrors.isPathFailure(reason) ? CloseReason.TIMEOUT : CloseReason.REMOTE_CLOSED;
+        end(new StreamEnd(kind, "read " + path + "read: " + reason));
         channel.close();
     }
 

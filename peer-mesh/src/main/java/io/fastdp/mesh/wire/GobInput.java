@@ -15,10 +15,6 @@ final class GobInput {
         this.limit = in.length;
     }
 
-    int position() {
-        return at;
-    }
-
     int remaining() {
         return limit - at;
     }
