@@ -16,7 +16,8 @@ public final class Sysctl {
     /** In a container {@code /proc/sys} is read-only; its manifest mounts the host's once more, where it can be written. */
     private static final Path IN_CONTAINER = Path.of("/host/proc/sys/net");
 
-    private static final Path NET = Files.isDirectory(IN_CONTAINER) ? IN_CONTAINER : Path.of("/proc/sys/net");
+    private static final Path USUAL = Path.of("/proc/sys/net");
+    private static final Path NET = Files.isDirectory(IN_CONTAINER) ? IN_CONTAINER : USUAL;
 
     private static final int LONGEST = 4096;
 
@@ -29,7 +30,9 @@ public final class Sysctl {
 
     /** Whether the kernel has IPv6 at all. */
     public static boolean hasIpv6() {
-        return Files.isDirectory(NET.resolve("ipv6"));
+        // The image's mount point is empty in a container that changes no settings, such as the one that removes
+        // fastdp.
+        return Files.isDirectory(USUAL.resolve("ipv6"));
     }
 
     /**
