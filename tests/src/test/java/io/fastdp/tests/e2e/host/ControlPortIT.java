@@ -90,7 +90,10 @@ class ControlPortIT {
                 () -> ruleset(node).contains(text) == present);
     }
 
+    /** The tables that packets from the network card pass. The source guard's see only frames from containers. */
     private static String ruleset(Node node) {
-        return node.run("nft", "list", "ruleset").orFail().output();
+        return node.run("nft", "list ruleset ip; list ruleset ip6; list ruleset inet")
+                .orFail()
+                .output();
     }
 }
