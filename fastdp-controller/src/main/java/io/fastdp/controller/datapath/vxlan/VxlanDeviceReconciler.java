@@ -67,6 +67,9 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     /** Reading a device's tc filters takes a request, so each audit checks the heartbeat filters of this many devices. */
     private static final int FILTERS_PER_AUDIT = 16;
 
+    /** How long a device must have sent nothing before it leaves {@link #lastSent}. */
+    private static final Duration IDLE = Duration.ofSeconds(10);
+
     private static final String PROBLEM = "VXLAN devices";
     private static final Logger LOG = LoggerFactory.getLogger(VxlanDeviceReconciler.class);
 
@@ -82,6 +85,13 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
 
     /** False once the kernel has refused that redirect for lack of a module; the reader then listens on the devices. */
     private boolean redirectsHeartbeats = true;
+
+    /**
+     * The adopted devices without any redirect, and when each was last seen sending, by {@link System#nanoTime}. The
+     * first redirect needs a qdisc, and the kernel drops a device's outgoing frames for some milliseconds while it adds
+     * one. The reader therefore listens on these devices until they are idle.
+     */
+    private final Map<TunnelId, Long> lastSent = new HashMap<>();
 
     /** The devices whose heartbeat filters the next audits check. */
     private final Deque<TunnelId> unchecked = new ArrayDeque<>();
@@ -116,6 +126,11 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     void adopt() throws NetlinkException {
         read(id -> true);
         adopted.addAll(devices.keySet());
+        devices.forEach((id, device) -> {
+            if (device.redirects().isEmpty()) {
+                lastSent.put(id, System.nanoTime());
+            }
+        });
         publish();
     }
 
@@ -191,7 +206,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
             done.put(id, tunnel);
         }));
         working = done;
-        done.forEach((id, tunnel) -> attempt(id, failures, () -> redirect(device(id, tunnel), tunnel)));
+        done.forEach((id, tunnel) -> attempt(id, failures, () -> redirect(id, tunnel)));
         setProblem(failures.stream().findFirst().or(() -> limit(wanted.size())));
         publish();
     }
@@ -226,6 +241,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         TunnelDevice device = devices.get(id);
         if (device == null || !device.fits(wanted)) {
             remove(id);
+            lastSent.remove(id);
             device = TunnelDevice.create(route, id, wanted, bridge.capture());
             devices.put(id, device);
         }
@@ -242,9 +258,10 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         return relays.get();
     }
 
-    private void redirect(TunnelDevice device, Tunnel tunnel) throws NetlinkException {
+    private void redirect(TunnelId id, Tunnel tunnel) throws IOException {
+        TunnelDevice device = device(id, tunnel);
         Set<Redirect> onward = redirects(tunnel);
-        if (redirectsHeartbeats && tunnel.is(Role.HEARTBEATS)) {
+        if (redirectsHeartbeats && tunnel.is(Role.HEARTBEATS) && !lastSent.containsKey(id)) {
             try {
                 device.redirect(Sets.union(onward, Set.of(heartbeats)), heartbeats);
                 return;
@@ -375,13 +392,15 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         Map<TunnelId, TunnelDevice> before = Map.copyOf(devices);
         read(redirectsToAudit()::contains);
         ImmutableSet.Builder<InetAddress> used = ImmutableSet.builder();
-        working.forEach((id, tunnel) -> {
+        long now = System.nanoTime();
+        devices.forEach((id, device) -> {
             TunnelDevice was = before.get(id);
-            TunnelDevice is = devices.get(id);
-            if (was != null && is != null && was.sent() != is.sent()) {
-                tunnel.remote().ifPresent(used::add);
+            if (was != null && was.sent() != device.sent()) {
+                Optional.ofNullable(working.get(id)).flatMap(Tunnel::remote).ifPresent(used::add);
+                lastSent.replace(id, now);
             }
         });
+        lastSent.values().removeIf(time -> now - time > IDLE.toNanos());
         converge();
         return new AgentEvent.FlowsUsed(ImmutableSet.of(), used.build());
     }

@@ -149,15 +149,41 @@ class VxlanDevicesIT {
 
         lab.node(1).run("tc", "qdisc", "del", "dev", device, "clsact").orFail();
 
-        Await.until(
-                "the filter",
-                Lab.COMMAND_LIMIT,
-                this::logs,
-                () -> lab.node(1)
-                        .run("tc", "filter", "show", "dev", device, "ingress")
-                        .output()
-                        .contains("vethwe-tunnels"));
+        awaitHeartbeatFilter(device);
         awaitEstablished(2, "fastdp", 1);
+    }
+
+    /** The release 88542840 leaves devices without the filter, and the kernel drops frames while it adds the qdisc. */
+    @Thorough
+    @Test
+    void adoptedDeviceGetsItsHeartbeatFilterOnlyWhenItIsIdle() {
+        start(TUNNELS, TUNNELS);
+        awaitEstablished(1, "fastdp", 1);
+        awaitTraffic(1, 2);
+        String device = tunnels(1).get(0);
+        agents.get(1).stop();
+        lab.node(1).run("tc", "qdisc", "del", "dev", device, "clsact").orFail();
+        ContinuousPing ping = ContinuousPing.start(pod(1), pod(2));
+
+        launch(1, TUNNELS);
+        awaitEstablished(1, "fastdp", 1);
+        ping.awaitAnswers(400, this::logs); // Twenty seconds, in which an idle device would get the filter.
+
+        assertThat(hasHeartbeatFilter(device)).isFalse();
+        ping.endWithoutLoss(this::logs);
+        awaitHeartbeatFilter(device);
+        awaitEstablished(2, "fastdp", 1);
+    }
+
+    private void awaitHeartbeatFilter(String device) {
+        Await.until("the filter", Lab.COMMAND_LIMIT, this::logs, () -> hasHeartbeatFilter(device));
+    }
+
+    private boolean hasHeartbeatFilter(String device) {
+        return lab.node(1)
+                .run("tc", "filter", "show", "dev", device, "ingress")
+                .output()
+                .contains("vethwe-tunnels");
     }
 
     @Test
