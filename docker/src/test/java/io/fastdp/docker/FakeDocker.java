@@ -11,6 +11,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,9 +25,11 @@ final class FakeDocker implements AutoCloseable {
     /** The environment variable that all containers have. */
     volatile String variable = "TERM=dumb";
 
+    private final Path socket;
     private final ServerSocketChannel server;
 
     FakeDocker(Path socket) throws IOException {
+        this.socket = socket;
         server = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
         Threads.start("fake-docker", this::serve);
     }
@@ -61,6 +64,8 @@ final class FakeDocker implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        // A thread that waits in accept keeps the socket open for a moment, and could still answer a request.
+        Files.deleteIfExists(socket);
         server.close();
     }
 }
