@@ -152,20 +152,25 @@ run_in_labs() {
     wait
 }
 
-# run_on_newest NAME CLASS...: one lab on Debian's newest kernel. Its reports get a directory of their own, because the same classes
-# may have run before.
+# run_on_newest NAME CLASS...: labs on Debian's newest kernel, each with a CPU to itself. Their reports get a directory of their own,
+# because the same classes may have run before.
 run_on_newest() {
     all_reports=$reports reports=$reports/newest-$1
     shift
     mkdir -p "$reports"
     # shellcheck disable=SC2046
-    set -- $(not_passed newest "$@")
+    set -- $(slowest_first $(not_passed newest "$@"))
     provide_tools "$@"
     fetch_programs "$@"
     build_artifacts "$@"
     FASTDP_E2E_BEGUN=$(date +%s)
     export FASTDP_E2E_CLASSES=$# FASTDP_E2E_BEGUN
-    in_lab newest 0 "$cpus" "$@"
+    # The download must not run twice at once.
+    [ $# -eq 0 ] || { need image qemu && "$root/scripts/lib/qemu-kernel" newest >"$reports/kernel.log" 2>&1; } ||
+        echo kernel >>"$reports/broken"
+    [ "$first_cpu" = "$last_cpu" ] || in_lab newest 1 "$last_cpu" "$@" &
+    in_lab newest 0 "$first_cpu" "$@"
+    wait
     [ ! -e "$reports/broken" ] || echo "${reports##*/}" >>"$all_reports/broken"
     reports=$all_reports
 }
