@@ -182,6 +182,22 @@ class OverlayChoiceTest {
     }
 
     @Test
+    void aSlowAgentGetsItsWholeStartFromItsFirstReport() {
+        both();
+        scene.mesh("1-2");
+        scene.stop(2, CloseReason.REMOTE_CLOSED);
+        scene.prepareBoth(2);
+        on(new AgentEvent.SleeveEstablished(2));
+        scene.pass(HeartbeatState.START);
+
+        assertThat(rounds(6, 0)).isEmpty();
+        assertThat(used()).isEqualTo(Carrier.FASTDP);
+
+        rounds(1, 0);
+        assertThat(used()).isEqualTo(Carrier.SLEEVE);
+    }
+
+    @Test
     void receivedHeartbeatsProveNothingAboutTheOtherDirection() {
         both();
 

@@ -45,7 +45,10 @@ public record HeartbeatState(
     /** Time of silence after which a path is unhealthy. */
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Time in which an agent that has just started may lose or delay heartbeats, as many frames miss then. */
+    /**
+     * Time in which an agent that has just started may lose or delay heartbeats, as many frames miss then. If its first report
+     * is of none, this time begins again: a slow agent starts to handle a connection seconds after we have confirmed it.
+     */
     public static final Duration START = Duration.ofSeconds(3);
 
     /**
@@ -85,13 +88,14 @@ public record HeartbeatState(
          * requests before the heartbeats, which wait in another queue.
          */
         Answers next(boolean some, Duration now) {
+            Duration until = any || some ? starting : now.plus(START);
             if (!some && now.compareTo(noneFrom) < 0) {
-                return new Answers(true, streak, noneFrom, starting, 0);
+                return new Answers(true, streak, noneFrom, until, 0);
             }
             int run = some ? Math.max(streak, 0) + 1 : Math.min(streak, 0) - 1;
-            int least = now.compareTo(starting) < 0 ? -1 : -UNHEALTHY_AFTER;
+            int least = now.compareTo(until) < 0 ? -1 : -UNHEALTHY_AFTER;
             Duration from = some ? now : now.plus(ANSWERED.dividedBy(2));
-            return new Answers(true, Math.max(least, Math.min(run, HEALTHY_AFTER)), from, starting, 0);
+            return new Answers(true, Math.max(least, Math.min(run, HEALTHY_AFTER)), from, until, 0);
         }
 
         /** Restarts the streak; reports of none before {@code from} are ignored. */
