@@ -16,7 +16,9 @@ public final class Sysctl {
     /** In a container {@code /proc/sys} is read-only; its manifest mounts the host's once more, where it can be written. */
     private static final Path IN_CONTAINER = Path.of("/host/proc/sys/net");
 
+    /** Settings are always read here, because the other mount point is empty in a container that changes none. */
     private static final Path USUAL = Path.of("/proc/sys/net");
+
     private static final Path NET = Files.isDirectory(IN_CONTAINER) ? IN_CONTAINER : USUAL;
 
     private static final int LONGEST = 4096;
@@ -30,8 +32,6 @@ public final class Sysctl {
 
     /** Whether the kernel has IPv6 at all. */
     public static boolean hasIpv6() {
-        // The image's mount point is empty in a container that changes no settings, such as the one that removes
-        // fastdp.
         return Files.isDirectory(USUAL.resolve("ipv6"));
     }
 
@@ -43,7 +43,7 @@ public final class Sysctl {
      */
     public static boolean write(String path, int value) throws IOException {
         try {
-            Files.write(file(path), Integer.toString(value).getBytes(StandardCharsets.US_ASCII));
+            Files.write(file(NET, path), Integer.toString(value).getBytes(StandardCharsets.US_ASCII));
             return true;
         } catch (NoSuchFileException e) {
             return false;
@@ -52,7 +52,7 @@ public final class Sysctl {
 
     /** Reads a setting, without the newline; empty if the kernel lacks it. */
     public static Optional<String> read(String path) throws IOException {
-        try (InputStream in = Files.newInputStream(file(path))) {
+        try (InputStream in = Files.newInputStream(file(USUAL, path))) {
             // A single read, because the kernel returns a setting only to a read from its start.
             byte[] value = new byte[LONGEST];
             int length = in.read(value);
@@ -81,10 +81,10 @@ public final class Sysctl {
         return now.isPresent() && Long.parseLong(now.get()) < atLeast && write(path, atLeast);
     }
 
-    private static Path file(String path) {
-        Path file = NET.resolve(path).normalize();
-        if (!file.startsWith(NET)) {
-            throw new IllegalArgumentException("\"" + path + "\" leads out of " + NET);
+    private static Path file(Path directory, String path) {
+        Path file = directory.resolve(path).normalize();
+        if (!file.startsWith(directory)) {
+            throw new IllegalArgumentException("\"" + path + "\" leads out of " + directory);
         }
         return file;
     }
