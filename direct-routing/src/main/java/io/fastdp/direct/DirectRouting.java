@@ -1,5 +1,6 @@
 package io.fastdp.direct;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.controller.config.LaunchConfig;
@@ -176,12 +177,8 @@ public final class DirectRouting implements Closeable {
     @Override
     public void close() {
         closed.countDown();
-        try {
-            if (!stopped.await(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("Direct routing has not stopped in time; it ends with its lease");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT)) {
+            LOG.warn("Direct routing has not stopped in time; it ends with its lease");
         }
     }
 }

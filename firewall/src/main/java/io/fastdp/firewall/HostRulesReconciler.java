@@ -1,5 +1,6 @@
 package io.fastdp.firewall;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.IpVersion;
@@ -267,12 +268,8 @@ public final class HostRulesReconciler implements AutoCloseable {
     @Override
     public void close() {
         thread.shutdownNow();
-        try {
-            if (!thread.awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.debug("A change of the host firewall rules did not finish within {}", TIMEOUT);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Uninterruptibles.awaitTerminationUninterruptibly(thread, TIMEOUT)) {
+            LOG.debug("A change of the host firewall rules did not finish within {}", TIMEOUT);
         }
         ipv4.close();
         Optional.ofNullable(ipv6).ifPresent(FamilyReconciler::close);

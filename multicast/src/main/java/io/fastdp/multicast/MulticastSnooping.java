@@ -1,6 +1,8 @@
 package io.fastdp.multicast;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.mesh.Mesh;
@@ -38,7 +40,7 @@ public final class MulticastSnooping implements Closeable {
 
     private final NetlinkKernel kernel;
     private final Semaphore changes = new Semaphore(0);
-    private final long origin = System.nanoTime();
+    private final Stopwatch clock = Stopwatch.createStarted();
 
     private volatile LocalMembers local = LocalMembers.UNKNOWN;
     private volatile MulticastStatus status =
@@ -81,10 +83,6 @@ public final class MulticastSnooping implements Closeable {
         return new MulticastStatus(local, last.peers(), last.filter(), last.kernelError(), last.copies());
     }
 
-    private Duration now() {
-        return Duration.ofNanos(System.nanoTime() - origin);
-    }
-
     private void run(
             Mesh mesh,
             SubscriptionGossip gossip,
@@ -97,8 +95,8 @@ public final class MulticastSnooping implements Closeable {
                 MeshView view = mesh.view();
                 ForwardingState state = forwarding.get();
                 ImmutableMap<PeerName, Subscription> peers = AbsentAgents.mark(gossip.subscriptions(view), state);
-                HopFilter filter = planner.plan(view, state, peers, now());
-                filters.apply(filter, state, now());
+                HopFilter filter = planner.plan(view, state, peers, clock.elapsed());
+                filters.apply(filter, state, clock.elapsed());
                 status = new MulticastStatus(local, peers, filter, filters.kernelError(), filters.copies());
                 var unused = changes.tryAcquire(TICK.toMillis(), TimeUnit.MILLISECONDS);
             }
@@ -118,12 +116,8 @@ public final class MulticastSnooping implements Closeable {
         changes.release();
         Optional.ofNullable(snooper).ifPresent(Snooper::close);
         Thread running = thread;
-        try {
-            if (running != null) {
-                running.join(TICK.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (running != null) {
+            Uninterruptibles.joinUninterruptibly(running, TICK);
         }
     }
 }

@@ -83,13 +83,7 @@ final class KernelTransport implements NetlinkTransport {
 
     /** Sets an option if the kernel has it: they were added in 4.3, 4.12 and 4.20, and are not essential. */
     private void enable(NetlinkOption option) throws NetlinkException {
-        try {
-            setOption(option, true);
-        } catch (NetlinkException e) {
-            if (!e.is(Errno.ENOPROTOOPT)) {
-                throw e;
-            }
-        }
+        NetlinkCalls.attempt(() -> setOption(option, true), Errno.ENOPROTOOPT);
     }
 
     @Override

@@ -61,13 +61,10 @@ public final class NetlinkSocket implements Closeable {
             NetlinkKernel kernel, NetlinkProtocol protocol, Duration timeout, NetlinkObserver observer)
             throws NetlinkException {
         NetlinkTransport transport = kernel.open(protocol);
-        try {
+        return NetlinkCalls.closingOnFailure(transport::close, () -> {
             transport.setReceiveBuffer(RECEIVE_BUFFER_BYTES);
             return new NetlinkSocket(transport, timeout, observer, System::nanoTime);
-        } catch (NetlinkException | RuntimeException | Error e) {
-            transport.close();
-            throw e;
-        }
+        });
     }
 
     /** The socket's netlink address, which identifies notifications of changes made through it. */
@@ -306,21 +303,13 @@ public final class NetlinkSocket implements Closeable {
         }
     }
 
-    /** An exchange of messages under the lock. */
-    @FunctionalInterface
-    private interface Exchange<T> {
-        T run() throws NetlinkException;
-    }
-
-    private <T> T locked(String operation, Exchange<T> exchange) throws NetlinkException {
+    private <T> T locked(String operation, NetlinkCalls.Call<T> exchange) throws NetlinkException {
         if (lock.isHeldByCurrentThread()) {
             throw new IllegalStateException(operation + ": the answers to another request are being read");
         }
         lock.lock();
         try {
-            return exchange.run();
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
+            return NetlinkCalls.decoding(operation, exchange);
         } finally {
             lock.unlock();
         }

@@ -34,16 +34,13 @@ public final class NetlinkSubscription implements Closeable {
     public static NetlinkSubscription open(NetlinkKernel kernel, NetlinkProtocol protocol, int... groups)
             throws NetlinkException {
         NetlinkTransport transport = kernel.open(protocol);
-        try {
+        return NetlinkCalls.closingOnFailure(transport::close, () -> {
             transport.setReceiveBuffer(RECEIVE_BUFFER_BYTES);
             for (int group : groups) {
                 transport.joinGroup(group);
             }
             return new NetlinkSubscription(transport);
-        } catch (NetlinkException | RuntimeException | Error e) {
-            transport.close();
-            throw e;
-        }
+        });
     }
 
     /**
@@ -62,7 +59,7 @@ public final class NetlinkSubscription implements Closeable {
             List<NetlinkMessage> requests)
             throws NetlinkException {
         NetlinkTransport transport = kernel.open(protocol);
-        try {
+        return NetlinkCalls.closingOnFailure(transport::close, () -> {
             transport.setReceiveBuffer(receiveBuffer);
             transport.setOption(NetlinkOption.NO_ENOBUFS, true);
             NetlinkSocket socket =
@@ -71,10 +68,7 @@ public final class NetlinkSubscription implements Closeable {
                 socket.request(operation, request);
             }
             return new NetlinkSubscription(transport);
-        } catch (NetlinkException | RuntimeException | Error e) {
-            transport.close();
-            throw e;
-        }
+        });
     }
 
     /** The socket's netlink address. */

@@ -76,15 +76,7 @@ public final class TableSocket implements Closeable {
     /** As {@link #execute}, where one error number means that nothing was to be done. */
     public boolean executeUnless(Errno done, String operation, int type, int flags, AttributeWriter body)
             throws NetlinkException {
-        try {
-            execute(operation, type, flags, body);
-            return true;
-        } catch (NetlinkException e) {
-            if (e.is(done)) {
-                return false;
-            }
-            throw e;
-        }
+        return NetlinkCalls.attempt(() -> execute(operation, type, flags, body), done);
     }
 
     /** Tries all; throws the first failure with the others suppressed, without those that mean nothing was to be done. */

@@ -121,11 +121,7 @@ final class ActionParser {
 
     private static MacAddress mac(TextCursor cursor) {
         String text = cursor.word(",)");
-        try {
-            return MacAddress.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        return cursor.checked(() -> MacAddress.parse(text));
     }
 
     private static Action set(FlowMatch.Field field) {
@@ -158,11 +154,7 @@ final class ActionParser {
     }
 
     private static HexBytes hexDigits(TextCursor cursor) {
-        try {
-            return HexBytes.parse(cursor.until(")"));
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        return cursor.checked(() -> HexBytes.parse(cursor.until(")")));
     }
 
     private static Action pushVlan(TextCursor cursor) {

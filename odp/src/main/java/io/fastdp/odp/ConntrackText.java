@@ -187,11 +187,7 @@ final class ConntrackText {
             if (ipv6) {
                 cursor.expect("]");
             }
-            try {
-                return IpAddresses.exact(InetAddressText.parse(text, ipv6 ? 16 : 4));
-            } catch (IllegalArgumentException e) {
-                throw cursor.failure(String.valueOf(e.getMessage()));
-            }
+            return cursor.checked(() -> IpAddresses.exact(InetAddressText.parse(text, ipv6 ? 16 : 4)));
         }
     }
 }

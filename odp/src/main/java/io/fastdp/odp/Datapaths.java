@@ -4,6 +4,7 @@ import static io.fastdp.netlink.MessageFlags.NLM_F_ECHO;
 import static io.fastdp.odp.uapi.OvsUapi.*;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.generic.GenericNetlink;
 import java.util.EnumSet;
@@ -49,7 +50,7 @@ public final class Datapaths {
         String operation = "get datapath " + name;
         var request = OvsRequests.datapath(
                 OVS_CMD_GET, 0, DatapathIndex.NONE, attributes -> attributes.string(OVS_DP_ATTR_NAME, name));
-        return OvsRequests.ifPresent(
+        return NetlinkCalls.ifPresent(
                 () -> OvsRequests.one(operation, netlink.query(operation, request), DatapathCodec::read), Errno.ENODEV);
     }
 
@@ -57,7 +58,7 @@ public final class Datapaths {
     public Optional<Datapath> get(DatapathIndex dp) throws NetlinkException {
         String operation = "get datapath " + dp;
         var request = OvsRequests.datapath(OVS_CMD_GET, 0, dp, attributes -> {});
-        return OvsRequests.ifPresent(
+        return NetlinkCalls.ifPresent(
                 () -> OvsRequests.one(operation, netlink.query(operation, request), DatapathCodec::read), Errno.ENODEV);
     }
 
@@ -129,14 +130,9 @@ public final class Datapaths {
 
     private boolean tryFeatures(DatapathIndex dp, Set<DatapathFeature> features, List<Integer> portIds)
             throws NetlinkException {
-        try {
-            return setFeatures(dp, features, portIds).features().containsAll(features);
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EOPNOTSUPP)) {
-                return false;
-            }
-            throw e;
-        }
+        return NetlinkCalls.ifPresent(
+                        () -> setFeatures(dp, features, portIds).features().containsAll(features), Errno.EOPNOTSUPP)
+                .orElse(false);
     }
 
     /**
@@ -147,7 +143,7 @@ public final class Datapaths {
     public boolean delete(DatapathIndex dp) throws NetlinkException {
         String operation = "delete datapath " + dp;
         var request = OvsRequests.datapath(OVS_CMD_DEL, 0, dp, attributes -> {});
-        return OvsRequests.ifPresent(() -> netlink.request(operation, request), Errno.ENODEV)
+        return NetlinkCalls.ifPresent(() -> netlink.request(operation, request), Errno.ENODEV)
                 .isPresent();
     }
 }

@@ -179,11 +179,7 @@ public final class FlowText {
 
     private static Ufid ufid(TextCursor cursor) {
         String text = cursor.word(",");
-        try {
-            return Ufid.parse(text);
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        return cursor.checked(() -> Ufid.parse(text));
     }
 
     private Optional<Duration> used(TextCursor cursor) {

@@ -3,6 +3,7 @@ package io.fastdp.odp;
 import static io.fastdp.odp.uapi.OvsUapi.*;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.generic.GenericNetlink;
 import io.fastdp.netlink.generic.GenericRequest;
@@ -244,7 +245,7 @@ public final class Flows {
     }
 
     private Optional<Flow> get(String operation, GenericRequest request) throws NetlinkException {
-        return OvsRequests.ifPresent(
+        return NetlinkCalls.ifPresent(
                 () -> OvsRequests.one(operation, netlink.query(operation, request), FlowCodec::read)
                         .flow(),
                 Errno.ENOENT);

@@ -124,15 +124,13 @@ record KeyField(String name, int offset, int length, Style style, int bits) {
 
     private byte[] bytes(TextCursor cursor) {
         String text = cursor.word(STOPS);
-        try {
+        return cursor.checked(() -> {
             if (style == Style.IP) {
                 return InetAddressText.parse(text, length);
             }
             ByteBuffer mac = ByteBuffer.allocate(MacAddress.BYTES);
             MacAddress.parse(text).writeTo(mac);
             return mac.array();
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        });
     }
 }

@@ -32,11 +32,7 @@ final class KeyParser {
                 break;
             }
         }
-        try {
-            return new FlowMatch(fields);
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        return cursor.checked(() -> new FlowMatch(fields));
     }
 
     /** One key with its name. */
@@ -182,21 +178,13 @@ final class KeyParser {
     }
 
     private static ByteBuffer spaced(TextCursor cursor) {
-        try {
-            return ByteBuffer.wrap(HexFormat.ofDelimiter(" ").parseHex(cursor.until("/)")));
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        return cursor.checked(() -> ByteBuffer.wrap(HexFormat.ofDelimiter(" ").parseHex(cursor.until("/)"))));
     }
 
     /** Bytes as {@code 0x} and pairs of digits. */
     static HexBytes hexBytes(TextCursor cursor) {
         cursor.expect("0x");
-        try {
-            return HexBytes.parse(cursor.until(",)/"));
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        return cursor.checked(() -> HexBytes.parse(cursor.until(",)/")));
     }
 
     /** Whether a mask has all bits that a key of its kind can have. */

@@ -3,6 +3,7 @@ package io.fastdp.odp;
 import static io.fastdp.odp.uapi.OvsUapi.*;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.generic.GenericNetlink;
 import io.fastdp.netlink.generic.GenericRequest;
@@ -46,19 +47,13 @@ public final class Meters {
 
     /** Deletes a meter, if it is there; flows that refer to it let all packets pass. */
     public void delete(DatapathIndex dp, int id) throws NetlinkException {
-        try {
-            netlink.request(
-                    "delete meter " + id + " of datapath " + dp,
-                    GenericRequest.of(
-                            OVS_METER_FAMILY,
-                            OVS_METER_CMD_DEL,
-                            OVS_METER_VERSION,
-                            0,
-                            body -> body.putU32(dp.value()).u32(OVS_METER_ATTR_ID, id)));
-        } catch (NetlinkException e) {
-            if (!e.is(Errno.ENOENT, Errno.ENODEV)) {
-                throw e;
-            }
-        }
+        var request = GenericRequest.of(
+                OVS_METER_FAMILY,
+                OVS_METER_CMD_DEL,
+                OVS_METER_VERSION,
+                0,
+                body -> body.putU32(dp.value()).u32(OVS_METER_ATTR_ID, id));
+        String operation = "delete meter " + id + " of datapath " + dp;
+        NetlinkCalls.attempt(() -> netlink.request(operation, request), Errno.ENOENT, Errno.ENODEV);
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.odp;
 
 import static io.fastdp.odp.uapi.OvsUapi.*;
 
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.generic.Family;
@@ -39,16 +40,13 @@ public final class OdpClient implements Closeable {
      */
     public static OdpClient open(NetlinkKernel kernel) throws NetlinkException {
         GenericNetlink netlink = GenericNetlink.open(kernel);
-        try {
+        return NetlinkCalls.closingOnFailure(netlink::close, () -> {
             required(netlink, OVS_DATAPATH_FAMILY);
             required(netlink, OVS_VPORT_FAMILY);
             required(netlink, OVS_FLOW_FAMILY);
             required(netlink, OVS_PACKET_FAMILY);
             return new OdpClient(netlink);
-        } catch (NetlinkException | RuntimeException | Error e) {
-            netlink.close();
-            throw e;
-        }
+        });
     }
 
     /** A family without which there is no datapath. */

@@ -6,12 +6,12 @@ import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MalformedMessageException;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.generic.GenericMessage;
 import io.fastdp.netlink.generic.GenericRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -88,15 +88,8 @@ final class OvsRequests {
     /** Decodes all replies; one that cannot be decoded fails the operation. */
     static <T> List<T> decode(String operation, List<GenericMessage> replies, Decoder<T> decoder)
             throws NetlinkException {
-        try {
-            List<T> decoded = new ArrayList<>(replies.size());
-            for (GenericMessage reply : replies) {
-                decoded.add(decoder.decode(reply));
-            }
-            return decoded;
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
-        }
+        return NetlinkCalls.decoding(
+                operation, () -> replies.stream().map(decoder::decode).toList());
     }
 
     /** The one object that a request asked for. */
@@ -106,23 +99,5 @@ final class OvsRequests {
             throw new NetlinkException(operation + ": acknowledged without an answer", Errno.EPROTO);
         }
         return decoded.get(0);
-    }
-
-    /** A request whose object may be absent. */
-    @FunctionalInterface
-    interface Lookup<T> {
-        T run() throws NetlinkException;
-    }
-
-    /** Turns the errors that say that there is no such object into an empty answer. */
-    static <T> Optional<T> ifPresent(Lookup<T> lookup, Errno... absent) throws NetlinkException {
-        try {
-            return Optional.of(lookup.run());
-        } catch (NetlinkException e) {
-            if (e.is(absent)) {
-                return Optional.empty();
-            }
-            throw e;
-        }
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.odp;
 
+import java.util.function.Supplier;
+
 /**
  * A read position in text that has the flow syntax of {@code ovs-dpctl}. The parsers use it to read tokens and numbers.
  * Not thread-safe.
@@ -18,6 +20,15 @@ final class TextCursor {
 
     FlowTextException failure(String problem) {
         return new FlowTextException(text, at, problem);
+    }
+
+    /** Runs a parser that does not know the position, and adds the position to its error. */
+    <T> T checked(Supplier<T> parser) {
+        try {
+            return parser.get();
+        } catch (IllegalArgumentException e) {
+            throw e instanceof FlowTextException ? e : failure(String.valueOf(e.getMessage()));
+        }
     }
 
     boolean atEnd() {

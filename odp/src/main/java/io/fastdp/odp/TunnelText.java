@@ -167,13 +167,7 @@ final class TunnelText {
     }
 
     private static InetAddress address(TextCursor cursor, int length) {
-        try {
-            return IpAddresses.exact(InetAddressText.parse(cursor.word(STOPS), length));
-        } catch (FlowTextException e) {
-            throw e;
-        } catch (IllegalArgumentException e) {
-            throw cursor.failure(String.valueOf(e.getMessage()));
-        }
+        return cursor.checked(() -> IpAddresses.exact(InetAddressText.parse(cursor.word(STOPS), length)));
     }
 
     private static Set<TunnelFlag> flags(int bits) {

@@ -3,6 +3,7 @@ package io.fastdp.odp;
 import static io.fastdp.odp.uapi.OvsUapi.OVS_PACKET_FAMILY;
 
 import io.fastdp.netlink.MalformedMessageException;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkMessage;
@@ -51,14 +52,11 @@ public final class UpcallSocket implements Closeable {
             family = OdpClient.required(netlink, OVS_PACKET_FAMILY).id();
         }
         NetlinkTransport transport = kernel.open(NetlinkProtocol.GENERIC);
-        try {
+        return NetlinkCalls.closingOnFailure(transport::close, () -> {
             transport.setOption(NetlinkOption.NO_ENOBUFS, true);
             transport.setReceiveBuffer(RECEIVE_BUFFER_BYTES);
             return new UpcallSocket(transport, family);
-        } catch (NetlinkException | RuntimeException | Error e) {
-            transport.close();
-            throw e;
-        }
+        });
     }
 
     /** The netlink port id of this socket, for vports and datapaths. */

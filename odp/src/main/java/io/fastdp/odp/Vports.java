@@ -4,6 +4,7 @@ import static io.fastdp.netlink.MessageFlags.NLM_F_ECHO;
 import static io.fastdp.odp.uapi.OvsUapi.*;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.generic.GenericNetlink;
 import java.util.List;
@@ -51,7 +52,7 @@ public final class Vports {
         String operation = "get vport " + number + " of datapath " + dp;
         var request = OvsRequests.vport(
                 OVS_CMD_GET, 0, dp, attributes -> attributes.u32(OVS_VPORT_ATTR_PORT_NO, number.value()));
-        return OvsRequests.ifPresent(
+        return NetlinkCalls.ifPresent(
                 () -> OvsRequests.one(operation, netlink.query(operation, request), VportCodec::read), Errno.ENODEV);
     }
 
@@ -60,7 +61,7 @@ public final class Vports {
         String operation = "get vport " + name;
         var request = OvsRequests.vport(
                 OVS_CMD_GET, 0, DatapathIndex.NONE, attributes -> attributes.string(OVS_VPORT_ATTR_NAME, name));
-        return OvsRequests.ifPresent(
+        return NetlinkCalls.ifPresent(
                 () -> OvsRequests.one(operation, netlink.query(operation, request), VportCodec::read), Errno.ENODEV);
     }
 
@@ -96,7 +97,7 @@ public final class Vports {
         String operation = "remove vport " + number + " of datapath " + dp;
         var request = OvsRequests.vport(
                 OVS_CMD_DEL, 0, dp, attributes -> attributes.u32(OVS_VPORT_ATTR_PORT_NO, number.value()));
-        return OvsRequests.ifPresent(() -> netlink.request(operation, request), Errno.ENODEV)
+        return NetlinkCalls.ifPresent(() -> netlink.request(operation, request), Errno.ENODEV)
                 .isPresent();
     }
 }

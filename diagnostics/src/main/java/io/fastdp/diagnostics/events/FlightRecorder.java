@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.events;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.base.log.LogOutput;
@@ -191,10 +192,6 @@ public final class FlightRecorder implements LogOutput.Listener, AutoCloseable {
         closing.countDown();
         // Wakes the thread; an interrupt would close its file.
         onLine(Instant.now(), LogLevel.INFO, "The agent is stopping");
-        try {
-            thread.join(CLOSE_TIMEOUT.toMillis());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread, CLOSE_TIMEOUT);
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.verify;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.DatagramBatch;
 import io.fastdp.netlink.packet.DatagramQueue;
@@ -66,12 +67,7 @@ final class EchoSocket implements Closeable {
     /** Opens the socket in the calling thread's network namespace. */
     static EchoSocket open(long run) throws NetlinkException {
         UdpSocket socket = UdpSocket.open(Network.ANY_IPV6.first(), PORT, RECEIVE_BYTES);
-        try {
-            return new EchoSocket(socket, PacketPoll.open(socket), run);
-        } catch (NetlinkException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
-        }
+        return NetlinkCalls.closingOnFailure(socket::close, () -> new EchoSocket(socket, PacketPoll.open(socket), run));
     }
 
     /** Creates a prober for these targets. Only the most recent prober receives replies. */

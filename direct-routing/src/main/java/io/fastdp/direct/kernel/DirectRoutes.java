@@ -6,6 +6,7 @@ import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.DestinationPlanner.PeerRoute;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.route.IpPrefix;
@@ -14,7 +15,6 @@ import io.fastdp.netlink.route.MarkRule;
 import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.Route;
 import io.fastdp.netlink.route.RouteNetlink;
-import io.fastdp.netlink.route.RoutingRule;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -234,16 +234,9 @@ final class DirectRoutes {
     }
 
     private static List<MarkRule> installedRules(RouteNetlink route, boolean ipv6) throws NetlinkException {
-        List<RoutingRule> all;
-        try {
-            all = route.routes().rules(ipv6 ? InetSocketName.toAddress(LINK_LOCAL, 0) : InetSocketName.toAddress(0));
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT)) {
-                return List.of(); // the kernel has no policy routing
-            }
-            throw e;
-        }
-        return all.stream()
+        InetAddress family = ipv6 ? InetSocketName.toAddress(LINK_LOCAL, 0) : InetSocketName.toAddress(0);
+        Errno[] noPolicyRouting = {Errno.EOPNOTSUPP, Errno.EAFNOSUPPORT};
+        return NetlinkCalls.ifPresent(() -> route.routes().rules(family), noPolicyRouting).orElse(List.of()).stream()
                 .filter(rule -> rule.priority() >= PEER_RULE
                         && rule.priority() <= BRIDGE_RULE
                         && rule.table() - PEER_TABLE == rule.priority() - PEER_RULE)

@@ -15,6 +15,7 @@ import io.fastdp.controller.device.VethPair;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.IpPrefix;
@@ -167,15 +168,7 @@ public final class Attacher {
         LinkSpec outer = LinkSpec.veth(name, request.mac().map(inner::withMac).orElse(inner))
                 .withMtu(VethPair.LARGEST_MTU)
                 .started();
-        try {
-            route.links().create(plug.prepare(outer, master));
-            return true;
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EEXIST)) {
-                return false;
-            }
-            throw e;
-        }
+        return NetlinkCalls.attempt(() -> route.links().create(plug.prepare(outer, master)), Errno.EEXIST);
     }
 
     /** @param added gets the addresses that are new */

@@ -9,6 +9,7 @@ import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.UndoLog;
 import io.fastdp.controller.device.VethPair;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.BridgePortOption;
 import io.fastdp.netlink.route.Link;
@@ -114,14 +115,11 @@ public final class BridgeSetupSteps {
     }
 
     private void suppressNeighbours(LinkIndex port) throws NetlinkException {
-        try {
-            route.links().setPortOptions(port, Map.of(BridgePortOption.NEIGH_SUPPRESS, true));
-        } catch (NetlinkException e) {
-            // Before 4.15 ARP passes the datapath like any broadcast, which is slower but works.
-            if (!e.is(Errno.EINVAL, Errno.EOPNOTSUPP)) {
-                throw e;
-            }
-        }
+        // Before 4.15 ARP passes the datapath like any broadcast, which is slower but works.
+        NetlinkCalls.attempt(
+                () -> route.links().setPortOptions(port, Map.of(BridgePortOption.NEIGH_SUPPRESS, true)),
+                Errno.EINVAL,
+                Errno.EOPNOTSUPP);
     }
 
     public LinkIndex withMtu(String name) throws IOException {

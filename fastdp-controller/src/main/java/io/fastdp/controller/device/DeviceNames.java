@@ -1,11 +1,10 @@
 package io.fastdp.controller.device;
 
+import com.google.common.hash.Hashing;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -85,12 +84,9 @@ public final class DeviceNames {
     public static String uniqueOf(NetworkNamespace namespace, String interfaceName) {
         NetworkNamespace.Identity identity = namespace.identity();
         String text = identity.device() + ":" + identity.inode() + ":" + interfaceName;
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return CONTAINER_PREFIX + HexFormat.of().formatHex(digest).substring(0, ID_LENGTH);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
-        }
+        String digest =
+                Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
+        return CONTAINER_PREFIX + digest.substring(0, ID_LENGTH);
     }
 
     /** Whether a link is the host end of a container's interface, or of a pair to another bridge; attached or not. */

@@ -1,5 +1,6 @@
 package io.fastdp.controller.loop;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.Effect;
@@ -9,7 +10,6 @@ import io.fastdp.controller.forwarding.Transition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,10 +133,6 @@ public final class AgentLoop implements AutoCloseable {
     @Override
     public void close() {
         queue.close();
-        try {
-            thread.join(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT.toSeconds()));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        Uninterruptibles.joinUninterruptibly(thread, CLOSE_TIMEOUT);
     }
 }

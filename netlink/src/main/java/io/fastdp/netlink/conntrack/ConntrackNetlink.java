@@ -1,12 +1,14 @@
 package io.fastdp.netlink.conntrack;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkSocket;
 import java.io.Closeable;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
@@ -51,20 +53,9 @@ public final class ConntrackNetlink implements Closeable {
      * @return false if it is gone already
      */
     public boolean delete(TrackedConnection connection) throws NetlinkException {
-        try {
-            socket.request(
-                    "delete " + connection,
-                    NetlinkMessage.request(
-                            ConntrackCodec.DELETE,
-                            0,
-                            ConntrackCodec.name(connection).toByteBuffer()));
-            return true;
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return false;
-            }
-            throw e;
-        }
+        ByteBuffer name = ConntrackCodec.name(connection).toByteBuffer();
+        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.DELETE, 0, name);
+        return NetlinkCalls.attempt(() -> socket.request("delete " + connection, request), Errno.ENOENT);
     }
 
     @Override

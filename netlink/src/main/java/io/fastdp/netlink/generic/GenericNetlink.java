@@ -3,13 +3,13 @@ package io.fastdp.netlink.generic;
 import io.fastdp.netlink.BatchResult;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MalformedMessageException;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkSocket;
 import java.io.Closeable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -170,15 +170,8 @@ public final class GenericNetlink implements Closeable {
     }
 
     private static List<GenericMessage> decode(String operation, List<NetlinkMessage> replies) throws NetlinkException {
-        try {
-            List<GenericMessage> messages = new ArrayList<>(replies.size());
-            for (NetlinkMessage reply : replies) {
-                messages.add(GenericMessage.of(reply));
-            }
-            return messages;
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
-        }
+        return NetlinkCalls.decoding(
+                operation, () -> replies.stream().map(GenericMessage::of).toList());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.BatchResult;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MalformedMessageException;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkMessage;
@@ -138,16 +139,13 @@ public final class NftNetlink implements Closeable {
     public Map<TableName, List<NftChain>> chains() throws NetlinkException {
         String operation = "list the chains of nftables";
         Map<TableName, List<NftChain>> chains = new LinkedHashMap<>();
-        try {
-            for (NetlinkMessage reply : dump(operation, Nft.NFT_MSG_GETCHAIN, NftCodec.ofFamily(Nft.NFPROTO_UNSPEC))) {
-                NftCodec.ReadChain read = NftCodec.readChain(reply.payload());
-                NftFamily.of(read.family())
-                        .ifPresent(family -> chains.computeIfAbsent(
-                                        new TableName(family, read.table()), table -> new ArrayList<>())
-                                .add(read.chain()));
-            }
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
+        AttributeWriter all = NftCodec.ofFamily(Nft.NFPROTO_UNSPEC);
+        for (NftCodec.ReadChain read :
+                read(operation, Nft.NFT_MSG_GETCHAIN, all, each -> Optional.of(NftCodec.readChain(each)))) {
+            NftFamily.of(read.family())
+                    .ifPresent(family -> chains.computeIfAbsent(
+                                    new TableName(family, read.table()), table -> new ArrayList<>())
+                            .add(read.chain()));
         }
         return chains;
     }
@@ -182,17 +180,13 @@ public final class NftNetlink implements Closeable {
     public void eachRule(TableName table, Consumer<PlacedRule> rules) throws NetlinkException {
         AttributeWriter ofTable = NftCodec.ofFamily(table.family().number()).string(Nft.NFTA_RULE_TABLE, table.name());
         String operation = "list the rules of table " + table;
-        try {
-            socket.stream(
-                    operation,
-                    get(Nft.NFT_MSG_GETRULE, ofTable.toByteBuffer()),
-                    reply -> NftCodec.readWholeRule(table.name(), reply.payload())
-                            .ifPresent(rules));
-        } catch (NetlinkException e) {
-            if (!e.is(Errno.ENOENT)) {
-                throw e;
-            }
-        }
+        NetlinkCalls.attempt(
+                () -> socket.stream(
+                        operation,
+                        get(Nft.NFT_MSG_GETRULE, ofTable.toByteBuffer()),
+                        reply -> NftCodec.readWholeRule(table.name(), reply.payload())
+                                .ifPresent(rules)),
+                Errno.ENOENT);
     }
 
     public List<NftSet> sets(TableName table) throws NetlinkException {
@@ -204,12 +198,9 @@ public final class NftNetlink implements Closeable {
         String operation = "list set " + set.name() + " of table " + table;
         AttributeWriter ofSet = NftCodec.elements(table.family().number(), table.name(), set.name());
         List<NetlinkMessage> replies = dump(operation, Nft.NFT_MSG_GETSETELEM, ofSet);
-        try {
-            return ElementCodec.read(
-                    set.ranges(), replies.stream().map(NetlinkMessage::payload).toList());
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
-        }
+        List<ByteBuffer> payloads =
+                replies.stream().map(NetlinkMessage::payload).toList();
+        return NetlinkCalls.decoding(operation, () -> ElementCodec.read(set.ranges(), payloads));
     }
 
     /** Whether a set or map without ranges has this key. It is false if there is no such table or set. */
@@ -217,17 +208,11 @@ public final class NftNetlink implements Closeable {
         AttributeWriter question = NftCodec.elements(table.family().number(), table.name(), set.name());
         question.nestFlagged(
                 Nft.NFTA_SET_ELEM_LIST_ELEMENTS, list -> ElementCodec.write(set, NftElement.of(key), false, list));
-        try {
-            socket.query(
-                    "look up an element of set " + set.name() + " of table " + table,
-                    get(Nft.NFT_MSG_GETSETELEM, question.toByteBuffer()));
-            return true;
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return false;
-            }
-            throw e;
-        }
+        return NetlinkCalls.attempt(
+                () -> socket.query(
+                        "look up an element of set " + set.name() + " of table " + table,
+                        get(Nft.NFT_MSG_GETSETELEM, question.toByteBuffer())),
+                Errno.ENOENT);
     }
 
     /** The values of the named counters of a table. */
@@ -279,17 +264,11 @@ public final class NftNetlink implements Closeable {
      */
     @Deprecated
     public boolean delete(String table) throws NetlinkException {
-        try {
-            socket.transaction(
-                    "delete table " + table + " of nftables",
-                    NftCodec.transaction(List.of(NftCodec.deleteTable(table))));
-            return true;
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return false;
-            }
-            throw e;
-        }
+        return NetlinkCalls.attempt(
+                () -> socket.transaction(
+                        "delete table " + table + " of nftables",
+                        NftCodec.transaction(List.of(NftCodec.deleteTable(table)))),
+                Errno.ENOENT);
     }
 
     /**
@@ -304,22 +283,15 @@ public final class NftNetlink implements Closeable {
 
     @SuppressWarnings("deprecation")
     private InstalledTable read(int family, String table, List<String> sets) throws NetlinkException {
-        List<InstalledTable.Rule> rules = new ArrayList<>();
-        List<ByteBuffer> elements = new ArrayList<>();
         String operation = "list table " + table + " of nftables";
-        try {
-            AttributeWriter ofTable = NftCodec.ofFamily(family).string(Nft.NFTA_RULE_TABLE, table);
-            for (NetlinkMessage reply : dump(operation, Nft.NFT_MSG_GETRULE, ofTable)) {
-                NftCodec.readRule(table, reply.payload()).ifPresent(rules::add);
-            }
-            for (String set : sets) {
-                for (NetlinkMessage reply :
-                        dump(operation, Nft.NFT_MSG_GETSETELEM, NftCodec.elements(family, table, set))) {
-                    elements.addAll(NftCodec.readElements(reply.payload()));
-                }
-            }
-        } catch (MalformedMessageException e) {
-            throw new NetlinkException(operation, Errno.EPROTO, e);
+        AttributeWriter ofTable = NftCodec.ofFamily(family).string(Nft.NFTA_RULE_TABLE, table);
+        List<InstalledTable.Rule> rules =
+                read(operation, Nft.NFT_MSG_GETRULE, ofTable, each -> NftCodec.readRule(table, each));
+        List<ByteBuffer> elements = new ArrayList<>();
+        for (String set : sets) {
+            AttributeWriter ofSet = NftCodec.elements(family, table, set);
+            read(operation, Nft.NFT_MSG_GETSETELEM, ofSet, each -> Optional.of(NftCodec.readElements(each)))
+                    .forEach(elements::addAll);
         }
         return new InstalledTable(rules, elements);
     }
@@ -360,14 +332,8 @@ public final class NftNetlink implements Closeable {
 
     /** Returns no messages if there is no such table or set. */
     private List<NetlinkMessage> dump(String operation, int message, AttributeWriter of) throws NetlinkException {
-        try {
-            return socket.dump(operation, get(message, of.toByteBuffer()));
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return List.of();
-            }
-            throw e;
-        }
+        return NetlinkCalls.ifPresent(() -> socket.dump(operation, get(message, of.toByteBuffer())), Errno.ENOENT)
+                .orElse(List.of());
     }
 
     private static NetlinkMessage get(int message, ByteBuffer content) {

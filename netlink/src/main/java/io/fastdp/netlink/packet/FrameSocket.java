@@ -2,6 +2,7 @@ package io.fastdp.netlink.packet;
 
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.LibC;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
@@ -16,19 +17,15 @@ import org.jspecify.annotations.Nullable;
  * of up to 64 KiB; see {@link FrameBatch}. This class and {@link FrameQueue} handle both offloads.
  */
 public final class FrameSocket extends PacketSocket {
-    private static final int SOL_PACKET = 263;
     private static final int PACKET_ADD_MEMBERSHIP = 1;
-    private static final int PACKET_STATISTICS = 6;
     private static final int PACKET_AUXDATA = 8;
     private static final int PACKET_VNET_HDR = 15;
     private static final int PACKET_IGNORE_OUTGOING = 23;
     private static final int PACKET_MR_PROMISC = 1;
     private static final int MREQ_BYTES = 16;
     private static final int MREQ_TYPE = 4;
-    private static final int STATISTICS_BYTES = 8;
     private static final int EINVAL = 22;
 
-    private long drops;
     private long refused;
     private long unsent;
     private @Nullable Errno lastSendError;
@@ -45,13 +42,10 @@ public final class FrameSocket extends PacketSocket {
      */
     public static FrameSocket open(LinkIndex link, String linkName, int receiveBytes) throws NetlinkException {
         FrameSocket socket = openForHost(link, linkName, receiveBytes);
-        try {
+        return NetlinkCalls.closingOnFailure(socket::close, () -> {
             socket.receiveAll(link);
             return socket;
-        } catch (NetlinkException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
-        }
+        });
     }
 
     /**
@@ -82,7 +76,7 @@ public final class FrameSocket extends PacketSocket {
         // Protocol 0: no frame arrives, from this or other links, before the socket is bound.
         int fd = descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW);
         FrameSocket socket = new FrameSocket(name, fd);
-        try {
+        return NetlinkCalls.closingOnFailure(socket::close, () -> {
             socket.setReceiveBuffer(receiveBytes);
             socket.limitSendWait();
             socket.set("enable virtio headers", SOL_PACKET, PACKET_VNET_HDR, 1);
@@ -93,10 +87,7 @@ public final class FrameSocket extends PacketSocket {
             }
             socket.bind(link);
             return socket;
-        } catch (NetlinkException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
-        }
+        });
     }
 
     private void bind(LinkIndex link) throws NetlinkException {
@@ -153,10 +144,7 @@ public final class FrameSocket extends PacketSocket {
 
     /** Frames that arrived since the start while there was no room for them. To be called by the receiving thread. */
     public long drops() throws NetlinkException {
-        // Reading resets it: struct tpacket_stats { tp_packets, tp_drops }.
-        ByteBuffer statistics = get("read statistics", SOL_PACKET, PACKET_STATISTICS, STATISTICS_BYTES);
-        drops += statistics.getInt(Integer.BYTES) & 0xffff_ffffL;
-        return drops;
+        return readDrops();
     }
 
     /**

@@ -4,6 +4,7 @@ import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.MessageVector;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import java.util.Optional;
  * any link.
  */
 public final class MembershipSocket extends PacketSocket {
-    private static final int SOL_PACKET = 263;
     private static final int PACKET_STATISTICS = 6;
     private static final int STATISTICS_BYTES = 8;
     private static final int SLL_PROTOCOL = 2;
@@ -73,16 +73,13 @@ public final class MembershipSocket extends PacketSocket {
     public static MembershipSocket open(LinkIndex link, String linkName, int receiveBytes) throws NetlinkException {
         String name = "socket for IGMP and MLD on " + linkName;
         MembershipSocket socket = new MembershipSocket(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW));
-        try {
+        return NetlinkCalls.closingOnFailure(socket::close, () -> {
             socket.setReceiveBuffer(receiveBytes);
             socket.filter(controlTraffic());
             // Only a socket for all protocols sees what the host sends.
             LibC.checked("bind " + name, LibC.bind(socket.fd(), linkAddress(ETH_P_ALL, link.value())));
             return socket;
-        } catch (NetlinkException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
-        }
+        });
     }
 
     private static SocketFilter controlTraffic() {

@@ -2,6 +2,7 @@ package io.fastdp.netlink.packet;
 
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.LibC;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
@@ -61,16 +62,13 @@ public final class NeighbourSocket extends PacketSocket {
 
     private static NeighbourSocket open(String name, LinkIndex link, short protocol) throws NetlinkException {
         NeighbourSocket socket = new NeighbourSocket(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW), protocol);
-        try {
+        return NetlinkCalls.closingOnFailure(socket::close, () -> {
             if (protocol == (short) EtherTypes.IPV6) {
                 socket.filter(DISCOVERY);
             }
             LibC.checked("bind " + name, LibC.bind(socket.fd(), linkAddress(protocol, link.value())));
             return socket;
-        } catch (NetlinkException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
-        }
+        });
     }
 
     /** One frame from its Ethernet header on; waits for it, unless a {@link PacketPoll} has. Empty if the link went down. */

@@ -24,6 +24,7 @@ public abstract sealed class PacketSocket implements Closeable
     /** Longest wait for room in the send buffer: a full queue of the network card slows the sender down. */
     private static final int SEND_TIMEOUT_MICROS = 20_000;
 
+    static final int SOL_PACKET = 263;
     static final int SOCKADDR_LL_BYTES = 20;
     static final int ETH_P_ALL = 3;
     private static final int SLL_PROTOCOL = 2;
@@ -31,10 +32,13 @@ public abstract sealed class PacketSocket implements Closeable
     private static final int SO_SNDTIMEO = 21;
     private static final int SO_ATTACH_FILTER = 26;
     private static final int SO_DETACH_FILTER = 27;
+    private static final int PACKET_STATISTICS = 6;
+    private static final int STATISTICS_BYTES = 8;
 
     private final String name;
     private final int fd;
     private final UseCount use;
+    private long drops;
     private volatile @Nullable PacketPoll watcher;
 
     /** @param name for errors: the kind of socket and its address or link */
@@ -182,6 +186,13 @@ public abstract sealed class PacketSocket implements Closeable
         } finally {
             leave();
         }
+    }
+
+    /** Returns the drops of a packet socket so far. Reading {@code struct tpacket_stats} resets the kernel's count. */
+    final long readDrops() throws NetlinkException {
+        ByteBuffer statistics = get("read statistics", SOL_PACKET, PACKET_STATISTICS, STATISTICS_BYTES);
+        drops += Integer.toUnsignedLong(statistics.getInt(Integer.BYTES));
+        return drops;
     }
 
     final void watchedBy(PacketPoll poll) {

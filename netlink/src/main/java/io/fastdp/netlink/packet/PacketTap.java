@@ -3,6 +3,7 @@ package io.fastdp.netlink.packet;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.MessageVector;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.nio.ByteBuffer;
@@ -16,13 +17,10 @@ import java.util.List;
  * fit into its buffer are counted and skipped.
  */
 public final class PacketTap extends PacketSocket {
-    private static final int SOL_PACKET = 263;
-    private static final int PACKET_STATISTICS = 6;
     private static final int PACKET_AUXDATA = 8;
     private static final int SO_TIMESTAMPNS = 35;
     private static final int SLL_TYPE = 10;
     private static final int PACKET_OUTGOING = 4;
-    private static final int STATISTICS_BYTES = 8;
 
     /** A timestamp (32 octets) and {@code struct tpacket_auxdata} (40), each with its header. */
     private static final int CONTROL_BYTES = 72;
@@ -41,7 +39,6 @@ public final class PacketTap extends PacketSocket {
     private final int snapLength;
     private final MessageVector messages = new MessageVector(SLOTS, SLOTS, SOCKADDR_LL_BYTES, CONTROL_BYTES);
     private final NativeMemory memory;
-    private long drops;
 
     /**
      * A packet on one link.
@@ -74,17 +71,14 @@ public final class PacketTap extends PacketSocket {
         String name = "tap on all links";
         // Protocol 0: nothing arrives before the filter is there.
         PacketTap tap = new PacketTap(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW), snapLength);
-        try {
+        return NetlinkCalls.closingOnFailure(tap::close, () -> {
             tap.setReceiveBuffer(receiveBytes);
             tap.set("enable timestamps", LibC.SOL_SOCKET, SO_TIMESTAMPNS, 1);
             tap.set("enable VLAN tag reporting", SOL_PACKET, PACKET_AUXDATA, 1);
             tap.filter(filter);
             LibC.checked("bind " + name, LibC.bind(tap.fd(), linkAddress(ETH_P_ALL, 0)));
             return tap;
-        } catch (NetlinkException | RuntimeException | Error e) {
-            tap.close();
-            throw e;
-        }
+        });
     }
 
     /** Returns the packets that have arrived, without waiting. */
@@ -141,9 +135,6 @@ public final class PacketTap extends PacketSocket {
 
     /** Packets that the filter took since the start, and for which there was no room. To be called by the receiving thread. */
     public long drops() throws NetlinkException {
-        // Reading resets it: struct tpacket_stats { tp_packets, tp_drops }.
-        ByteBuffer statistics = get("read statistics", SOL_PACKET, PACKET_STATISTICS, STATISTICS_BYTES);
-        drops += statistics.getInt(Integer.BYTES) & 0xffff_ffffL;
-        return drops;
+        return readDrops();
     }
 }

@@ -4,6 +4,7 @@ import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.InetAddressText;
 import io.fastdp.netlink.LibC;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.Inet6Address;
@@ -107,7 +108,7 @@ public final class UdpSocket extends PacketSocket {
             LibC.close(mtuQuerySocket);
             throw e;
         }
-        try {
+        return NetlinkCalls.closingOnFailure(socket::close, () -> {
             bind(name, socket.fd(), address, port);
             socket.setReceiveBuffer(receiveBytes);
             socket.limitSendWait();
@@ -119,10 +120,7 @@ public final class UdpSocket extends PacketSocket {
             LibC.setsockopt(
                     socket.fd(), SOL_UDP, UDP_GRO, LibC.allocate(Integer.BYTES).putInt(0, 1));
             return socket;
-        } catch (NetlinkException | RuntimeException | Error e) {
-            socket.close();
-            throw e;
-        }
+        });
     }
 
     private static void bind(String what, int fd, InetAddress address, int port) throws NetlinkException {

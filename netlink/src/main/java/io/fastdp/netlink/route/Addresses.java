@@ -7,6 +7,7 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_GETADDR;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWADDR;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.util.List;
@@ -53,14 +54,8 @@ public final class Addresses {
                 payload -> Optional.of(payload)
                         .filter(AddressCodec::isOfOtherNamespace)
                         .map(AddressCodec::read));
-        try {
-            return socket.dump(query, AddressCodec.listIn(namespaceId));
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EINVAL)) {
-                return List.of();
-            }
-            throw e;
-        }
+        return NetlinkCalls.ifPresent(() -> socket.dump(query, AddressCodec.listIn(namespaceId)), Errno.EINVAL)
+                .orElse(List.of());
     }
 
     /**

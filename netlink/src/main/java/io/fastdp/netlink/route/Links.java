@@ -11,6 +11,7 @@ import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.TableSocket;
@@ -68,14 +69,8 @@ public final class Links {
     }
 
     private <T> Optional<T> get(TableSocket.Query<T> query, AttributeWriter body) throws NetlinkException {
-        try {
-            return socket.get(query, body);
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENODEV)) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        return NetlinkCalls.ifPresent(() -> socket.get(query, body), Errno.ENODEV)
+                .flatMap(found -> found);
     }
 
     /**

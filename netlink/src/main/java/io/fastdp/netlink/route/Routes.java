@@ -10,7 +10,9 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_GETRULE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWROUTE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWRULE;
 
+import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.TableSocket;
@@ -107,22 +109,12 @@ public final class Routes {
     public List<Route> inTable(int table, boolean ipv6) throws NetlinkException {
         var query =
                 new TableSocket.Query<>("list routing table " + table, RTM_GETROUTE, RTM_NEWROUTE, RouteCodec::read);
-        try {
-            // Kernels before 4.20 ignore the filter.
-            return socket
-                    .dump(
-                            query,
-                            RouteCodec.list(ipv6 ? Rtnetlink.AF_INET6 : AF_INET).u32(Rtnetlink.RTA_TABLE, table))
-                    .stream()
-                    .filter(route ->
-                            route.table() == table && route.destination().isIpv6() == ipv6)
-                    .toList();
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENOENT)) {
-                return List.of(); // the table has never had a route
-            }
-            throw e;
-        }
+        AttributeWriter filter =
+                RouteCodec.list(ipv6 ? Rtnetlink.AF_INET6 : AF_INET).u32(Rtnetlink.RTA_TABLE, table);
+        // ENOENT says that the table has never had a route. Kernels before 4.20 ignore the filter.
+        return NetlinkCalls.ifPresent(() -> socket.dump(query, filter), Errno.ENOENT).orElse(List.of()).stream()
+                .filter(route -> route.table() == table && route.destination().isIpv6() == ipv6)
+                .toList();
     }
 
     /**
@@ -159,19 +151,14 @@ public final class Routes {
 
     /** How the kernel would reach the address now; empty if it cannot. */
     public Optional<RoutePath> routeTo(InetAddress destination) throws NetlinkException {
-        try {
-            var query = new TableSocket.Query<>(
-                    "resolve route to " + destination.getHostAddress(),
-                    RTM_GETROUTE,
-                    RTM_NEWROUTE,
-                    payload -> Optional.of(RouteCodec.readPath(payload)));
-            return socket.get(query, RouteCodec.resolve(destination));
-        } catch (NetlinkException e) {
-            if (e.is(Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.ESRCH)) {
-                return Optional.empty();
-            }
-            throw e;
-        }
+        var query = new TableSocket.Query<>(
+                "resolve route to " + destination.getHostAddress(),
+                RTM_GETROUTE,
+                RTM_NEWROUTE,
+                payload -> Optional.of(RouteCodec.readPath(payload)));
+        Errno[] noRoute = {Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.ESRCH};
+        return NetlinkCalls.ifPresent(() -> socket.get(query, RouteCodec.resolve(destination)), noRoute)
+                .flatMap(found -> found);
     }
 
     /** What the kernel would do with a packet now; changes nothing. */

@@ -2,6 +2,7 @@ package io.fastdp.netlink.route;
 
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.nio.ByteBuffer;
@@ -39,15 +40,9 @@ final class TrafficControl {
     static <T> List<T> filters(
             TableSocket socket, String operation, LinkIndex link, int parent, Function<ByteBuffer, Optional<T>> reader)
             throws NetlinkException {
-        try {
-            return socket.dump(
-                    new TableSocket.Query<>(operation, RTM_GETTFILTER, RTM_NEWTFILTER, reader),
-                    header(link, 0, parent, 0));
-        } catch (NetlinkException e) {
-            if (e.is(Errno.EINVAL, Errno.ENOENT, Errno.EOPNOTSUPP)) {
-                return List.of(); // this kernel, or this link, has none
-            }
-            throw e;
-        }
+        var query = new TableSocket.Query<>(operation, RTM_GETTFILTER, RTM_NEWTFILTER, reader);
+        Errno[] noFilters = {Errno.EINVAL, Errno.ENOENT, Errno.EOPNOTSUPP}; // in this kernel, or on this link
+        return NetlinkCalls.ifPresent(() -> socket.dump(query, header(link, 0, parent, 0)), noFilters)
+                .orElse(List.of());
     }
 }

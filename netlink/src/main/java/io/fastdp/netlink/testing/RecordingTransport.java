@@ -2,7 +2,6 @@ package io.fastdp.netlink.testing;
 
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.NetlinkOption;
 import io.fastdp.netlink.NetlinkTransport;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,13 +16,12 @@ import java.util.function.Consumer;
  * to make golden files from a real kernel, and to count datagrams. The threading rules of the wrapped transport apply,
  * but any thread may read the copies.
  */
-public final class RecordingTransport implements NetlinkTransport {
-    private final NetlinkTransport underneath;
+public final class RecordingTransport extends ForwardingTransport {
     private final List<ByteBuffer> sent = new CopyOnWriteArrayList<>();
     private final List<ByteBuffer> received = new CopyOnWriteArrayList<>();
 
     public RecordingTransport(NetlinkTransport underneath) {
-        this.underneath = underneath;
+        super(underneath);
     }
 
     /** A kernel whose sockets record. */
@@ -54,58 +52,23 @@ public final class RecordingTransport implements NetlinkTransport {
     }
 
     @Override
-    public int portId() {
-        return underneath.portId();
-    }
-
-    @Override
     public void send(ByteBuffer datagram) throws NetlinkException {
         sent.add(copy(datagram));
-        underneath.send(datagram);
+        delegate.send(datagram);
     }
 
     @Override
     public Optional<ByteBuffer> receive(Duration timeout) throws NetlinkException {
-        Optional<ByteBuffer> datagram = underneath.receive(timeout);
+        Optional<ByteBuffer> datagram = delegate.receive(timeout);
         datagram.ifPresent(bytes -> received.add(copy(bytes)));
         return datagram;
     }
 
     @Override
     public int receiveMany(Duration timeout, Consumer<ByteBuffer> sink) throws NetlinkException {
-        return underneath.receiveMany(timeout, bytes -> {
+        return delegate.receiveMany(timeout, bytes -> {
             received.add(copy(bytes));
             sink.accept(bytes);
         });
-    }
-
-    @Override
-    public void joinGroup(int group) throws NetlinkException {
-        underneath.joinGroup(group);
-    }
-
-    @Override
-    public void leaveGroup(int group) throws NetlinkException {
-        underneath.leaveGroup(group);
-    }
-
-    @Override
-    public void setOption(NetlinkOption option, boolean enabled) throws NetlinkException {
-        underneath.setOption(option, enabled);
-    }
-
-    @Override
-    public int setReceiveBuffer(int bytes) throws NetlinkException {
-        return underneath.setReceiveBuffer(bytes);
-    }
-
-    @Override
-    public void wake() {
-        underneath.wake();
-    }
-
-    @Override
-    public void close() {
-        underneath.close();
     }
 }

@@ -2,8 +2,8 @@ package io.fastdp.policy.table;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import java.util.Collection;
 import java.util.HexFormat;
 
@@ -19,20 +19,11 @@ public final class ContentHash {
 
     /** The hash of these texts, in order. */
     public static String of(Collection<String> texts) {
-        MessageDigest digest = sha256();
+        Hasher hasher = Hashing.sha256().newHasher();
         for (String text : texts) {
             byte[] octets = text.getBytes(UTF_8);
-            digest.update((octets.length + ":").getBytes(UTF_8));
-            digest.update(octets);
+            hasher.putString(octets.length + ":", UTF_8).putBytes(octets);
         }
-        return HexFormat.of().formatHex(digest.digest(), 0, OCTETS);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(hasher.hash().asBytes(), 0, OCTETS);
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.sleeve.forwarder;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
@@ -135,11 +136,7 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
     public void close() {
         sockets.close();
         if (thread.isAlive() && Thread.currentThread() != thread) {
-            try {
-                TimeUnit.MILLISECONDS.timedJoin(thread, CLOSE_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            Uninterruptibles.joinUninterruptibly(thread, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.forwarder;
 
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.packet.PacketPoll;
@@ -21,18 +22,11 @@ record SleeveSockets(FrameSocket frames, UdpSocket packets, PacketPoll poll) imp
 
     static SleeveSockets open(UdpAddress local, LinkIndex capture, String captureName) throws NetlinkException {
         FrameSocket frames = FrameSocket.open(capture, captureName, RECEIVE_BYTES);
-        try {
+        return NetlinkCalls.closingOnFailure(frames::close, () -> {
             UdpSocket packets = UdpSocket.open(local.host(), local.port(), RECEIVE_BYTES);
-            try {
-                return new SleeveSockets(frames, packets, PacketPoll.open(frames, packets));
-            } catch (NetlinkException | RuntimeException | Error e) {
-                packets.close();
-                throw e;
-            }
-        } catch (NetlinkException | RuntimeException | Error e) {
-            frames.close();
-            throw e;
-        }
+            return NetlinkCalls.closingOnFailure(
+                    packets::close, () -> new SleeveSockets(frames, packets, PacketPoll.open(frames, packets)));
+        });
     }
 
     @Override

@@ -4,9 +4,9 @@ import io.fastdp.netlink.MessageFlags;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkMessage;
-import io.fastdp.netlink.NetlinkOption;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkTransport;
+import io.fastdp.netlink.testing.ForwardingTransport;
 import io.fastdp.netlink.testing.ReplyBytes;
 import io.fastdp.odp.testing.FakeOvsKernel;
 import java.nio.ByteBuffer;
@@ -28,18 +28,17 @@ final class AcknowledgingTransport implements NetlinkKernel {
         return new Agreeing(kernel.open(protocol));
     }
 
-    private static final class Agreeing implements NetlinkTransport {
-        private final NetlinkTransport underneath;
+    private static final class Agreeing extends ForwardingTransport {
         private final Queue<ByteBuffer> answers = new ArrayDeque<>();
 
         Agreeing(NetlinkTransport underneath) {
-            this.underneath = underneath;
+            super(underneath);
         }
 
         @Override
         public void send(ByteBuffer datagram) throws NetlinkException {
             if (datagram.remaining() < BATCH_BYTES) {
-                underneath.send(datagram);
+                delegate.send(datagram);
                 return;
             }
             List<NetlinkMessage> acknowledgements = new ArrayList<>();
@@ -54,42 +53,7 @@ final class AcknowledgingTransport implements NetlinkKernel {
         @Override
         public Optional<ByteBuffer> receive(Duration timeout) throws NetlinkException {
             ByteBuffer answer = answers.poll();
-            return answer == null ? underneath.receive(timeout) : Optional.of(answer);
-        }
-
-        @Override
-        public int portId() {
-            return underneath.portId();
-        }
-
-        @Override
-        public void joinGroup(int group) throws NetlinkException {
-            underneath.joinGroup(group);
-        }
-
-        @Override
-        public void leaveGroup(int group) throws NetlinkException {
-            underneath.leaveGroup(group);
-        }
-
-        @Override
-        public void setOption(NetlinkOption option, boolean enabled) throws NetlinkException {
-            underneath.setOption(option, enabled);
-        }
-
-        @Override
-        public int setReceiveBuffer(int bytes) throws NetlinkException {
-            return underneath.setReceiveBuffer(bytes);
-        }
-
-        @Override
-        public void wake() {
-            underneath.wake();
-        }
-
-        @Override
-        public void close() {
-            underneath.close();
+            return answer == null ? delegate.receive(timeout) : Optional.of(answer);
         }
     }
 }

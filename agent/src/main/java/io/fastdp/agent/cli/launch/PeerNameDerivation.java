@@ -1,11 +1,11 @@
 package io.fastdp.agent.cli.launch;
 
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
 import io.fastdp.ipam.journal.WeaveNetDataFile;
 import io.fastdp.mesh.peer.PeerName;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Random;
@@ -84,14 +84,9 @@ public final class PeerNameDerivation {
     }
 
     private static String hash(byte[] machineId, byte[] systemId) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(SALT);
-            digest.update(machineId);
-            return name(digest.digest(systemId));
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every Java runtime has SHA-256", e);
-        }
+        return name(Hashing.sha256()
+                .hashBytes(Bytes.concat(SALT, machineId, systemId))
+                .asBytes());
     }
 
     private static String name(byte[] bytes) {

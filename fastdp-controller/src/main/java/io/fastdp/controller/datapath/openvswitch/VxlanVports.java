@@ -7,6 +7,7 @@ import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.SkipReason.Code;
 import io.fastdp.controller.device.UndoLog;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.ExternalVxlanDevice;
 import io.fastdp.netlink.route.Link;
@@ -97,13 +98,8 @@ final class VxlanVports {
      */
     private LinkIndex prepareParent() throws IOException {
         LinkIndex parent = LinkSettings.present(route, DeviceNames.CAPTURE).index();
-        try {
-            route.links().addAlternativeName(parent, DeviceNames.PROBE);
-        } catch (NetlinkException e) {
-            if (!e.is(Errno.EEXIST, Errno.EOPNOTSUPP)) {
-                throw e;
-            }
-        }
+        NetlinkCalls.attempt(
+                () -> route.links().addAlternativeName(parent, DeviceNames.PROBE), Errno.EEXIST, Errno.EOPNOTSUPP);
         return parent;
     }
 

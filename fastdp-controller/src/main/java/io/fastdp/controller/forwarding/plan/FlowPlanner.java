@@ -301,8 +301,7 @@ public final class FlowPlanner {
                 .ifPresent(actions -> plan.add(match.anyEthernet().build(), actions, purpose));
     }
 
-    /** Heartbeats have flows so that the kernel's count of misses contains only unplanned frames. */
-    /** A kept path keeps its flow, because a restarted peer's first heartbeat may arrive before a new flow would. */
+    /** Heartbeats have flows so that the kernel's count of misses contains only unplanned frames. A kept path keeps its flow, because a restarted peer's first heartbeat may arrive before a new flow would. */
     private void planHeartbeats() {
         state.links().vxlanPaths().distinct().forEach(this::planHeartbeat);
     }
