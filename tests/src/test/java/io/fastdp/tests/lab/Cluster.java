@@ -34,10 +34,17 @@ public final class Cluster implements AutoCloseable {
 
     /** Starts a cluster in an existing lab, which is closed with the cluster. */
     public static Cluster start(Lab lab, int size, String... flags) {
+        return start(new Cluster(lab, size, flags), cluster -> {
+            cluster.launchAll();
+            cluster.awaitFullMesh();
+        });
+    }
+
+    /** Waits until all agents are connected to each other by the best overlay that the kernel offers. */
+    void awaitFullMesh() {
         boolean encrypts = Stream.of(flags).anyMatch(flag -> flag.startsWith("--password="));
-        return start(
-                new Cluster(lab, size, flags),
-                cluster -> cluster.launchAll(encrypts ? Environment.encryptedOverlay() : "fastdp"));
+        String overlay = encrypts ? Environment.encryptedOverlay() : "fastdp";
+        agents.forEach(agent -> agent.awaitEstablished(overlay, size - 1));
     }
 
     /** Starts a cluster with the fast datapath disabled. */

@@ -35,6 +35,7 @@ public @interface SharedPair {
 
         private static Optional<NodePair> running = Optional.empty();
         private static List<String> flags = List.of();
+        private static Class<?> lastUser = Object.class;
 
         /** Whether the running pair has the flags that this class needs. */
         public static boolean suits(Class<?> test) {
@@ -67,7 +68,11 @@ public @interface SharedPair {
                 NodePair started = NodePair.start(needed.toArray(String[]::new));
                 running = Optional.of(started);
                 flags = needed;
+            } else if (test != lastUser) {
+                // The last class may have just lifted a fault that moved the connection to sleeve.
+                running.orElseThrow().cluster().awaitFullMesh();
             }
+            lastUser = test;
             return running.orElseThrow();
         }
 
