@@ -2,8 +2,10 @@ package io.fastdp.diagnostics.doctor;
 
 import com.google.common.net.HostAndPort;
 import io.fastdp.diagnostics.doctor.Finding.Severity;
+import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.IpamReport;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,7 @@ final class UnreachableRangeOwners {
         Map<String, Long> sizes = new TreeMap<>();
         Map<String, String> nickNames = new HashMap<>();
         for (IpamReport.Entry entry : agent.ipam().map(IpamReport::entries).orElse(List.of())) {
-            if (!entry.reachable() && entry.size() > 0) {
+            if (!entry.reachable() && entry.size() > 0 && isLasting(agent, entry.peer())) {
                 sizes.merge(entry.peer(), entry.size(), Long::sum);
                 nickNames.put(entry.peer(), entry.nickName());
             }
@@ -45,6 +47,15 @@ final class UnreachableRangeOwners {
                                 advice(owner.getKey(), lastHosts, unanswered))
                         .about(owner.getKey()))
                 .toList();
+    }
+
+    /** A starting agent has not reached any peer yet, and one of its first attempts may lead to this one. */
+    private static boolean isLasting(AgentSnapshot agent, String peer) {
+        boolean wasUnreachable = agent.earlier().flatMap(AgentReport::ipam).stream()
+                .flatMap(before -> before.entries().stream())
+                .anyMatch(entry -> entry.peer().equals(peer) && !entry.reachable());
+        return wasUnreachable
+                && agent.connections().stream().noneMatch(each -> each.state() == ConnectionState.CONNECTING);
     }
 
     private static String advice(String peer, Map<String, String> lastHosts, List<String> unanswered) {

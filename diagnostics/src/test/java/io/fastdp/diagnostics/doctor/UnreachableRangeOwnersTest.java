@@ -67,6 +67,25 @@ class UnreachableRangeOwnersTest {
         assertThat(advice()).doesNotContain("rmpeer");
     }
 
+    @Test
+    void noFindingWhileTheFirstAttemptToConnectIsUnderWay() {
+        node.ipam = node.ipam.replace("true", "false");
+        node.connections = List.of(SimulatedReadings.connection("connecting", "", "null"));
+
+        assertThat(UnreachableRangeOwners.of(node.readings().agent())).isEmpty();
+    }
+
+    @Test
+    void noFindingForAPeerThatWasReachableWhenTheScanBegan() {
+        AgentSnapshot before = node.readings().agent();
+        node.ipam = node.ipam.replace("true", "false");
+        AgentSnapshot now = node.readings().agent();
+
+        assertThat(UnreachableRangeOwners.of(new AgentSnapshot(
+                        now.state(), now.address(), before.report(), now.report(), now.problems(), now.grown())))
+                .isEmpty();
+    }
+
     private void lastSeen(String peer, String host) {
         node.router += ",\"LostPeers\":[{\"Name\":\"" + peer + "\",\"Host\":\"" + host + "\"}]";
     }
