@@ -16,9 +16,11 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -43,6 +45,9 @@ public final class AttachmentService {
     private final Executor later;
     private final Optional<Ipv6Range> ipv6;
     private final NetworkRole role;
+    /** The latest unfinished attachment of each container, by its identifier. */
+    private final Map<String, Transaction<?>> attempts = new ConcurrentHashMap<>();
+
     private volatile Admission admission = port -> CompletableFuture.completedFuture(null);
     private volatile Function<Inet4Address, CompletionStage<?>> releaseReservation = CompletableFuture::completedFuture;
 
@@ -147,13 +152,26 @@ public final class AttachmentService {
     /** Attaches a container. */
     public Transaction<Attached> attach(AttachRequest request) {
         Transaction<Attached> transaction = new Transaction<>();
-        return transaction.commitAfter(assign(transaction, request.identifier(), request.addresses())
+        return transaction.commitAfter(afterRollback(request.identifier(), transaction)
+                .thenCompose(undone -> assign(transaction, request.identifier(), request.addresses()))
                 .thenCompose(addresses -> gateway(request.routed(), addresses)
                         .thenCompose(gateway -> attachInterface(
                                         transaction,
                                         request.link()
                                                 .with(addresses, gateway, ipv6.filter(any -> request.derivesIpv6())))
                                 .thenApply(made -> new Attached(addresses, gateway, made)))));
+    }
+
+    /**
+     * Completes when the container's last attempt has been rolled back, if that has failed. Otherwise a retry would
+     * adopt the address and the interface that the rollback then removes.
+     */
+    private CompletionStage<?> afterRollback(String identifier, Transaction<?> next) {
+        Transaction<?> last = attempts.put(identifier, next);
+        var unused = next.finished().handle((done, failure) -> attempts.remove(identifier, next));
+        return last == null || last.isAwaited()
+                ? CompletableFuture.completedFuture(null)
+                : last.finished().handle((done, failure) -> null);
     }
 
     /** Assigns an address for an interface that another program makes. */

@@ -133,6 +133,23 @@ class AttachmentServiceTest {
     }
 
     @Test
+    void retryAfterATimeoutIsNotUndoneByTheFirstAttempt() {
+        CompletableFuture<Void> slowKernel = new CompletableFuture<>();
+        bridge.kernel = slowKernel;
+        AttachmentService service = bridge.attachments();
+        service.attach(request(false, RequestedAddress.ANY));
+        bridge.later.forEach(Runnable::run);
+        bridge.kernel = CompletableFuture.completedFuture(null);
+
+        Transaction<Attached> retry = service.attach(request(false, RequestedAddress.ANY));
+        slowKernel.complete(null);
+
+        assertThat(retry.result()).isCompleted();
+        assertThat(bridge.held).containsKey("c1");
+        assertThat(bridge.links).hasSize(1);
+    }
+
+    @Test
     void exposedAddressesAreTakenBackTogether() {
         bridge.held.put("other", FIXED);
 
@@ -154,18 +171,21 @@ class AttachmentServiceTest {
     }
 
     private Transaction<Attached> attach(boolean routed, RequestedAddress... wanted) {
-        return bridge.attachments()
-                .attach(new AttachRequest(
+        return bridge.attachments().attach(request(routed, wanted));
+    }
+
+    private static AttachRequest request(boolean routed, RequestedAddress... wanted) {
+        return new AttachRequest(
+                "c1",
+                List.of(wanted),
+                routed,
+                new InterfaceRequest(
                         "c1",
-                        List.of(wanted),
-                        routed,
-                        new InterfaceRequest(
-                                "c1",
-                                NamespaceRef.parse("pod1"),
-                                List.of(),
-                                "ethwe",
-                                Optional.of("c1"),
-                                InterfaceOptions.DEFAULT)));
+                        NamespaceRef.parse("pod1"),
+                        List.of(),
+                        "ethwe",
+                        Optional.of("c1"),
+                        InterfaceOptions.DEFAULT));
     }
 
     private static Throwable failure(Transaction<?> attempt) {
