@@ -63,6 +63,7 @@ class DirectoryTest {
     private Path folder;
 
     private ServerSocketChannel docker;
+    private final Thread server = new Thread(this::serve);
     private ContainerDirectory directory;
 
     private static LocalInterface local(String identifier, PodRef pod, String port, String address) {
@@ -73,7 +74,7 @@ class DirectoryTest {
     void start() throws IOException {
         Path socket = folder.resolve("docker.sock");
         docker = ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(UnixDomainSocketAddress.of(socket));
-        new Thread(this::serve).start();
+        server.start();
         directory = new ContainerDirectory(
                 new DockerContainers(DockerRuntime.at(Optional.of(socket))),
                 new AgentNameLookup(DirectoryTest::page, DomainNames::qualified),
@@ -89,8 +90,10 @@ class DirectoryTest {
     }
 
     @AfterEach
-    void stop() throws IOException {
+    void stopDocker() throws IOException, InterruptedException {
         docker.close();
+        // A thread that waits in accept keeps the socket open until it wakes up, and could still answer a request.
+        server.join();
     }
 
     private void serve() {
@@ -179,8 +182,8 @@ class DirectoryTest {
     }
 
     @Test
-    void aDockerThatDoesNotAnswerIsNamedAndDnsStandsIn() throws IOException {
-        docker.close();
+    void aDockerThatDoesNotAnswerIsNamedAndDnsStandsIn() throws IOException, InterruptedException {
+        stopDocker();
 
         assertThat(found("web")).isEqualTo("none");
         assertThat(directory.errorSuffix()).contains("; cannot query Docker: ", "; no such pod");
