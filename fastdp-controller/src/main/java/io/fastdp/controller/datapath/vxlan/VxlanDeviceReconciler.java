@@ -259,7 +259,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     }
 
     private void redirect(TunnelId id, Tunnel tunnel) throws IOException {
-        TunnelDevice device = device(id, tunnel);
+        TunnelDevice device = requireNonNull(devices.get(id));
         Set<Redirect> onward = redirects(tunnel);
         if (redirectsHeartbeats && tunnel.is(Role.HEARTBEATS) && !lastSent.containsKey(id)) {
             try {
