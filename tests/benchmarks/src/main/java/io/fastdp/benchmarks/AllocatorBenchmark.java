@@ -30,9 +30,7 @@ import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 import org.openjdk.jmh.infra.Blackhole;
 
@@ -40,7 +38,6 @@ import org.openjdk.jmh.infra.Blackhole;
  * Measures the allocator, including its invariant checks, with 100 000 addresses of a /12 in use. One operation is one
  * allocation or release.
  */
-@State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
 @Fork(
@@ -48,7 +45,7 @@ import org.openjdk.jmh.infra.Blackhole;
         jvmArgs = {"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m"})
 @Warmup(iterations = 2, time = 2)
 @Measurement(iterations = 5, time = 2)
-public class AllocatorBenchmark {
+public class AllocatorBenchmark extends Microbenchmark {
     private static final int LIVE = 100_000;
     private static final int PAIRS = 1000;
     private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);

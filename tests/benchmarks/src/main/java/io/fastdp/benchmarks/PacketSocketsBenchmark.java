@@ -20,16 +20,11 @@ import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Param;
-import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
-import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
@@ -37,15 +32,12 @@ import org.openjdk.jmh.annotations.Warmup;
  * Frames and datagrams through a veth pair between two namespaces of this machine, sent and received by one thread: the whole
  * cost of both ends. Needs root. A frame or datagram is one operation.
  */
-@State(Scope.Benchmark)
-@BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Fork(
         value = 1,
         jvmArgs = {"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m", "-Djnr.ffi.asm.enabled=false"})
 @Warmup(iterations = 2, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class PacketSocketsBenchmark {
+public class PacketSocketsBenchmark extends Microbenchmark {
     private static final int BATCH = 32;
     private static final int BUFFER = 1 << 23;
     private static final int PORT = 6783;

@@ -8,27 +8,14 @@ import io.fastdp.policy.table.RuleEncoder;
 import io.fastdp.policy.table.TableDiff;
 import io.fastdp.policy.testing.LargeCluster;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
-import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
-import org.openjdk.jmh.annotations.Measurement;
-import org.openjdk.jmh.annotations.Mode;
-import org.openjdk.jmh.annotations.OutputTimeUnit;
-import org.openjdk.jmh.annotations.Scope;
-import org.openjdk.jmh.annotations.State;
-import org.openjdk.jmh.annotations.Warmup;
 
 /** 10,000 policies for 10,000 pods in 100 namespaces, as a node with 110 of the pods sees them. */
-@State(Scope.Benchmark)
-@BenchmarkMode(Mode.AverageTime)
-@OutputTimeUnit(TimeUnit.MICROSECONDS)
 @Fork(
         value = 1,
         jvmArgs = {"-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"})
-@Warmup(iterations = 3, time = 1)
-@Measurement(iterations = 5, time = 1)
-public class PolicyBenchmark {
+public class PolicyBenchmark extends Microbenchmark {
     private static final int PODS = 10_000;
     private static final LargeCluster CLUSTER = new LargeCluster(PODS, 100, 110);
 
