@@ -94,7 +94,7 @@ public final class Agent {
      * @param apiServer URL
      */
     public static Agent launchInPod(Node node, String apiServer) {
-        return new Agent(
+        Agent agent = new Agent(
                 node,
                 node.start(
                         "agent",
@@ -109,6 +109,12 @@ public final class Agent {
                         "kube-launch",
                         "--name=" + node.peerName(),
                         "--cni-socket=" + node.lab().directory(node.name()).resolve("cni.sock")));
+        // An agent exits if it cannot list the nodes within 30 s, and no kubelet restarts it here. Several agents
+        // that start together on one emulated CPU take longer than that.
+        if (Environment.isEmulated()) {
+            agent.awaitAnswer();
+        }
+        return agent;
     }
 
     /** Waits until this many connections are established over the overlay, and returns the elapsed time. */
