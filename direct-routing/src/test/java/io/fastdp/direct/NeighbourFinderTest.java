@@ -101,15 +101,15 @@ class NeighbourFinderTest {
         NeighbourConnection surveying = confirmed(1, "192.0.2.2")
                 .measured(1450)
                 .acknowledged(Duration.ZERO)
-                .heartbeatSent(Duration.ZERO)
+                .heartbeatSent(Duration.ZERO, true)
                 .answered(1, Duration.ZERO)
-                .heartbeatSent(now)
+                .heartbeatSent(now, true)
                 .answered(0, now)
-                .heartbeatSent(now);
+                .heartbeatSent(now, true);
         assertThat(surveying.heartbeatSizes()).hasSize(32);
 
         NeighbourConnection surveyed =
-                surveying.answered(arrived, now).heartbeatSent(now).answered(0, now);
+                surveying.answered(arrived, now).heartbeatSent(now, true).answered(0, now);
 
         assertThat(NeighbourFinder.tunnelLosses(NeighbourPaths.NONE.with(surveyed))
                         .getOrDefault(PEER, 0))

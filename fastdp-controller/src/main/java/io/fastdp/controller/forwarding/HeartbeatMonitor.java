@@ -34,12 +34,10 @@ final class HeartbeatMonitor {
             if (current.heartbeatDue(now)) {
                 List<Action> actions = new ActionBuilder(next)
                         .tunnel(next.self(), current.link().peer(), current.link());
-                current = current.heartbeatSent(now);
+                boolean asks = current.heartbeats().answered()
+                        || next.endpoints().announcing().contains(current.peer().name());
+                current = current.heartbeatSent(now, asks && !actions.isEmpty());
                 if (!actions.isEmpty()) {
-                    boolean asks = current.heartbeats().answered()
-                            || next.endpoints()
-                                    .announcing()
-                                    .contains(current.peer().name());
                     effects.add(new Effect.SendHeartbeat(current, actions, asks));
                 }
             }

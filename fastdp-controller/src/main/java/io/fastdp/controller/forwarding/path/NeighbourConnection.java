@@ -218,10 +218,13 @@ public record NeighbourConnection(
         return with(heartbeats.due(now));
     }
 
-    /** Records that the heartbeats of {@link #heartbeatSizes} are being sent. */
-    public NeighbourConnection heartbeatSent(Duration now) {
+    /** Records that the heartbeats of {@link #heartbeatSizes} are being sent, and whether a report is requested. */
+    public NeighbourConnection heartbeatSent(Duration now, boolean requestsReport) {
         NeighbourConnection sent = with(heartbeats.sent(now));
-        return heartbeats.answered() ? sent.with(size.sending(heartbeats, now)) : sent;
+        if (!requestsReport) {
+            return sent;
+        }
+        return sent.with(heartbeats.answered() ? size.sending(heartbeats, now) : size.requested());
     }
 
     /** The sizes of the heartbeats to send, without Ethernet header, or {@link PathMtuDiscovery#WEAVE_NET_SIZE}. */

@@ -175,6 +175,11 @@ public record PathMtuDiscovery(
                 outstanding.requested());
     }
 
+    /** Records a request before the peer's first report. A slow peer may answer many of these at once. */
+    PathMtuDiscovery requested() {
+        return with(survey, outstanding.requested());
+    }
+
     /** The sizes of the heartbeats to send after {@link #sending}; none if only the request is due. */
     ImmutableList<Integer> sizes(EncapsulationOverhead encapsulation) {
         if (!survey.isRunning()) {

@@ -168,6 +168,21 @@ class PathMtuDiscoveryTest {
     }
 
     @Test
+    void emptyReportsOfRequestsThatWaitedBeforeTheFirstReportKeepThePath() {
+        scene.connect(2);
+        scene.announce(1, new int[] {2, 1});
+        int sent = 0;
+        while (sent < 5) {
+            sent += sendUnanswered(1);
+        }
+
+        reportSlowly(sent, 0, 0, 0, 0);
+
+        assertThat(neighbour().healthy()).isTrue();
+        assertThat(neighbour().size().isSettled()).isTrue();
+    }
+
+    @Test
     void requestsWithoutHeartbeatsDuringASlowSurveyKeepThePath() {
         connectVerified();
         sendUnanswered(1);
