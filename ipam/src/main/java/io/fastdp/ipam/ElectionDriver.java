@@ -18,6 +18,9 @@ import java.util.Optional;
  * which part of the range.
  */
 final class ElectionDriver {
+    /** The longest backoff between two proposals, in ticks. */
+    private static final int MAX_BACKOFF = 16;
+
     private final AllocatorConfig config;
     private final AddressLedger ledger;
     private final AllocatorOutbox outbox;
@@ -26,6 +29,9 @@ final class ElectionDriver {
     private int expected = 1;
     private boolean awaiting;
     private boolean changed;
+    private int backoff = 1;
+    private int ticksSinceProposal;
+    private boolean heardSinceProposal;
 
     ElectionDriver(AllocatorConfig config, AddressLedger ledger, AllocatorOutbox outbox) {
         this.config = config;
@@ -95,11 +101,20 @@ final class ElectionDriver {
         push();
     }
 
-    /** Tries again while there is no ring. */
+    /**
+     * Tries again while there is no ring. A new proposal cancels the previous one, so the backoff doubles while votes
+     * still arrive. Otherwise peers that answer slowly would never finish a round.
+     */
     void tick() {
-        if (isAwaiting()) {
-            push();
+        if (!isAwaiting() || ++ticksSinceProposal < backoff) {
+            return;
         }
+        if (heardSinceProposal) {
+            backoff = Math.min(2 * backoff, MAX_BACKOFF);
+        }
+        ticksSinceProposal = 0;
+        heardSinceProposal = false;
+        push();
     }
 
     private void push() {
@@ -134,6 +149,7 @@ final class ElectionDriver {
         requireQuorum();
         if (election.merge(received)) {
             changed = true;
+            heardSinceProposal = true;
             if (election.think()) {
                 claimed();
             }
