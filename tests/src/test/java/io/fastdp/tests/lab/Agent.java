@@ -211,7 +211,7 @@ public final class Agent {
     }
 
     public RingReport ring() {
-        return RingReport.parse(http("/report").orFail());
+        return RingReport.parse(request("GET", "/report").orFail());
     }
 
     public String log() {
