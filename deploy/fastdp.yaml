@@ -134,7 +134,7 @@ spec:
       # Prepares the host: loads kernel modules, sets sysctls and installs the CNI plugin.
       initContainers:
         - name: weave-init
-          image: localhost/fastdp:0.4.0
+          image: localhost/fastdp:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-init]
           env:
@@ -167,7 +167,7 @@ spec:
               mountPath: /host/proc/sys/net
       containers:
         - name: weave
-          image: localhost/fastdp:0.4.0
+          image: localhost/fastdp:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-launch]
           env:
