@@ -561,6 +561,19 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>released-0.5.0</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/../tests/released/0.5.0/${project.artifactId}.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
       </plugins>

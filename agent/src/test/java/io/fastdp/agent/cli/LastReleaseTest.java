@@ -50,7 +50,8 @@ class LastReleaseTest {
     private enum Release {
         COMMIT_71D7803("", false, "state.json", "ipam.journal", "exposed"),
         COMMIT_88542840("88542840", true, "state.json", "ipam.journal", "exposed", "names"),
-        COMMIT_290DA586("290da586", true, "state.json", "ipam.journal", "exposed", "names");
+        COMMIT_290DA586("290da586", true, "state.json", "ipam.journal", "exposed", "names"),
+        VERSION_0_5_0("0.5.0", true, "state.json", "ipam.journal", "exposed", "names", "owners");
 
         private final Path folder;
         private final boolean servesNames;
@@ -179,7 +180,7 @@ class LastReleaseTest {
 
     /** The release wrote this journal by {@link StateJournal#append}, as it does for a state with many claims. */
     @ParameterizedTest
-    @EnumSource(from = "COMMIT_88542840")
+    @EnumSource(from = "COMMIT_88542840", to = "COMMIT_290DA586")
     void storedStateChangesApply(Release release) throws IOException {
         Path state = release.folder.resolve("journalled/state.json");
 
@@ -194,7 +195,7 @@ class LastReleaseTest {
     }
 
     @ParameterizedTest
-    @EnumSource(from = "COMMIT_88542840")
+    @EnumSource(from = "COMMIT_88542840", to = "COMMIT_290DA586")
     void storedKubeadmNetworkServesWithoutApiServer(Release release) throws IOException {
         Files.copy(release.folder.resolve(KubeadmNetwork.FILE), folder.resolve(KubeadmNetwork.FILE));
 
