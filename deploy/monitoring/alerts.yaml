@@ -76,7 +76,7 @@ groups:
           severity: warning
         annotations:
           summary: "IPv{{ $labels.ip_version }} probes of direct routing are lost between {{ $labels.instance }} and {{ $value }} other nodes; traffic falls back to the tunnel, which is slower"
-          description: "run 'fastdp doctor' on the other node, whose firewall or forwarding setting may be the cause; otherwise let the network carry container addresses: turn off the cloud's source/destination check or port security, or the switch's IP source guard, and allow the containers' range in security groups; or remove --direct-routing"
+          description: "let the network carry container addresses: turn off the cloud's source/destination check or port security, or the switch's IP source guard, and allow the containers' range in security groups; or remove --direct-routing"
 
       - alert: FastdpOverloaded
         expr: |

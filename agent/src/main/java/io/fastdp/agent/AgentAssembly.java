@@ -268,13 +268,14 @@ final class AgentAssembly {
             Runnable announceLeave)
             throws IOException {
         HostBridge host = host(node, forwarder, attacher, adopted);
-        DirectRoutingAssembly direct = directRouting(forwarder, host.attached());
-        firewall = FirewallAssembly.start(config, self, kernel, host.gateway(), allocator(), services, direct, api)
+        DirectRoutingAssembly direct = directRouting(forwarder);
+        firewall = FirewallAssembly.start(config, self, kernel, host.gateway(), allocator(), services, api)
                 .map(parts::add);
+        firewall.ifPresent(direct::useFirewall);
         AgentFacade.Backend backend = backend(forwarder, host, status(node, forwarder, host, direct), announceLeave);
         start(node, forwarder, host, direct, adopted);
         startMaintenance(node, forwarder, host, ports);
-        return new Started(backend, firewall, services, policyHost(node, forwarder, host, direct));
+        return new Started(backend, firewall, services, policyHost(node, forwarder, host));
     }
 
     private AgentFacade.Backend backend(
@@ -297,8 +298,7 @@ final class AgentAssembly {
         });
     }
 
-    private PolicyHost policyHost(
-            DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host, DirectRoutingAssembly direct) {
+    private PolicyHost policyHost(DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host) {
         Mesh mesh = forwarder.mesh();
         BridgeType type = forwarder.dataPath().devices().type();
         return new PolicyHost(
@@ -310,7 +310,7 @@ final class AgentAssembly {
                             then.run();
                         })),
                 new PolicyNetwork(
-                        type, allocator(), config.ipam().ipv6(), direct::probeAddress, mesh, forwarder.loop()::state),
+                        type, allocator(), config.ipam().ipv6(), mesh, forwarder.loop()::state),
                 new PolicyFirewall(firewall, () -> node.selector().restartIfWeaveNpcChanged(restart(mesh))),
                 api::serveMetrics);
     }
@@ -349,17 +349,14 @@ final class AgentAssembly {
         return new HostBridge(devices, attacher, attached, gateway);
     }
 
-    private DirectRoutingAssembly directRouting(ForwardingComponents forwarder, AttachedContainers attached) {
+    private DirectRoutingAssembly directRouting(ForwardingComponents forwarder) {
         DirectRoutingAssembly direct = new DirectRoutingAssembly(
                 config,
                 forwarder.dataPath().devices().type(),
                 forwarder.loop()::state,
                 addresses.map(IpamIntegration::host),
                 services::ranges,
-                forwarder.programmer(),
                 clock);
-        direct.onContainers(attached.lastPublished());
-        attached.follow(direct::onContainers);
         direct.start(kernel, forwarder.mesh(), parts);
         return direct;
     }

@@ -53,7 +53,6 @@ final class FirewallAssembly {
             HostGateway gateway,
             Optional<AllocatorService> addresses,
             ServiceRangeReconciler services,
-            DirectRoutingAssembly direct,
             HttpApi api) {
         DatapathOptions options = config.datapath();
         HostRulesReconciler.recordMode(config.identity().dbPrefix(), options.rules());
@@ -75,13 +74,11 @@ final class FirewallAssembly {
                 options.hooks(),
                 () -> gateway.facts(owned.get(), docker.dnsAccess())
                         .withServices(Cidr.ipv4(services.ranges()))
-                        .withDirect(direct.receivingRanges())
                         // Guests and link-local traffic use IPv6 addresses that the agent does not allocate.
                         .withIpv6Rules(config.role() != NetworkRole.PRIMARY
                                 && Sysctl.hasIpv6()
                                 && FirewallHook.FORWARD6.seesBridgedPackets()));
         gateway.onChange(firewall::changed);
-        direct.useFirewall(firewall);
         return Optional.of(firewall);
     }
 

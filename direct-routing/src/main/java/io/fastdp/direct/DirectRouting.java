@@ -1,27 +1,24 @@
 package io.fastdp.direct;
 
+import io.fastdp.direct.path.AddressPlanner;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.path.ContainerRanges;
-import io.fastdp.direct.path.DestinationPlanner;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftNetlink;
-import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -48,7 +45,6 @@ public final class DirectRouting implements Closeable {
     private final DirectRoutingHost host;
     private final OfferChannel offers;
     private final DirectSession.Totals totals = new DirectSession.Totals();
-    private final Set<LinkIndex> validMark = new HashSet<>();
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final long origin = System.nanoTime();
@@ -66,7 +62,6 @@ public final class DirectRouting implements Closeable {
     /** Starts direct routing. Call this before the mesh starts. */
     public static DirectRouting start(LaunchConfig config, NetlinkKernel kernel, Mesh mesh, DirectRoutingHost host) {
         DirectRouting routing = new DirectRouting(config, kernel, mesh, host);
-        host.receiving(true);
         Threads.start(THREAD, routing::run);
         return routing;
     }
@@ -74,10 +69,11 @@ public final class DirectRouting implements Closeable {
     /**
      * Winds down what an earlier agent with direct routing has left, for an agent without it.
      *
+     * @param removed is called when nothing is left, at once if there was nothing
      * @return the task that removes it after a grace period; empty if there is nothing to remove
      */
-    public static Optional<Closeable> retire(NetlinkKernel kernel, DirectRoutingHost host) {
-        return Retirement.start(kernel, host);
+    public static Optional<Closeable> retire(NetlinkKernel kernel, Runnable removed) {
+        return Retirement.start(kernel, removed);
     }
 
     /** Removes all kernel state of direct routing. No agent with direct routing may be running. */
@@ -95,6 +91,7 @@ public final class DirectRouting implements Closeable {
     }
 
     private void run() {
+        Retirement.removeFormerRoutes(kernel);
         int failures = 0;
         Duration pause = Duration.ZERO;
         try {
@@ -149,8 +146,7 @@ public final class DirectRouting implements Closeable {
                 config.ipam().range().orElseThrow().network(), config.ipam().ipv6());
         try (RouteNetlink route = RouteNetlink.open(kernel);
                 NftNetlink nft = NftNetlink.open(kernel);
-                DirectKernel installed =
-                        DirectKernel.install(route, nft, config.datapath().bridge(), ranges, probeAddress, validMark)) {
+                DirectKernel installed = DirectKernel.install(route, nft, config.datapath().bridge(), ranges, probeAddress)) {
             DirectPaths paths = new DirectPaths(ranges, probeAddress, new SecureRandom().nextLong());
             DirectSession session = new DirectSession(
                     host,
@@ -158,13 +154,13 @@ public final class DirectRouting implements Closeable {
                     new NeighbourFinder(config.mesh()),
                     installed,
                     paths,
-                    new DestinationPlanner(ranges),
+                    new AddressPlanner(host.state().self(), ranges, installed.adoptedSources(), now()),
                     totals,
                     this::now);
             while (closed.getCount() > 0 && usableProbeAddress().equals(Optional.of(probeAddress))) {
                 if (!session.tick()) {
                     LOG.info(
-                            "Reinstalling direct routing, because its rules, its port or the host's settings have changed");
+                            "Reinstalling direct routing, because its port or the bridge has changed");
                     return;
                 }
                 status = session.status();

@@ -14,9 +14,10 @@ import java.util.Optional;
  * @param error the kernel's error, if the reason is {@link TunnelReason#KERNEL_ERROR}
  * @param probeAddress the container address from which this node sends its probes
  * @param paths one path for each connected peer and IP version of the containers
- * @param routes the number of routes to other nodes' containers
+ * @param routes the number of addresses of other nodes' containers that are reached directly
  * @param fallbacks how often a direct path has fallen back to the tunnel because its probes were lost
  * @param refusedPackets packets between container addresses that came from the underlay, but not from an agreed peer
+ *     that announces their source
  * @param sent the traffic sent directly since the agent started
  * @param received the traffic received directly since the agent started
  */

@@ -1,14 +1,13 @@
 package io.fastdp.direct;
 
+import io.fastdp.direct.path.AddressPlan;
+import io.fastdp.direct.path.AddressPlanner;
 import com.google.common.collect.Sets;
-import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.kernel.TrafficCounts;
 import io.fastdp.direct.path.Agreement;
-import io.fastdp.direct.path.DestinationPlanner;
 import io.fastdp.direct.path.DirectPaths;
-import io.fastdp.direct.path.OwnedRange;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Probe;
 import io.fastdp.direct.path.TunnelReason;
@@ -24,8 +23,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs direct routing from one installation of its kernel state until that state must be installed anew. Each tick
- * feeds the agent's state to the protocol and the planner, programs the kernel, and then sends probes. Probes renew the
- * kernel's lease, so none is sent unless the kernel has accepted all changes. Not thread-safe.
+ * feeds the agent's state to the protocol and the planner, programs the kernel, and then renews the kernel's lease and
+ * sends probes. Neither happens unless the kernel has accepted all changes. Not thread-safe.
  */
 final class DirectSession {
     private static final Logger LOG = LoggerFactory.getLogger(DirectSession.class);
@@ -34,13 +33,12 @@ final class DirectSession {
     private static final int TICKS_PER_READING = 2;
 
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(10);
-    /** How long the routes of an earlier agent stay while its peers reconnect. */
-    private static final Duration ADOPTION_PERIOD = Duration.ofSeconds(30);
+    private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(1);
 
     /** More than 500 peers send in one tick. The rest is a flood, which must not occupy a CPU. */
     private static final int MAX_FRAMES_PER_TICK = 4096;
 
-    /** The source port changes now and then, so that probes meet the current NAT and firewall rules as new flows. */
+    /** The source port changes now and then, so that probes meet a stateful firewall in the network as new flows. */
     private static final int FIRST_SOURCE_PORT = 49152;
 
     private static final int SOURCE_PORTS = 32;
@@ -50,19 +48,18 @@ final class DirectSession {
     private final NeighbourFinder neighbours;
     private final DirectKernel kernel;
     private final DirectPaths paths;
-    private final DestinationPlanner planner;
+    private final AddressPlanner planner;
     private final Totals totals;
     private final Supplier<Duration> clock;
-    private final Duration started;
 
     private TrafficCounts traffic = TrafficCounts.NONE;
     private Set<PathId> direct = Set.of();
-    // The inputs from which the kernel was last programmed.
-    private EndpointTable endpoints = EndpointTable.EMPTY;
-    private List<OwnedRange> ring = List.of();
-    private long revision;
+    private AddressPlan plan = AddressPlan.EMPTY;
+    /** The revision of the paths with which the kernel was last programmed. */
+    private long revision = -1;
 
     private Duration nextAudit;
+    private Duration nextRenewal = Duration.ZERO;
     private Duration lastTick = Duration.ZERO;
     private long ticks;
 
@@ -95,7 +92,7 @@ final class DirectSession {
             NeighbourFinder neighbours,
             DirectKernel kernel,
             DirectPaths paths,
-            DestinationPlanner planner,
+            AddressPlanner planner,
             Totals totals,
             Supplier<Duration> clock) {
         this.host = host;
@@ -106,8 +103,7 @@ final class DirectSession {
         this.planner = planner;
         this.totals = totals;
         this.clock = clock;
-        this.started = clock.get();
-        this.nextAudit = started.plus(AUDIT_INTERVAL);
+        this.nextAudit = clock.get().plus(AUDIT_INTERVAL);
     }
 
     /** Does the work of one tick. Returns false if the kernel's state no longer fits, and must be installed anew. */
@@ -125,47 +121,48 @@ final class DirectSession {
         }
         paths.connected(neighbours.find(state.links(), kernel.segments()::segmentOf));
         offers.drain(paths::offered);
-        if (hasNewInputs(state)) {
-            program(state, lost);
-        }
-        kernel.setContainers(host.containers());
-        if (host.takeNeighbourDeleted()) {
-            kernel.restoreProbeNeighbours();
-        }
         boolean reads = ++ticks % TICKS_PER_READING == 0;
-        if ((reads || audits) && !kernel.hasValidRules()) {
+        if ((reads || audits) && !kernel.hasItsPort()) {
             return false;
+        }
+        program(state, lost, now);
+        if ((reads || audits) && kernel.repair()) {
+            LOG.info("Restored the nftables rules of direct routing, which another program had changed");
         }
         if (reads) {
             readTraffic(now);
         }
         if (audits) {
             nextAudit = now.plus(AUDIT_INTERVAL);
-            if (!kernel.audit(now.minus(started).compareTo(ADOPTION_PERIOD) >= 0)) {
-                return false;
-            }
+            kernel.audit();
+        }
+        if (now.compareTo(nextRenewal) >= 0 && !hasStalled()) {
+            nextRenewal = now.plus(RENEWAL_INTERVAL);
+            kernel.renewLease();
         }
         paths.offers(now).forEach(offers::send);
-        for (Probe probe : paths.probes(now)) {
+        planner.outdated().forEach(paths::refresh);
+        for (Probe probe : paths.probes(now, planner::digests)) {
             send(probe);
         }
         return true;
     }
 
-    @SuppressWarnings("ReferenceEquality") // An unchanged table is the same object, and comparing two is expensive.
-    private boolean hasNewInputs(ForwardingState state) {
-        return revision != paths.revision() || endpoints != state.endpoints() || !ring.equals(host.ring());
+    /** After a stall, nothing may keep the kernels sending until the next tick has withdrawn the outdated paths. */
+    private boolean hasStalled() {
+        return clock.get().minus(lastTick).compareTo(DirectPaths.SEND_LEASE) >= 0;
     }
 
-    private void program(ForwardingState state, List<PathId> lost) throws IOException {
+    private void program(ForwardingState state, List<PathId> lost, Duration now) throws IOException {
+        if (revision == paths.revision() && planner.isCurrent(state.endpoints(), now)) {
+            return;
+        }
         revision = paths.revision();
-        endpoints = state.endpoints();
-        ring = host.ring();
         Map<PathId, Agreement> agreed = paths.agreed();
+        plan = planner.update(state.endpoints(), agreed, paths.direct(), now);
+        kernel.update(paths.segments(), agreed, plan);
         Set<PathId> before = direct;
-        direct = paths.direct();
-        kernel.update(agreed, planner.update(endpoints, ring, agreed.keySet(), direct), planner.routes());
-        kernel.guard(paths.segments());
+        direct = plan.receivers().keySet();
         totals.fallbacks += lost.size();
         lost.forEach(path -> LOG.warn(
                 "Direct routing to {} has fallen back to the tunnel, because probes get no reply",
@@ -212,7 +209,7 @@ final class DirectSession {
             }
             frames += Math.max(1, batch.size());
             for (Optional<Probe> probe : batch) {
-                Optional<Probe> reply = probe.flatMap(paths::received);
+                Optional<Probe> reply = probe.flatMap(it -> paths.received(it, planner::digests));
                 if (reply.isPresent()) {
                     send(reply.get());
                 }
@@ -222,10 +219,9 @@ final class DirectSession {
     }
 
     private void send(Probe probe) throws IOException {
-        Duration now = clock.get();
-        // After a stall, the lease must not be renewed until the next tick has withdrawn the outdated paths.
-        if (now.minus(lastTick).compareTo(DirectPaths.SEND_LEASE) < 0) {
-            kernel.send(probe, FIRST_SOURCE_PORT + (int) (now.dividedBy(AUDIT_INTERVAL) % SOURCE_PORTS));
+        Optional<Agreement> to = paths.agreementOf(probe.destination());
+        if (to.isPresent() && !hasStalled()) {
+            kernel.send(probe, to.get(), FIRST_SOURCE_PORT + (int) (lastTick.dividedBy(AUDIT_INTERVAL) % SOURCE_PORTS));
         }
     }
 
@@ -235,7 +231,7 @@ final class DirectSession {
                         each.id().peer(),
                         each.id().ipv6(),
                         each.link(),
-                        each.tunnelled(),
+                        direct.contains(each.id()) ? each.tunnelled() : each.tunnelled().or(() -> Optional.of(TunnelReason.PROBING)),
                         traffic.sentOn(each.id()).packets(),
                         traffic.sentOn(each.id()).bytes()))
                 .toList();
@@ -244,7 +240,7 @@ final class DirectSession {
                 Optional.empty(),
                 host.probeAddress(),
                 all,
-                kernel.routeCount(),
+                plan.receivers().values().stream().mapToInt(Map::size).sum(),
                 totals.fallbacks,
                 totals.refused,
                 totals.sent,

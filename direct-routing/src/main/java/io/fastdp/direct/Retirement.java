@@ -2,9 +2,9 @@ package io.fastdp.direct;
 
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.direct.kernel.DirectKernel;
+import io.fastdp.direct.kernel.FormerRoutes;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.netlink.NetlinkKernel;
-import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
@@ -26,9 +26,11 @@ final class Retirement {
      * Returns empty if no earlier agent has left anything. Closing the result cancels the removal, which the next agent
      * then starts again.
      */
-    static Optional<Closeable> start(NetlinkKernel kernel, DirectRoutingHost host) {
-        try (RouteNetlink route = RouteNetlink.open(kernel)) {
-            if (!DirectKernel.isInstalled(route)) {
+    static Optional<Closeable> start(NetlinkKernel kernel, Runnable removed) {
+        removeFormerRoutes(kernel);
+        try {
+            if (!DirectKernel.isInstalled(kernel)) {
+                removed.run();
                 return Optional.empty();
             }
             DirectKernel.stopSending(kernel);
@@ -37,21 +39,33 @@ final class Retirement {
             LOG.warn("Unable to look for the state of direct routing, or to stop it: {}", e.getMessage());
         }
         CountDownLatch closed = new CountDownLatch(1);
-        host.receiving(true);
-        Threads.start(DirectRouting.THREAD, () -> remove(kernel, host, closed));
+        Threads.start(DirectRouting.THREAD, () -> remove(kernel, removed, closed));
         return Optional.of(closed::countDown);
     }
 
-    private static void remove(NetlinkKernel kernel, DirectRoutingHost host, CountDownLatch closed) {
+    /** Removes what an agent of an earlier release has left. Its peers have stopped sending when it disconnected. */
+    static void removeFormerRoutes(NetlinkKernel kernel) {
+        try {
+            if (FormerRoutes.remove(kernel)) {
+                LOG.info("Removed the routes and rules that an earlier release used for direct routing");
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "Unable to remove the routes of an earlier release's direct routing; the next start retries: {}",
+                    e.getMessage());
+        }
+    }
+
+    private static void remove(NetlinkKernel kernel, Runnable removed, CountDownLatch closed) {
         try {
             while (!closed.await(DirectPaths.ACCEPT_LEASE.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
                     DirectKernel.remove(kernel);
-                    host.receiving(false);
-                    LOG.info("Removed the rules and routes of direct routing, which is now off");
+                    removed.run();
+                    LOG.info("Removed the rules and the port of direct routing, which is now off");
                     return;
                 } catch (IOException e) {
-                    LOG.warn("Unable to remove the rules and routes of direct routing; retrying: {}", e.getMessage());
+                    LOG.warn("Unable to remove the rules and the port of direct routing; retrying: {}", e.getMessage());
                 }
             }
         } catch (InterruptedException e) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NeighbourFinderTest {
     private static final PeerName PEER = PeerName.of(2);
     private static final Optional<Segment> SEGMENT =
-            Optional.of(new Segment(new LinkIndex(2), "eth0", MacAddress.of(1), true, true));
+            Optional.of(new Segment(new LinkIndex(2), "eth0", MacAddress.of(1)));
 
     private int lookups;
 

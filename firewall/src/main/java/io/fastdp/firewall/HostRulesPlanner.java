@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Computes the firewall rules that this host should have from the agent's configuration and current state. The rules
@@ -40,7 +39,7 @@ final class HostRulesPlanner {
         return new HostRules(
                 input(options, facts.dns()),
                 forward(options),
-                options.expectPolicy() ? Optional.empty() : Optional.of(expose(networks, facts.direct(), false)),
+                options.expectPolicy() ? Optional.empty() : Optional.of(expose(networks)),
                 Masquerading.joinedBridgeExemption(options, facts.joined()),
                 Masquerading.ipv4Rules(options, networks, facts.services()),
                 Masquerading.exemptSet(options, facts.owned()));
@@ -50,8 +49,7 @@ final class HostRulesPlanner {
      * Returns the IPv6 rules. Weave Net's policy controller does not filter IPv6, so all IPv6 traffic of containers is
      * dropped while that controller is in charge.
      */
-    static HostRules ipv6(
-            RuleOptions options, HostRulesReconciler.Ipv6State facts, boolean joined, List<IpPrefix> direct) {
+    static HostRules ipv6(RuleOptions options, HostRulesReconciler.Ipv6State facts, boolean joined) {
         List<FilterRule> input = new ArrayList<>();
         options.docker().ifPresent(docker -> blockMeshPorts(options.meshPort(), input, FilterMatch.in(docker.name())));
         if (!options.routed()) {
@@ -64,7 +62,7 @@ final class HostRulesPlanner {
                                 FilterRule.of(Verdict.DROP, FilterMatch.in(options.bridge())),
                                 FilterRule.of(Verdict.DROP, FilterMatch.out(options.bridge())))
                         : forward(options),
-                options.expectPolicy() ? Optional.empty() : Optional.of(expose(facts.networks(), direct, true)),
+                options.expectPolicy() ? Optional.empty() : Optional.of(expose(facts.networks())),
                 Masquerading.joinedBridgeExemption(options, joined),
                 Masquerading.ipv6Rules(options, facts),
                 Optional.empty());
@@ -98,8 +96,7 @@ final class HostRulesPlanner {
                     : ipv6(
                             options.expecting(policy),
                             new HostRulesReconciler.Ipv6State(List.of(), List.of(), true),
-                            true,
-                            List.of());
+                            true);
             known.addAll(rules.input());
             known.addAll(rules.forward());
             known.addAll(rules.bridged());
@@ -170,18 +167,11 @@ final class HostRulesPlanner {
         return rules;
     }
 
-    /**
-     * The rule for a direct range opens nothing else: a host routes such packets to the bridge only if it exposes their
-     * subnet, or if direct routing has marked them as coming from an agreed peer.
-     */
-    private static List<FilterRule> expose(Collection<ExposedNetwork> exposures, List<IpPrefix> direct, boolean ipv6) {
-        Stream<FilterRule> exposed = exposures.stream()
+    private static List<FilterRule> expose(Collection<ExposedNetwork> exposures) {
+        return exposures.stream()
                 .map(ExposedNetwork::range)
                 .distinct()
-                .map(network -> FilterRule.of(Verdict.ACCEPT, FilterMatch.to(network)));
-        Stream<FilterRule> routed = direct.stream()
-                .filter(range -> range.isIpv6() == ipv6)
-                .map(range -> FilterRule.of(Verdict.ACCEPT, FilterMatch.from(range), FilterMatch.to(range)));
-        return Stream.concat(exposed, routed).toList();
+                .map(network -> FilterRule.of(Verdict.ACCEPT, FilterMatch.to(network)))
+                .toList();
     }
 }

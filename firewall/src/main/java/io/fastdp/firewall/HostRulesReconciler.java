@@ -254,8 +254,8 @@ public final class HostRulesReconciler implements AutoCloseable {
         if (now.ipv6().isPresent()) {
             rules = rules == null ? ipv6Factory.get() : rules;
             ipv6 = rules;
-            return Optional.of(rules.reconcile(
-                    HostRulesPlanner.ipv6(wanted, now.ipv6().get(), now.joined(), now.direct()), () -> {}));
+            return Optional.of(
+                    rules.reconcile(HostRulesPlanner.ipv6(wanted, now.ipv6().get(), now.joined()), () -> {}));
         }
         if (rules != null && rules.remove()) {
             ipv6 = null;
@@ -284,7 +284,6 @@ public final class HostRulesReconciler implements AutoCloseable {
      * @param ipv6 empty if there must be no IPv6 rules
      * @param dns where queries to the DNS server are accepted
      * @param services the Service ranges of Kubernetes that lie inside the container network
-     * @param direct the container ranges, of both IP versions, in which directly routed packets may arrive
      */
     public record State(
             List<ExposedAddress> exposures,
@@ -292,16 +291,15 @@ public final class HostRulesReconciler implements AutoCloseable {
             boolean joined,
             Optional<Ipv6State> ipv6,
             List<DnsAllowRules> dns,
-            List<Cidr> services,
-            List<IpPrefix> direct) {
-        /** A state without Service ranges and direct routing. */
+            List<Cidr> services) {
+        /** A state without Service ranges. */
         public State(
                 List<ExposedAddress> exposures,
                 List<Cidr> owned,
                 boolean joined,
                 Optional<Ipv6State> ipv6,
                 List<DnsAllowRules> dns) {
-            this(exposures, owned, joined, ipv6, dns, List.of(), List.of());
+            this(exposures, owned, joined, ipv6, dns, List.of());
         }
 
         State(List<ExposedAddress> exposures, List<Cidr> owned, boolean joined, Optional<Ipv6State> ipv6) {
@@ -317,12 +315,11 @@ public final class HostRulesReconciler implements AutoCloseable {
             owned = List.copyOf(owned);
             dns = List.copyOf(dns);
             services = List.copyOf(services);
-            direct = List.copyOf(direct);
         }
 
         /** The same state with these Service ranges. */
         public State withServices(List<Cidr> ranges) {
-            return new State(exposures, owned, joined, ipv6, dns, ranges, direct);
+            return new State(exposures, owned, joined, ipv6, dns, ranges);
         }
 
         /** The same state, with IPv6 rules even if the host has no IPv6 network, if they are needed. */
@@ -334,14 +331,8 @@ public final class HostRulesReconciler implements AutoCloseable {
                             joined,
                             Optional.of(new Ipv6State(List.of(), List.of(), false)),
                             dns,
-                            services,
-                            direct)
+                            services)
                     : this;
-        }
-
-        /** The same state with direct routing in these ranges. */
-        public State withDirect(List<IpPrefix> ranges) {
-            return new State(exposures, owned, joined, ipv6, dns, services, ranges);
         }
     }
 

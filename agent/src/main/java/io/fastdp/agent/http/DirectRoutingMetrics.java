@@ -24,7 +24,10 @@ final class DirectRoutingMetrics {
                         "Whether this node can route directly (1) or not (0).",
                         status.unavailable().isEmpty() ? 1 : 0),
                 paths(status.paths()),
-                gauge("fastdp_direct_routes", "Routes to the containers of other nodes.", status.routes()),
+                gauge(
+                        "fastdp_direct_routes",
+                        "Addresses of other nodes' containers that are reached directly.",
+                        status.routes()),
                 counter(
                         "fastdp_direct_fallbacks",
                         "Direct paths that fell back to the tunnel because their probes were lost.",

@@ -8,15 +8,12 @@ import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.ipam.address.Span;
-import io.fastdp.ipam.address.Spans;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.enforcement.PolicyHost;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
@@ -26,16 +23,11 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/**
- * Gives network policy enforcement the address ranges of pods and the addresses of other nodes' bridges.
- *
- * @param probeAddress the address from which direct routing sends its probes, if it does
- */
+/** Gives network policy enforcement the address ranges of pods and the addresses of other nodes' bridges. */
 public record PolicyNetwork(
         BridgeType bridge,
         Optional<AllocatorService> addresses,
         Optional<Ipv6Range> ipv6,
-        Supplier<Optional<Inet4Address>> probeAddress,
         Mesh mesh,
         Supplier<ForwardingState> state)
         implements PolicyHost.Network {
@@ -52,17 +44,7 @@ public record PolicyNetwork(
                 .map(host ->
                         IpamIntegration.ownedRanges(host.status(), state.get().self()))
                 .orElse(List.of());
-        return withIpv6(probeAddress.get().map(probe -> without(owned, probe)).orElse(owned));
-    }
-
-    /**
-     * Takes the probe address out of this node's ranges, in which an address without a known pod is blocked. Policies
-     * then treat it like an address outside the cluster: it reaches no isolated pod that does not allow it.
-     */
-    static List<Cidr> without(List<Cidr> ranges, Inet4Address probe) {
-        return Spans.subtract(ranges.stream().map(Span::of).toList(), List.of(Span.of(new Cidr(probe, 32)))).stream()
-                .flatMap(span -> span.cidrs().stream())
-                .toList();
+        return withIpv6(owned);
     }
 
     @Override

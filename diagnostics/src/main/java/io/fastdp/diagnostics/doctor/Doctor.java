@@ -6,7 +6,6 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
-import io.fastdp.diagnostics.doctor.NodeReadings.DirectPaths;
 import io.fastdp.diagnostics.doctor.NodeReadings.Duplicate;
 import io.fastdp.diagnostics.doctor.NodeReadings.Filter;
 import io.fastdp.diagnostics.doctor.NodeReadings.Host;
@@ -134,7 +133,7 @@ public final class Doctor {
         Filter filter = filter(scan, parts, agentReader, pods, agentReader.port(service));
         Map<String, String> refusals =
                 scan.read("packet filter", Map.of(), () -> AttachedBridgeCheck.dropRules(devices.joined()));
-        DirectPaths directPaths = directPaths(scan, agentReader.firstReport(), parts.bridge());
+        List<String> directPeers = directPeers(scan, agentReader.firstReport(), parts.bridge());
         HostFiles onDisk = files(scan, files, parts.dbPrefix(), holders);
         List<Finding> external = external(scan, devices, agentReader.firstReport());
         List<InetAddress> openAddresses = openAddresses(scan, agentReader.firstReport());
@@ -165,7 +164,7 @@ public final class Doctor {
                 duplicates,
                 filter,
                 refusals,
-                directPaths,
+                directPeers,
                 samplesMulticast ? flooded(scan, end, parts.bridge(), host) : FloodedTraffic.NONE,
                 host,
                 onDisk,
@@ -255,13 +254,10 @@ public final class Doctor {
                 : scan.read("listening addresses", List.of(), () -> OpenMesh.read(kernel, report.get()));
     }
 
-    private DirectPaths directPaths(DoctorScan scan, Optional<AgentReport> report, String bridge) {
+    private List<String> directPeers(DoctorScan scan, Optional<AgentReport> report, String bridge) {
         return report.isEmpty()
-                ? DirectPaths.NONE
-                : scan.read(
-                        "direct routing",
-                        DirectPaths.NONE,
-                        () -> DirectPathReader.read(kernel, report.get(), bridge, NetAdminCapability.isGiven()));
+                ? List.of()
+                : scan.read("direct routing", List.of(), () -> DirectPathReader.candidates(kernel, report.get(), bridge));
     }
 
     /** Samples the multicast of a node without snooping, unless there is little of it or only one other node. */

@@ -121,7 +121,7 @@ final class DuplicateAddressReader {
         }
     }
 
-    /** With direct routing, a Linux bridge has neighbour entries for the local pods too. */
+    /** A Linux bridge has neighbour entries for the floating addresses of local pods too. */
     private boolean isRemote(MacAddress mac) throws NetlinkException {
         if (!bridge.isOfKind("bridge")) {
             return true;

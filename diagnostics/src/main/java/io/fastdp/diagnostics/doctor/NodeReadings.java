@@ -6,11 +6,9 @@ import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.secondary.NodeRole;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
-import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.AgentReport;
-import io.fastdp.diagnostics.report.DirectRoutingReport;
 import io.fastdp.diagnostics.report.MulticastReport;
 import io.fastdp.firewall.InstalledRules;
 import io.fastdp.ipam.address.Cidr;
@@ -41,7 +39,7 @@ import java.util.stream.Collectors;
  * @param filter the firewall's effect on traffic
  * @param bridgeDropRules the firewall rules that drop traffic to bridges added with {@code fastdp attach-bridge}, by
  *     bridge name
- * @param directPaths what the host's routes and firewall mean for direct routing
+ * @param directPeers the nodes to which direct routing would be possible; empty if the agent has it turned on
  * @param flooded the multicast that snooping could save; none unless the agent lacks snooping and the traffic was sampled
  * @param host the kernel's settings and counters
  * @param files the state of the agent's disk and of the CNI configuration
@@ -58,7 +56,7 @@ public record NodeReadings(
         List<Duplicate> duplicates,
         Filter filter,
         Map<String, String> bridgeDropRules,
-        DirectPaths directPaths,
+        List<String> directPeers,
         FloodedTraffic flooded,
         Host host,
         HostFiles files,
@@ -94,7 +92,7 @@ public record NodeReadings(
 
     /** The nodes to which this node could route directly if both agents had {@code --direct-routing}. */
     public List<String> directRoutingCandidates() {
-        return devices.isSecondary() ? List.of() : directPaths.candidates();
+        return devices.isSecondary() ? List.of() : directPeers;
     }
 
     /** What the agent reported about multicast snooping both at the start of the scan and at its end. */
@@ -110,16 +108,6 @@ public record NodeReadings(
                                 now.floodedPeers().stream()
                                         .filter(Set.copyOf(before.floodedPeers())::contains)
                                         .toList())));
-    }
-
-    /**
-     * What the host's routes and firewall mean for direct routing.
-     *
-     * @param candidates the nodes to which it would be possible; empty if the agent has it turned on
-     * @param dropRules the firewall rule that drops the probes of a path, for the paths that have such a rule
-     */
-    record DirectPaths(List<String> candidates, Map<DirectRoutingReport.Path, FirewallRuleDescription> dropRules) {
-        static final DirectPaths NONE = new DirectPaths(List.of(), Map.of());
     }
 
     /**

@@ -199,13 +199,12 @@ public final class FirewallSimulator {
      */
     public Optional<Refusal> ofExternalReply(SyntheticPacket reply) {
         Optional<InetAddress> host = mayMasquerade(reply.request()) ? sourceTowards(reply.source()) : Optional.empty();
-        return new Traversal(0, true, host.map(reply::toHost)).ofForwarded(reply);
+        return new Traversal(host.map(reply::toHost)).ofForwarded(reply);
     }
 
     private boolean mayMasquerade(SyntheticPacket packet) {
         for (Chain chain : chains(Hook.POSTROUTING, packet)) {
-            NftablesMatcher matcher =
-                    matcher(chain, new NftPacketFields(packet, devices, true), NftPacketFields.host(0));
+            NftablesMatcher matcher = matcher(chain, new NftPacketFields(packet, devices), NftPacketFields.host(0));
             ChainTraversal.outcomes(matcher, chain);
             if (matcher.mayTranslate()) {
                 return true;
@@ -234,16 +233,7 @@ public final class FirewallSimulator {
 
     /** Starts to follow one packet from hook to hook. */
     public Traversal traversal() {
-        return traversal(0, true);
-    }
-
-    /**
-     * Starts to follow a packet that direct routing has marked.
-     *
-     * @param tracked whether conntrack sees the packet
-     */
-    public Traversal traversal(int mark, boolean tracked) {
-        return new Traversal(mark, tracked, Optional.empty());
+        return new Traversal(Optional.empty());
     }
 
     /**
@@ -251,16 +241,13 @@ public final class FirewallSimulator {
      * match.
      */
     public final class Traversal {
-        private final boolean tracked;
         /** The packet as it arrives, if conntrack then translates its destination. */
         private final Optional<SyntheticPacket> beforeNat;
 
-        private Value mark;
+        private Value mark = NftPacketFields.host(0);
 
-        private Traversal(int mark, boolean tracked, Optional<SyntheticPacket> beforeNat) {
+        private Traversal(Optional<SyntheticPacket> beforeNat) {
             this.beforeNat = beforeNat;
-            this.mark = NftPacketFields.host(mark);
-            this.tracked = tracked;
         }
 
         /** Returns the rule that is certain to refuse a forwarded packet, at any hook from ingress to egress. */
@@ -288,7 +275,7 @@ public final class FirewallSimulator {
                         || (hook == Hook.PREROUTING
                                 && chain.entry().orElseThrow().priority() < DESTINATION_NAT);
                 SyntheticPacket seen = early ? beforeNat.orElse(packet) : packet;
-                NftablesMatcher matcher = matcher(chain, new NftPacketFields(seen, devices, tracked), mark);
+                NftablesMatcher matcher = matcher(chain, new NftPacketFields(seen, devices), mark);
                 List<Outcome<Chain, Rule>> outcomes = ChainTraversal.outcomes(matcher, chain);
                 mark = matcher.mark();
                 List<Outcome<Chain, Rule>> refusing = outcomes.stream()

@@ -18,9 +18,8 @@ import java.util.Map;
  * sent. Bytes that the description leaves open are marked as unknown. Pure.
  *
  * @param devices the indexes of this host's network devices, by name
- * @param tracked whether conntrack sees the packet
  */
-record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boolean tracked) {
+record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices) {
     private static final int IFNAMSIZ = 16;
 
     // linux/netfilter/nf_tables.h: enum nft_meta_keys, nft_ct_keys, nft_payload_bases
@@ -31,7 +30,6 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boo
     // linux/netfilter/nf_conntrack_common.h
     private static final int ESTABLISHED = 2;
     private static final int NEW = 8;
-    private static final int UNTRACKED = 64;
     /** The conntrack status of a reply: seen in both directions, assured, confirmed and source-NATed. */
     private static final int REPLY_STATUS = 2 | 4 | 8 | 16 | 128;
 
@@ -79,9 +77,6 @@ record NftPacketFields(SyntheticPacket packet, Map<String, Integer> devices, boo
     }
 
     Value connection(int key) {
-        if (!tracked) {
-            return key == 0 ? host(UNTRACKED) : host(0);
-        }
         return switch (key) {
             case 0 -> host(packet.isReply() ? ESTABLISHED : NEW);
             case 1 -> u8(packet.isReply() ? 1 : 0);

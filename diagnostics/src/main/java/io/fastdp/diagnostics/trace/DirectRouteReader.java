@@ -7,25 +7,19 @@ import io.fastdp.diagnostics.report.TunnelReasonText;
 import io.fastdp.diagnostics.trace.DirectRoute.Leg;
 import io.fastdp.diagnostics.trace.TraceContext.Hop;
 import io.fastdp.direct.kernel.DirectRoutingSets;
-import io.fastdp.direct.kernel.PacketMarks;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.Sysctl;
-import io.fastdp.netlink.route.Link;
-import io.fastdp.netlink.route.RouteQuestion;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * Finds out for {@code fastdp trace} whether a packet is routed directly. The kernel's sets and routes decide that. The
+ * Finds out for {@code fastdp trace} whether a packet is routed directly. The kernel's sets decide that. The
  * agent's report only supplies the reason why a path is not in use. Confined to one thread.
  */
 final class DirectRouteReader {
-    /** Both hosts decrement the TTL of a direct packet. */
-    private static final int MIN_TTL = 3;
-
     private final HostReader host;
     private final TraceContext context;
     private final InetAddress source;
@@ -44,8 +38,7 @@ final class DirectRouteReader {
      * @param report empty if the agent does not respond or has direct routing off
      */
     DirectRoute departure(Optional<DirectRoutingReport> report) throws IOException {
-        Optional<Link> bridge = context.host().link(context.host().bridge());
-        if (context.target().pod().isPresent() || bridge.isEmpty()) {
+        if (context.target().pod().isPresent()) {
             return DirectRoute.OFF;
         }
         Optional<DirectRoutingSets> sets = DirectRoutingSets.read(host.kernel(), IpVersion.of(target));
@@ -63,27 +56,16 @@ final class DirectRouteReader {
         if (obstacle.isPresent()) {
             return DirectRoute.tunnel(report.flatMap(this::reason).orElse(obstacle.get()), tunnelTtl);
         }
-        RouteQuestion question =
-                new RouteQuestion(target, Optional.of(source), bridge.map(Link::index), PacketMarks.SEND);
-        Optional<Hop> hop = host.hop(question);
-        if (hop.filter(next -> next.device().equals(bridge.get().name())).isPresent()) {
-            return DirectRoute.tunnel("the route to the receiver is missing", tunnelTtl);
-        }
-        boolean tracked = sets.orElseThrow().isTracked();
-        return DirectRoute.by(
-                new Leg(
-                        bridge.get().name(),
-                        false,
-                        PacketMarks.SEND,
-                        tracked,
-                        hop,
-                        host.routes(context.host().links()).refusal(question)),
-                ttl);
+        return context.agent()
+                .connection()
+                .map(to -> DirectRoute.by(
+                        new Leg(to.device(), true, sets.orElseThrow().sendsMasqueraded()), ttl))
+                .orElse(DirectRoute.OFF);
     }
 
-    /** Returns why the kernel leaves the packet on the bridge, if it does. */
+    /** Returns why the kernel leaves the packet in the tunnel, if it does. */
     private Optional<String> obstacle(DirectRoutingSets sets, int ttl) {
-        if (ttl < MIN_TTL || ttl == DirectRoute.MAX_TTL) {
+        if (ttl == DirectRoute.MAX_TTL) {
             return Optional.of("the sender's TTL is " + ttl);
         }
         if (!sets.isSender(source)) {
@@ -95,16 +77,16 @@ final class DirectRouteReader {
             return Optional.of("the sender uses a gateway");
         }
         Optional<MacAddress> mac = first.filter(hop -> !context.isForService()).flatMap(Hop::mac);
-        if (!(mac.isPresent() ? sets.isReceiver(mac.get(), target) : sets.isReceiver(target))) {
+        if (sets.nodeOf(target, mac).isEmpty()) {
             return Optional.of("the receiver's address is not that of a known container in the allocation range");
         }
         if (context.target().service().equals(IpvsServices.NAME)) {
             return Optional.of("IPVS forwards it");
         }
-        if (context.isForService() && !sets.isTracked()) {
+        if (context.isForService() && !context.host().filtersBridge()) {
             return Optional.of("the host's firewall does not see bridged packets, which Services need");
         }
-        return sets.isLeased() ? Optional.empty() : Optional.of("the agent has stopped sending probes");
+        return sets.isLeased() ? Optional.empty() : Optional.of("the agent has stopped renewing its lease");
     }
 
     /** Returns the agent's reason for not using the path to the target's node. */
@@ -126,38 +108,15 @@ final class DirectRouteReader {
         return pod.call(() -> Sysctl.read(setting)).map(Ints::tryParse).orElse(DirectRoute.DEFAULT_TTL);
     }
 
-    /** Returns how the destination's node routes the packet, which arrives on a device from a MAC address. */
+    /** Returns what the destination's node does with the packet, which arrives on a device from a MAC address. */
     Optional<Leg> arrival(String device, MacAddress sender) throws IOException {
-        return incoming(device, sender, source, target);
-    }
-
-    /** Returns how the source's node routes the reply, which comes from the next hop of the packet. */
-    Optional<Leg> reply(Hop hop) throws IOException {
-        return hop.mac().isEmpty()
-                ? Optional.empty()
-                : incoming(hop.device(), hop.mac().get(), target, source);
-    }
-
-    private Optional<Leg> incoming(String device, MacAddress sender, InetAddress from, InetAddress to)
-            throws IOException {
-        Optional<Link> link = context.host().link(device);
-        Optional<Link> bridge = context.host().link(context.host().bridge());
-        if (link.isEmpty() || bridge.isEmpty()) {
-            return Optional.empty();
-        }
         Optional<DirectRoutingSets> sets = DirectRoutingSets.read(host.kernel(), IpVersion.of(target));
-        Link uplink = link.get();
-        boolean accepted = sets.filter(it -> it.accepts(uplink.index(), sender)).isPresent();
-        int mark = accepted ? PacketMarks.RECEIVED : 0;
-        RouteQuestion question = new RouteQuestion(to, Optional.of(from), link.map(Link::index), mark);
-        return Optional.of(new Leg(
-                device,
-                !accepted
-                        && sets.filter(it -> it.guards(uplink.index(), uplink.mac()))
+        return context.host()
+                .link(device)
+                .map(card -> new Leg(
+                        device,
+                        sets.filter(it -> it.accepts(card.index(), sender, source))
                                 .isPresent(),
-                mark,
-                !accepted || sets.orElseThrow().isTracked(),
-                host.hop(question),
-                host.routes(context.host().links()).misrouting(question, bridge.get())));
+                        false));
     }
 }

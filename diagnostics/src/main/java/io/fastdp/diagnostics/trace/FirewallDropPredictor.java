@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
 import io.fastdp.controller.attach.ContainerDevice;
+import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
@@ -20,12 +21,8 @@ final class FirewallDropPredictor {
 
     FirewallDropPredictor(TraceContext context) {
         this.context = context;
-        this.traversal = context.direct().leg().map(this::traversal).orElseGet(context.rules()::traversal);
+        this.traversal = context.rules().traversal();
         this.bridge = context.host().bridge();
-    }
-
-    private FirewallSimulator.Traversal traversal(DirectRoute.Leg leg) {
-        return context.rules().traversal(leg.mark(), leg.tracked());
     }
 
     /** Returns the step at which a rule refuses or may refuse the packet at a hook, or empty if it passes. */
@@ -56,10 +53,15 @@ final class FirewallDropPredictor {
 
     /** Evaluates the hooks for a packet that is bridged from port to port. */
     Optional<TraceStep> acrossBridge(boolean bridged) {
+        boolean arrivesDirectly =
+                context.source().pod().isEmpty() && context.direct().leg().isPresent();
         String in = context.source()
                 .pod()
                 .map(ContainerDevice::port)
-                .orElse(context.host().portTo(context.question().source()));
+                .orElse(
+                        arrivesDirectly
+                                ? DirectRoutingResources.PORT
+                                : context.host().portTo(context.question().source()));
         String out = context.target()
                 .pod()
                 .map(ContainerDevice::port)
@@ -79,11 +81,6 @@ final class FirewallDropPredictor {
         return context.rules()
                 .ofExternalReply(reply(hop.device()))
                 .map(refusal -> DecisionSteps.refused(refusal, bridge));
-    }
-
-    /** Returns the step that is certain to refuse a reply that is routed directly. */
-    Optional<TraceStep> ofReply(DirectRoute.Leg leg) {
-        return traversal(leg).ofForwarded(reply(leg.in())).map(refusal -> DecisionSteps.refused(refusal, bridge));
     }
 
     private SyntheticPacket reply(String device) {

@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The points at which {@code fastdp trace} actually captured its probe packet and the reply. Immutable.
@@ -119,36 +118,10 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
                 .findFirst();
     }
 
-    /** Returns whether replies arrived on this device of the host, and on no other, such as the port of a tunnel. */
-    boolean isReplyOnlyOn(String device) {
-        return observations.stream()
-                .filter(each -> each.kind() == Kind.ANSWER || each.kind() == Kind.REFUSAL)
-                .map(Observation::place)
-                .distinct()
-                .toList()
-                .equals(List.of(new CapturePoint(Site.NODE, device, false)));
-    }
-
     /** Returns whether the host gave the probe another source address. */
     boolean isMasqueraded(TracedConnection question) {
         return observations.stream()
                 .anyMatch(each -> each.kind() == Kind.THERE && !each.sender().equals(question.source()));
-    }
-
-    /**
-     * Combines the first packet of a connection with a probe that stands for its later packets. The connection counts as
-     * answered only if both were.
-     */
-    ObservedPath followedBy(ObservedPath later) {
-        boolean isAnswered = later.observations.stream()
-                .anyMatch(each -> each.place().site() == Site.SOURCE && each.kind() != Kind.THERE);
-        return new ObservedPath(
-                Stream.concat(
-                                observations.stream().filter(each -> isAnswered || each.kind() == Kind.THERE),
-                                later.observations.stream()
-                                        .filter(each -> each.place().site() == Site.NODE))
-                        .toList(),
-                sendError);
     }
 
     private boolean isSeen(CapturePoint place, Kind kind) {

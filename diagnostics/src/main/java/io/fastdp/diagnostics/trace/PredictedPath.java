@@ -73,7 +73,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             this.overlay = new OverlayPredictor(context, path);
             this.host = context.host();
             this.filter = new FirewallDropPredictor(context);
-            this.direct = new DirectRoutePredictor(context, path, filter, () -> policies(false));
+            this.direct = new DirectRoutePredictor(context, path, filter);
             this.source = context.source();
             this.target = context.target();
             this.destination = target.address().getAddress();
@@ -86,13 +86,10 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
 
         PredictedPath arrive() {
             Optional<DirectRoute.Leg> leg = context.direct().leg();
-            return result(
-                    leg.isPresent()
-                            ? direct.receive(leg.get())
-                                    && target.pod()
-                                            .map(pod -> hasPort(pod) && toPod(pod))
-                                            .orElseGet(this::noPod)
-                            : overlay.receive(context.agent().connection().orElseThrow()) && fromPeer());
+            boolean received = leg.isPresent()
+                    ? direct.receive(leg.get())
+                    : overlay.receive(context.agent().connection().orElseThrow());
+            return result(received && fromPeer());
         }
 
         private boolean fromPeer() {
@@ -174,9 +171,6 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             }
             if (!path.passes(filter.byPort(pod.port()))) {
                 return false;
-            }
-            if (context.direct().leg().isPresent()) {
-                return translate() && direct.send(context.direct().leg().get());
             }
             return mac.get().equals(bridge.get().mac()) ? byHost() : switched(mac.get());
         }
@@ -335,7 +329,8 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return true;
             }
             direct.explainTunnel();
-            return overlay.send(host.portTo(mac));
+            Optional<DirectRoute.Leg> leg = context.direct().leg();
+            return leg.isPresent() ? direct.send(leg.get()) : overlay.send(host.portTo(mac));
         }
 
         private Optional<ContainerDevice> local(MacAddress mac) {

@@ -60,11 +60,6 @@ record TraceContext(
         return !target.service().isEmpty();
     }
 
-    /** Returns whether the first packet of the connection takes the tunnel, and the later ones are routed directly. */
-    boolean isForServiceOnDirectPath() {
-        return isForService() && direct.leg().isPresent();
-    }
-
     /** Returns whether the requested destination is a service without endpoints. */
     boolean isForServiceWithoutEndpoints() {
         return !target.service().isEmpty()

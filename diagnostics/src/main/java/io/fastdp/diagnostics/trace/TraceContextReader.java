@@ -128,11 +128,6 @@ final class TraceContextReader implements Closeable {
         return context.with(new DirectRouteReader(host, context).departure(agent.directRouting()));
     }
 
-    /** Adds how this host routes a reply that comes directly from a next hop. */
-    TraceContext withDirectReply(TraceContext context, TraceContext.Hop hop) throws IOException {
-        return context.with(context.direct().withReply(new DirectRouteReader(host, context).reply(hop)));
-    }
-
     /** Updates the facts after a reply arrived on a device of this host but did not reach the source pod. */
     TraceContext withReplyOn(TraceContext context, String device) throws IOException {
         return context.with(host.withReplyOn(

@@ -72,8 +72,8 @@ public record TraceRequest(
                 relay.map(Relay::name),
                 relay.map(last -> onward.isPresent()),
                 context.direct()
-                        .hop()
-                        .flatMap(hop -> context.host().link(hop.device()))
+                        .leg()
+                        .flatMap(leg -> context.host().link(leg.card()))
                         .map(link -> link.mac().toString()),
                 context.policies().blockedThere());
     }

@@ -141,7 +141,7 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
         return TraceResponse.of(context, predicted, observed, new StepCounters.Span(before, after));
     }
 
-    /** Adds how this host routes the probe, if the requester says that it comes without a tunnel. */
+    /** Adds whether this node accepts the probe, if the requester says that it comes without a tunnel. */
     private static TraceContext withDirectRoute(HostReader host, TraceRequest request, TraceContext context)
             throws IOException {
         String sender = request.directFrom().orElse("");

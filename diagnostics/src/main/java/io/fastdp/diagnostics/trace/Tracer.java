@@ -123,21 +123,21 @@ public final class Tracer {
             // If the probe is predicted to be dropped, a short timeout is enough.
             Duration timeout = PredictedPath.of(context).arrives() == Verdict.STOPS ? SHORT_TIMEOUT : TIMEOUT;
             Duration readTime = REMOTE_READ_TIME.plus(reading.elapsed());
-            Attempt first = context.isForServiceOnDirectPath()
-                    ? new Attempt(ObservedPath.send(kernel, context, probe, SHORT_TIMEOUT, () -> true), NO_REMOTE)
-                    : send(context, probe, timeout, readTime);
+            Attempt first = send(context, probe, timeout, readTime);
             Optional<InetSocketAddress> chosen = first.observed()
                     .translated(question)
                     .filter(backend -> !backend.equals(context.target().address()));
             // A service may have chosen a different backend than the first.
             TraceContext read = chosen.isPresent() ? reader.read(question, from, to, chosen) : context;
+            boolean isTunnelled = first.observed().isMasqueraded(question)
+                    && read.direct()
+                            .leg()
+                            .filter(leg -> !leg.evenIfMasqueraded())
+                            .isPresent();
             TraceContext sent =
-                    read.isForServiceOnDirectPath() && first.observed().isMasqueraded(question)
-                            ? read.with(DirectRoute.tunnel("the host masquerades it", DirectRoute.MAX_TTL))
-                            : read;
-            Attempt attempt = chosen.isPresent() || sent.isForServiceOnDirectPath()
-                    ? traceBackend(sent, first.observed(), readTime)
-                    : context.isForServiceOnDirectPath() ? send(sent, probe, timeout, readTime) : first;
+                    isTunnelled ? read.with(DirectRoute.tunnel("the host masquerades it", DirectRoute.MAX_TTL)) : read;
+            Attempt attempt =
+                    chosen.isPresent() || isTunnelled ? traceBackend(sent, first.observed(), readTime) : first;
             ObservedPath observed = attempt.observed();
             TraceContext known = withLostReply(reader, sent, observed);
             Optional<RemoteTrace> remoteTrace = attempt.remote().join();
@@ -191,10 +191,10 @@ public final class Tracer {
 
     /**
      * Sends a second probe straight to the backend that a service has chosen, because the service might choose another
-     * one next time. On a direct path, that probe also stands for the connection's later packets, which leave the tunnel.
+     * one next time.
      */
     private Attempt traceBackend(TraceContext context, ObservedPath first, Duration readTime) throws IOException {
-        if (!leaves(context) && !context.isForServiceOnDirectPath()) {
+        if (!leaves(context)) {
             return new Attempt(first, NO_REMOTE);
         }
         InetSocketAddress backend = context.target().address();
@@ -203,20 +203,12 @@ public final class Tracer {
                 backend.getAddress(),
                 context.question().protocol(),
                 backend.getPort()));
-        Attempt second = send(context, probe, TIMEOUT, readTime);
-        return new Attempt(
-                context.isForServiceOnDirectPath() ? first.followedBy(second.observed()) : first, second.remote());
+        return new Attempt(first, send(context, probe, TIMEOUT, readTime).remote());
     }
 
     /** Adds the facts about a reply that arrived on this host but did not reach the source pod. */
     private static TraceContext withLostReply(TraceContextReader reader, TraceContext context, ObservedPath observed)
             throws IOException {
-        Optional<TraceContext.Hop> direct = context.direct().hop();
-        if (direct.isPresent()) {
-            return observed.isReplyOnlyOn(direct.get().device())
-                    ? reader.withDirectReply(context, direct.get())
-                    : context;
-        }
         Optional<String> lost = context.source().pod().isPresent() ? observed.lostReplyDevice() : Optional.empty();
         return lost.isPresent() ? reader.withReplyOn(context, lost.get()) : context;
     }

@@ -63,7 +63,7 @@ record DirectTargets(NetlinkKernel kernel, StatusSource agent) {
         for (int i = 0; i < targets.size(); i++) {
             InetAddress target = targets.get(i);
             String peer = peers.get(i);
-            if (sets.filter(it -> it.isReceiver(target)).isPresent()) {
+            if (sets.flatMap(it -> it.nodeOf(target, Optional.empty())).isPresent()) {
                 routed.add(peer);
             } else if (report.flatMap(it -> it.path(peer, ipv6))
                     .filter(DirectRoutingReport.Path::direct)

@@ -22,7 +22,7 @@ class DirectPathReaderTest {
 
     private static List<String> candidates(NetlinkKernel kernel) throws IOException {
         AgentReport report = new SimulatedReadings().readings().agent().report().orElseThrow();
-        return DirectPathReader.read(kernel, report, "weave", false).candidates();
+        return DirectPathReader.candidates(kernel, report, "weave");
     }
 
     @Test

@@ -3,12 +3,6 @@ package io.fastdp.diagnostics.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.diagnostics.doctor.Finding.Severity;
-import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
-import io.fastdp.diagnostics.report.DirectRoutingReport;
-import io.fastdp.direct.path.TunnelReason;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,7 +32,7 @@ class DirectRoutingCheckTest {
         "encrypted, --trusted-subnets",
         "other_segment, one Ethernet segment",
         "not_offered, other node's agent with --direct-routing",
-        "forwarding_off, net.ipv4.ip_forward=1",
+        "forwarding_off, restart the agent",
         "probes_lost, source/destination check"
     })
     void aTunnelledPathIsAWarningWithItsFix(String reason, String fix) {
@@ -89,53 +83,5 @@ class DirectRoutingCheckTest {
             assertThat(finding.what()).startsWith("container traffic to 2 nodes ");
             assertThat(finding.evidence()).containsExactly("00:00:00:00:00:02(node02), 00:00:00:00:00:03");
         });
-    }
-
-    @Test
-    void onlyIpv4ForwardingIsSafeToTurnOnAutomatically() {
-        node.directRouting = routing(path(2, 4, "forwarding_off"), path(2, 6, "forwarding_off"));
-
-        assertThat(node.findings())
-                .extracting(Finding::repair)
-                .containsExactly(List.of("sysctl", "-w", "net.ipv4.ip_forward=1"), List.of());
-        assertThat(node.findings().get(1).toDo()).contains("accept_ra=2", "net.ipv6.conf.all.forwarding=1");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "firewalld, firewall-cmd --permanent --zone=trusted --add-source=10.32.0.0/12",
-        "ufw, ufw route allow from 10.32.0.0/12 to 10.32.0.0/12",
-        "iptables, iptables -t raw -I PREROUTING -s 10.32.0.0/12 -d 10.32.0.0/12 -j ACCEPT",
-        "nftables, nft insert rule ip raw PREROUTING ip saddr 10.32.0.0/12 ip daddr 10.32.0.0/12 accept",
-        "Calico, accept packets from 10.32.0.0/12 to 10.32.0.0/12"
-    })
-    void aLocalRuleThatDropsProbesIsNamedWithTheCommandOfItsProgram(String program, String command) {
-        dropProbes(program, "ip");
-
-        assertThat(node.first().what()).endsWith(program + " drops forwarded packets between container addresses");
-        assertThat(node.first().toDo()).contains(command);
-        assertThat(node.first().evidence()).containsExactly("chain PREROUTING: policy drop");
-    }
-
-    @Test
-    void aLegacyRuleIsOverruledWithTheLegacyProgram() {
-        dropProbes("iptables", "");
-
-        assertThat(node.first().toDo()).contains("'iptables-legacy -t raw -I PREROUTING ");
-    }
-
-    private void dropProbes(String program, String family) {
-        node.directRouting = routing(path(2, 4, "probes_lost"));
-        DirectRoutingReport.Path lost = new DirectRoutingReport.Path(
-                "00:00:00:00:00:02", 4, false, Optional.of(TunnelReason.PROBES_LOST), Optional.of("eth0"), 0, 0);
-        node.directPaths = new NodeReadings.DirectPaths(
-                List.of(),
-                Map.of(
-                        lost,
-                        new FirewallRuleDescription(
-                                program,
-                                "chain PREROUTING",
-                                "policy drop",
-                                Optional.of(new FirewallRuleDescription.Location(family, "raw", "PREROUTING")))));
     }
 }

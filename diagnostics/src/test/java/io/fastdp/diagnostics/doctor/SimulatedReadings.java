@@ -116,8 +116,6 @@ final class SimulatedReadings {
     /** The report's section on multicast snooping; blank for an agent without the flag. */
     String multicast = "";
 
-    NodeReadings.DirectPaths directPaths = NodeReadings.DirectPaths.NONE;
-
     static String connection(String state, String info, String attributes) {
         return "{\"Address\":\"172.17.0.12:6783\",\"Outbound\":true,\"State\":\"%s\",\"Info\":\"%s\",\"Attrs\":%s}"
                 .formatted(state, info, attributes);
@@ -218,7 +216,7 @@ final class SimulatedReadings {
                 duplicates,
                 new Filter(rules, blocks, services, cuts, false, clusterCidrs),
                 refusals,
-                directPaths,
+                List.of(),
                 FloodedTraffic.NONE,
                 new Host(settings, grown, neighbours),
                 files,

@@ -169,16 +169,16 @@ class PredictedPathTest {
         assertThat(predicted.answered()).isEqualTo(Verdict.PASSES);
     }
 
-    private void routeDirectly(String in, String out, boolean refused, Optional<HostFault> fault) {
-        direct = DirectRoute.by(new DirectRoute.Leg(in, refused, 0, true, hop(out, destination), fault), 64);
+    private void routeDirectly(boolean accepted) {
+        direct = DirectRoute.by(new DirectRoute.Leg("eth0", accepted, false), 64);
     }
 
     @Test
-    void directPacketPassesTheHostInsteadOfTheTunnel() {
+    void directPacketLeavesThroughTheCardInsteadOfTheTunnel() {
         dial(FAR);
-        routeDirectly("weave", "eth0", false, Optional.empty());
+        routeDirectly(true);
 
-        assertThat(devices(predicted())).containsExactly("eth0", "vethweplweb", "weave", "eth0");
+        assertThat(devices(predicted())).containsExactly("eth0", "vethweplweb", "eth0");
         assertThat(predicted().answered()).isEqualTo(Verdict.PASSES);
     }
 
@@ -195,14 +195,14 @@ class PredictedPathTest {
 
     @Test
     void directPacketArrivesThroughTheBridge() {
-        routeDirectly("eth0", "weave", false, Optional.empty());
+        routeDirectly(true);
 
-        assertThat(devices(PredictedPath.ofArrival(context()))).containsExactly("eth0", "weave", "vethwepldb", "eth0");
+        assertThat(devices(PredictedPath.ofArrival(context()))).containsExactly("eth0", "vethwepldb", "eth0");
     }
 
     @Test
     void directPacketOfAnUnknownSenderIsDropped() {
-        routeDirectly("eth0", "weave", true, Optional.empty());
+        routeDirectly(false);
 
         assertThat(PredictedPath.ofArrival(context()).end())
                 .map(TraceStep::name)

@@ -1,56 +1,50 @@
 package io.fastdp.direct.kernel;
 
-import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftElement;
 import io.fastdp.netlink.nft.NftErrors;
-import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * A snapshot of the nftables sets with which the kernel decides, for one IP version, which packets it routes directly
- * and which direct packets it accepts (ADR 52). Immutable.
+ * A snapshot of the nftables sets with which the kernel decides, for one IP version, which packets it sends directly and
+ * which direct packets it accepts (ADR 60). Immutable.
  */
 public final class DirectRoutingSets {
     private final IpVersion version;
-    private final boolean tracked;
-    /** The keys of the sets in the bridge table and in the table of the IP version, by the name of the set. */
-    private final Map<String, Set<FieldValue>> sets;
+    private final boolean sendsMasqueraded;
+    /** The elements of each set, by its name. */
+    private final Map<String, List<NftElement>> sets;
 
-    private DirectRoutingSets(IpVersion version, boolean tracked, Map<String, Set<FieldValue>> sets) {
+    private DirectRoutingSets(IpVersion version, boolean sendsMasqueraded, Map<String, List<NftElement>> sets) {
         this.version = version;
-        this.tracked = tracked;
+        this.sendsMasqueraded = sendsMasqueraded;
         this.sets = sets;
     }
 
     /** Reads the sets. Returns empty if the kernel has no tables of direct routing for this IP version. */
     public static Optional<DirectRoutingSets> read(NetlinkKernel kernel, IpVersion version) throws NetlinkException {
-        TableName host = AgentTable.DIRECT.in(NftFamily.of(version));
-        Map<String, Set<FieldValue>> sets = new HashMap<>();
+        Map<String, List<NftElement>> sets = new HashMap<>();
         try (NftNetlink nft = NftNetlink.open(kernel)) {
-            for (TableName table : new TableName[] {host, AgentTable.DIRECT.in(NftFamily.BRIDGE)}) {
+            for (TableName table : List.of(DirectTables.DEVICES, DirectTables.BRIDGE)) {
                 for (NftSet set : nft.sets(table)) {
-                    sets.put(set.name(), DirectTables.read(nft, table.family(), set));
+                    sets.put(set.name(), nft.elements(table, set));
                 }
             }
-            return sets.containsKey(HostTable.ACCEPTED.name())
-                    ? Optional.of(new DirectRoutingSets(
-                            version,
-                            nft.chains(host).stream()
-                                    .anyMatch(chain -> chain.name().equals(HostTable.OUTBOUND)),
-                            sets))
+            return sets.containsKey(ReceiveRules.sources(version).name())
+                    ? Optional.of(new DirectRoutingSets(version, nft.tables().contains(DirectTables.BRIDGE), sets))
                     : Optional.empty();
         } catch (NetlinkException e) {
             if (NftErrors.isAbsent(e)) {
@@ -60,48 +54,42 @@ public final class DirectRoutingSets {
         }
     }
 
-    /** Whether conntrack sees direct packets, without which connections to Services stay in the tunnel. */
-    public boolean isTracked() {
-        return tracked;
+    /** Whether the kernel decides before it masquerades a container's packet, and so sends that directly too. */
+    public boolean sendsMasqueraded() {
+        return sendsMasqueraded;
     }
 
-    /** Whether the agent's probes have lately renewed the permission to send directly. */
+    /** Whether the agent has lately renewed the permission to send directly. */
     public boolean isLeased() {
-        return keys(BridgeTable.LEASE).contains(FieldValue.be16(version.etherType()));
+        return keys(Rules.LEASE).anyMatch(FieldValue.be16(version.etherType())::equals);
     }
 
     /** Whether a local container may send directly from this address. */
     public boolean isSender(InetAddress address) {
-        byte[] wanted = address.getAddress();
-        // A key is the index of the container's port, followed by its address.
-        return keys(BridgeTable.senders(version)).stream()
-                .map(FieldValue::octets)
-                .anyMatch(key -> key.length > Integer.BYTES
-                        && Arrays.equals(key, Integer.BYTES, key.length, wanted, 0, wanted.length));
+        return keys(SendRules.senders(version)).map(Rules::address).anyMatch(address::equals);
     }
 
-    /** Whether this is the address of a container on a direct path. */
-    public boolean isReceiver(InetAddress address) {
-        return keys(HostTable.receivers(version)).contains(FieldValue.address(address));
+    /**
+     * The MAC address of the node to which packets for an address are sent directly; empty if they are not.
+     *
+     * @param container the destination MAC address of those packets, if it is known
+     */
+    public Optional<MacAddress> nodeOf(InetAddress address, Optional<MacAddress> container) {
+        return sets.getOrDefault(SendRules.receivers(version).name(), List.of()).stream()
+                .filter(each -> Rules.address(each.first()).equals(address))
+                .filter(each -> container.map(Rules.mac(each.first())::equals).orElse(true))
+                .flatMap(each -> each.value().map(Rules::mac).stream())
+                .findFirst();
     }
 
-    /** Whether frames for this MAC and IP address are diverted from the bridge. */
-    public boolean isReceiver(MacAddress mac, InetAddress address) {
-        return keys(BridgeTable.receivers(version))
-                .contains(FieldValue.joined(FieldValue.mac(mac), FieldValue.address(address)));
+    /** Whether packets with this source are accepted from a peer's MAC address on a card. */
+    public boolean accepts(LinkIndex card, MacAddress peer, InetAddress source) {
+        return keys(ReceiveRules.ACCEPTED).anyMatch(ReceiveRules.key(card, peer)::equals)
+                && keys(ReceiveRules.sources(version))
+                        .anyMatch(Rules.pair(peer, source).first()::equals);
     }
 
-    /** Whether containers' packets are accepted from this MAC address on an underlay interface. */
-    public boolean accepts(LinkIndex link, MacAddress peer) {
-        return keys(HostTable.ACCEPTED).contains(DirectTables.key(link, peer));
-    }
-
-    /** Whether containers' packets from other senders are dropped on the interface that has this MAC address. */
-    public boolean guards(LinkIndex link, MacAddress own) {
-        return keys(HostTable.LINKS).contains(DirectTables.key(link, own));
-    }
-
-    private Set<FieldValue> keys(NftSet set) {
-        return sets.getOrDefault(set.name(), Set.of());
+    private Stream<FieldValue> keys(NftSet set) {
+        return sets.getOrDefault(set.name(), List.of()).stream().map(NftElement::first);
     }
 }

@@ -1,6 +1,5 @@
 package io.fastdp.direct.kernel;
 
-import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.UndoLog;
@@ -9,6 +8,7 @@ import io.fastdp.direct.path.Probe;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.packet.FrameBatch;
@@ -16,7 +16,6 @@ import io.fastdp.netlink.packet.FrameQueue;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.route.BridgePortOption;
-import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -30,35 +29,38 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The bridge port through which the agent sends and receives probes, so that they take the same way through the host as
- * the packets of containers. It is a veth pair with a packet socket on its free end. Not thread-safe.
+ * The veth pair through which direct packets enter the bridge. The agent sends and receives probes with a packet socket
+ * on its free end. The pair outlasts the agent, because peers may still be sending. Not thread-safe.
  */
 public final class ProbePort implements Closeable {
-    private static final MacAddress MAC = DirectRoutingResources.PROBE_MAC;
+    private static final VethPair PAIR = new VethPair(DirectRoutingResources.PORT, DirectRoutingResources.INLET);
 
-    private static final VethPair PAIR = new VethPair(DirectRoutingResources.PORT, DeviceNames.PREFIX + "-prober");
-
+    /** Like the ports of tunnels, it is isolated, so that no frame goes on to a third node. */
     private static final Map<BridgePortOption, Boolean> QUIET = Map.of(
+            BridgePortOption.ISOLATED, true,
             BridgePortOption.LEARNING, false,
             BridgePortOption.UNICAST_FLOOD, false,
             BridgePortOption.MULTICAST_FLOOD, false,
             BridgePortOption.BROADCAST_FLOOD, false);
 
-    private static final int ETHERNET_HEADER = 14;
+    static final int ETHERNET_HEADER = 14;
+
     /** Room for one full-size probe and one reply from each of 500 peers. */
     private static final int RECEIVE_BYTES = 2 << 20;
 
     private static final int BATCH = 4;
 
-    private final LinkIndex port;
+    private final Link outer;
+    private final Link inner;
     private final FrameSocket socket;
     private final PacketPoll poll;
     private final FrameBatch batch = new FrameBatch(BATCH);
     private final FrameQueue queue = new FrameQueue(1);
     private final NativeMemory frame = NativeMemory.ofNetworkOrder(ETHERNET_HEADER + VethPair.LARGEST_MTU);
 
-    private ProbePort(LinkIndex port, FrameSocket socket, PacketPoll poll) {
-        this.port = port;
+    private ProbePort(Link outer, Link inner, FrameSocket socket, PacketPoll poll) {
+        this.outer = outer;
+        this.inner = inner;
         this.socket = socket;
         this.poll = poll;
     }
@@ -74,36 +76,39 @@ public final class ProbePort implements Closeable {
         route.links().setPortOptions(outer.index(), QUIET);
         route.links().setUp(outer.index());
         route.links().setUp(inner.index());
-        route.fdb().putAll(List.of(FdbEntry.stat(outer.index(), MAC)));
         FrameSocket socket = FrameSocket.openForHost(inner.index(), inner.name(), RECEIVE_BYTES);
-        try {
-            return new ProbePort(outer.index(), socket, PacketPoll.open(socket));
-        } catch (NetlinkException e) {
-            socket.close();
-            throw e;
-        }
+        return NetlinkCalls.closingOnFailure(
+                socket::close, () -> new ProbePort(outer, inner, socket, PacketPoll.open(socket)));
     }
 
     static void remove(RouteNetlink route) throws IOException {
         PAIR.remove(route);
     }
 
-    LinkIndex index() {
-        return port;
+    /** The end that is a port of the bridge. */
+    Link outer() {
+        return outer;
     }
 
-    /** Whether the bridge still delivers probes to this port. A container that sends from its address takes them away. */
+    Link inner() {
+        return inner;
+    }
+
+    /** Whether the pair still leads to the bridge. */
     boolean isIntact(RouteNetlink route, LinkIndex bridge) throws NetlinkException {
-        return route.links().get(port).filter(Link::isRunning).isPresent()
-                && route.fdb().get(bridge, MAC).map(FdbEntry::port).equals(Optional.of(port));
+        return route.links()
+                .get(outer.index())
+                .filter(Link::isRunning)
+                .flatMap(Link::master)
+                .equals(Optional.of(bridge));
     }
 
-    /** Sends an IP packet to the host. If the kernel refuses it, it is lost like any other probe. */
-    void send(MacAddress bridge, boolean ipv6, byte[] packet) throws NetlinkException {
+    /** Sends an IP packet through a card, by way of {@link ProbeRules}. If the kernel refuses it, it is lost. */
+    void send(MacAddress to, LinkIndex card, IpVersion version, byte[] packet) throws NetlinkException {
         ByteBuffer out = frame.bytes().duplicate().clear();
-        bridge.writeTo(out);
-        MAC.writeTo(out);
-        out.put(FieldValue.be16(IpVersion.of(ipv6).etherType()).octets()).put(packet);
+        to.writeTo(out);
+        ProbeRules.source(card).writeTo(out);
+        out.put(FieldValue.be16(version.etherType()).octets()).put(packet);
         queue.add(frame, 0, out.position());
         socket.send(queue);
     }

@@ -2,7 +2,6 @@ package io.fastdp.direct.kernel;
 
 import io.fastdp.direct.path.Segment;
 import io.fastdp.netlink.NetlinkException;
-import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteAnswer;
@@ -38,7 +37,7 @@ public final class SegmentLookup {
         return index.isPresent() ? ethernet(route, index.get()) : Optional.empty();
     }
 
-    /** Like {@link #linkTo}, with the forwarding settings of that interface. */
+    /** Like {@link #linkTo}, but never the containers' bridge. */
     public Optional<Segment> segmentOf(InetAddress peer) throws IOException {
         Optional<LinkIndex> index = onLink(route, peer);
         if (index.isEmpty()) {
@@ -46,9 +45,9 @@ public final class SegmentLookup {
         }
         Optional<Segment> segment = segments.get(index.get());
         if (segment == null) {
-            Optional<Link> link =
-                    ethernet(route, index.get()).filter(each -> !each.name().equals(bridge));
-            segment = link.isPresent() ? Optional.of(describe(link.get())) : Optional.empty();
+            segment = ethernet(route, index.get())
+                    .filter(each -> !each.name().equals(bridge))
+                    .map(Segment::of);
             segments.put(index.get(), segment);
         }
         return segment;
@@ -88,16 +87,5 @@ public final class SegmentLookup {
             }
         }
         return false;
-    }
-
-    private Segment describe(Link link) throws IOException {
-        boolean ipv4 =
-                is("ipv4/conf/" + link.name() + "/forwarding", "1") && is("ipv4/conf/" + bridge + "/forwarding", "1");
-        boolean ipv6 = is("ipv6/conf/all/forwarding", "1") && is("ipv6/conf/" + link.name() + "/disable_ipv6", "0");
-        return new Segment(link.index(), link.name(), link.mac(), ipv4, ipv6);
-    }
-
-    private static boolean is(String setting, String value) throws IOException {
-        return Sysctl.read(setting).equals(Optional.of(value));
     }
 }

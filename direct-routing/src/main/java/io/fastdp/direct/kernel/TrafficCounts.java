@@ -7,7 +7,8 @@ import java.util.Map;
  * The kernel's counters of direct packets, without probes. Immutable.
  *
  * @param sent the traffic of each agreed path, since its counter was made
- * @param refused the packets between container addresses that came from the underlay, but from no agreed peer
+ * @param refused the packets between container addresses that came from the underlay, but from no agreed peer that
+ *     announces their source
  */
 public record TrafficCounts(Map<PathId, Count> sent, Count received, long refused) {
     public static final TrafficCounts NONE = new TrafficCounts(Map.of(), Count.ZERO, 0);

@@ -2,6 +2,7 @@ package io.fastdp.direct.path;
 
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -18,6 +19,11 @@ public record ContainerRanges(Cidr ipv4, Optional<Ipv6Range> ipv6) {
         return ipv6.map(range -> range.addresses(ipv4)).orElseGet(() -> List.of(ipv4.prefix()));
     }
 
+    /** The IP versions that containers have, IPv4 first. */
+    public List<IpVersion> versions() {
+        return prefixes().stream().map(prefix -> IpVersion.of(prefix.isIpv6())).toList();
+    }
+
     /** Whether an address lies in one of the {@link #prefixes}. */
     public boolean contains(InetAddress address) {
         if (address instanceof Inet4Address v4) {
@@ -29,11 +35,6 @@ public record ContainerRanges(Cidr ipv4, Optional<Ipv6Range> ipv6) {
     /** The address of one IP version that stands for an allocated address. */
     public InetAddress address(Inet4Address allocated, boolean asIpv6) {
         return asIpv6 ? ipv6.orElseThrow().derive(allocated) : allocated;
-    }
-
-    /** The prefix of one IP version that stands for a block of allocated addresses. */
-    IpPrefix prefix(Cidr block, boolean asIpv6) {
-        return asIpv6 ? ipv6.orElseThrow().derive(block) : block.prefix();
     }
 
     /** The allocated address for which an address of either version stands. */

@@ -1,13 +1,13 @@
 package io.fastdp.direct.path;
 
 import io.fastdp.base.retry.Backoff;
+import io.fastdp.direct.path.Probe.Digests;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The protocol of direct routing, for all peers of one node. Two agents first exchange {@linkplain Offer offers}, and
@@ -25,7 +26,7 @@ public final class DirectPaths {
     /** How often the caller must call {@link #probes}, and so how often a path in use is probed. */
     public static final Duration TICK = Duration.ofMillis(250);
 
-    /** How long the kernel sends directly after the agent's last probe to any peer. */
+    /** How long the kernel sends directly after the agent has last renewed its lease. */
     public static final Duration SEND_LEASE = Duration.ofSeconds(5);
 
     /**
@@ -34,7 +35,6 @@ public final class DirectPaths {
      */
     public static final Duration ACCEPT_LEASE = Duration.ofSeconds(30);
 
-    private static final Duration RENEWAL = Duration.ofSeconds(2);
     private static final Backoff OFFERS = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(2));
 
     /**
@@ -63,7 +63,18 @@ public final class DirectPaths {
         }
     }
 
-    private record Path(Agreement agreement, long token, PathMonitor monitor) {}
+    private static final class Path {
+        private final Agreement agreement;
+        private final long token;
+        private final PathMonitor monitor = new PathMonitor();
+        /** From the peer's latest probe or reply. */
+        private Digests digests = new Digests(0, 0);
+
+        Path(Agreement agreement, long token) {
+            this.agreement = agreement;
+            this.token = token;
+        }
+    }
 
     private final ContainerRanges ranges;
     private final List<Boolean> versions;
@@ -73,8 +84,6 @@ public final class DirectPaths {
     private final Map<PathId, Path> paths = new HashMap<>();
     private final Map<InetAddress, PathId> byProbeAddress = new HashMap<>();
     private final Set<PeerName> owedReplies = new HashSet<>();
-    /** The time of the last probe, by IP version. */
-    private final Map<Boolean, Duration> renewed = new HashMap<>();
 
     private long revision;
 
@@ -133,20 +142,17 @@ public final class DirectPaths {
         peer.offer = terms;
         endPaths(from);
         for (boolean ipv6 : versions) {
-            if (segment.get().forwards(ipv6) && offer.forwards(ipv6)) {
+            if (offer.has(ipv6)) {
                 InetAddress address = ranges.address(offer.probeAddress(), ipv6);
                 PathId id = new PathId(from, ipv6);
-                paths.put(
-                        id,
-                        new Path(new Agreement(segment.get(), offer.mac(), address), offer.token(), new PathMonitor()));
+                paths.put(id, new Path(new Agreement(segment.get(), offer.mac(), address), offer.token()));
                 byProbeAddress.put(address, id);
             }
         }
     }
 
     /**
-     * Returns the offers to send now: replies, and retries to peers whose paths are not all direct.
-     * Offers can be lost or
+     * Returns the offers to send now: replies, and retries to peers whose paths are not all direct. Offers can be lost or
      * outdated, and only answered probes show that both agents have the current ones.
      */
     public Map<PeerName, Offer> offers(Duration now) {
@@ -161,8 +167,15 @@ public final class DirectPaths {
                 peer.nextRequest = now.plus(OFFERS.delay(peer.requests++));
             }
             if (asks || owedReplies.contains(name)) {
-                boolean ipv6 = segment.forwardsIpv6() && versions.contains(true);
-                due.put(name, new Offer(token, segment.mac(), probeAddress, segment.forwardsIpv4(), ipv6, asks));
+                due.put(
+                        name,
+                        new Offer(
+                                token,
+                                segment.mac(),
+                                probeAddress,
+                                versions.contains(false),
+                                versions.contains(true),
+                                asks));
             }
         }));
         owedReplies.clear();
@@ -190,6 +203,14 @@ public final class DirectPaths {
         }
     }
 
+    /** Makes a probe of a direct path due soon, to exchange the digests. */
+    public void refresh(PathId id) {
+        Path path = paths.get(id);
+        if (path != null && path.monitor.isDirect()) {
+            path.monitor.refresh();
+        }
+    }
+
     /**
      * Gives up the paths that lack recent replies, and returns those that were direct. Call this once per tick.
      *
@@ -208,53 +229,47 @@ public final class DirectPaths {
         return lost;
     }
 
-    /** Returns the probes to send in this tick. */
-    public List<Probe> probes(Duration now) {
+    /**
+     * Returns the probes to send in this tick.
+     *
+     * @param digests what to tell each peer about the addresses that the kernel expects
+     */
+    public List<Probe> probes(Duration now, Function<PeerName, Digests> digests) {
         List<Probe> due = new ArrayList<>();
         paths.forEach((id, path) -> {
             if (path.monitor.isDue(now)) {
-                due.add(probe(id, path, now));
+                due.add(probe(id, path, false, path.monitor.probe(now), digests.apply(id.peer())));
             }
         });
-        for (boolean ipv6 : versions) {
-            // Probes renew the lease, so one is sent early if all paths are idle.
-            if (now.minus(renewed.getOrDefault(ipv6, Duration.ZERO)).compareTo(RENEWAL) >= 0) {
-                paths.entrySet().stream()
-                        .filter(each -> each.getKey().ipv6() == ipv6
-                                && each.getValue().monitor.isDirect())
-                        .min(Comparator.comparing(
-                                each -> each.getValue().monitor.lastProbe()))
-                        .ifPresent(each -> due.add(probe(each.getKey(), each.getValue(), now)));
-            }
-        }
         return due;
     }
 
-    private Probe probe(PathId id, Path path, Duration now) {
-        renewed.put(id.ipv6(), now);
-        return new Probe(
-                ranges.address(probeAddress, id.ipv6()),
-                path.agreement.probeAddress(),
-                false,
-                path.token,
-                path.monitor.probe(now));
+    private Probe probe(PathId id, Path path, boolean reply, long sequence, Digests digests) {
+        InetAddress source = ranges.address(probeAddress, id.ipv6());
+        return new Probe(source, path.agreement.probeAddress(), reply, path.token, sequence, digests);
     }
 
     /** Handles a probe or a reply that has arrived, and returns the reply to send. */
-    public Optional<Probe> received(Probe probe) {
+    public Optional<Probe> received(Probe probe, Function<PeerName, Digests> digests) {
         PathId id = byProbeAddress.get(probe.source());
         Path path = id == null ? null : paths.get(id);
-        if (path == null || probe.token() != token) {
+        if (id == null || path == null || probe.token() != token) {
             return Optional.empty();
         }
+        boolean wasDirect = path.monitor.isDirect();
         if (probe.reply()) {
-            boolean wasDirect = path.monitor.isDirect();
             path.monitor.reply(probe.sequence());
-            revision += wasDirect == path.monitor.isDirect() ? 0 : 1;
-            return Optional.empty();
         }
-        return Optional.of(new Probe(
-                ranges.address(probeAddress, probe.isIpv6()), probe.source(), true, path.token, probe.sequence()));
+        revision += wasDirect == path.monitor.isDirect() && path.digests.equals(probe.digests()) ? 0 : 1;
+        path.digests = probe.digests();
+        return probe.reply()
+                ? Optional.empty()
+                : Optional.of(probe(id, path, true, probe.sequence(), digests.apply(id.peer())));
+    }
+
+    /** The agreement with the peer that has this probe address. */
+    public Optional<Agreement> agreementOf(InetAddress peer) {
+        return Optional.ofNullable(byProbeAddress.get(peer)).map(paths::get).map(path -> path.agreement);
     }
 
     /** A number that grows whenever {@link #segments}, {@link #agreed} or {@link #direct} may have changed. */
@@ -276,12 +291,12 @@ public final class DirectPaths {
         return agreed;
     }
 
-    /** The paths on which this node may send. */
-    public Set<PathId> direct() {
-        Set<PathId> direct = new HashSet<>();
+    /** The paths that probes have proven, each with the digests that its peer has last sent. */
+    public Map<PathId, Digests> direct() {
+        Map<PathId, Digests> direct = new HashMap<>();
         paths.forEach((id, path) -> {
             if (path.monitor.isDirect()) {
-                direct.add(id);
+                direct.put(id, path.digests);
             }
         });
         return direct;
@@ -305,9 +320,6 @@ public final class DirectPaths {
         if (neighbour.encrypted()) {
             return Optional.of(TunnelReason.ENCRYPTED);
         }
-        return Optional.of(neighbour
-                .segment()
-                .map(segment -> segment.forwards(id.ipv6()) ? TunnelReason.NOT_OFFERED : TunnelReason.FORWARDING_OFF)
-                .orElse(TunnelReason.OTHER_SEGMENT));
+        return Optional.of(neighbour.segment().isPresent() ? TunnelReason.NOT_OFFERED : TunnelReason.OTHER_SEGMENT);
     }
 }

@@ -13,18 +13,15 @@ import java.util.Optional;
  * @param token a random number that probes and replies to the offering agent must contain
  * @param mac the MAC address of the offering node's interface on the shared segment
  * @param probeAddress the container address that the offering node uses for probes
- * @param forwardsIpv4 whether the offer holds for IPv4; an offer for neither IP version withdraws an earlier one
- * @param forwardsIpv6 the same for IPv6
+ * @param hasIpv4 whether the node's containers have IPv4 addresses
+ * @param hasIpv6 the same for IPv6
  * @param wantsReply whether the peer must answer with its own offer
  */
 public record Offer(
-        long token,
-        MacAddress mac,
-        Inet4Address probeAddress,
-        boolean forwardsIpv4,
-        boolean forwardsIpv6,
-        boolean wantsReply) {
-    private static final byte VERSION = 1;
+        long token, MacAddress mac, Inet4Address probeAddress, boolean hasIpv4, boolean hasIpv6, boolean wantsReply) {
+    /** The releases that sent version 1 routed packets through the host, and ignore this version. */
+    private static final byte VERSION = 2;
+
     private static final int WANTS_REPLY = 1;
     private static final int NO_IPV4 = 2;
     private static final int NO_IPV6 = 4;
@@ -33,8 +30,7 @@ public record Offer(
     public byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(BYTES)
                 .put(VERSION)
-                .put((byte)
-                        ((wantsReply ? WANTS_REPLY : 0) | (forwardsIpv4 ? 0 : NO_IPV4) | (forwardsIpv6 ? 0 : NO_IPV6)))
+                .put((byte) ((wantsReply ? WANTS_REPLY : 0) | (hasIpv4 ? 0 : NO_IPV4) | (hasIpv6 ? 0 : NO_IPV6)))
                 .putLong(token);
         mac.writeTo(out);
         return out.put(probeAddress.getAddress()).array();
@@ -57,10 +53,10 @@ public record Offer(
     }
 
     Offer wantingReply(boolean wanted) {
-        return new Offer(token, mac, probeAddress, forwardsIpv4, forwardsIpv6, wanted);
+        return new Offer(token, mac, probeAddress, hasIpv4, hasIpv6, wanted);
     }
 
-    boolean forwards(boolean ipv6) {
-        return ipv6 ? forwardsIpv6 : forwardsIpv4;
+    boolean has(boolean ipv6) {
+        return ipv6 ? hasIpv6 : hasIpv4;
     }
 }

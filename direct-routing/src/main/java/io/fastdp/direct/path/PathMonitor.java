@@ -1,5 +1,6 @@
 package io.fastdp.direct.path;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.base.retry.Backoff;
 import java.time.Duration;
 import java.util.Optional;
@@ -20,7 +21,7 @@ final class PathMonitor {
 
     /**
      * How long a reply proves that the peer accepts packets. The rest of the peer's lease covers a late probe, and the
-     * lease of our kernel that this probe renews. Only an agent that was stalled reaches this limit.
+     * lease of our own kernel. Only an agent that was stalled reaches this limit.
      */
     static final Duration PROOF_LIFETIME = DirectPaths.ACCEPT_LEASE.minus(DirectPaths.SEND_LEASE.multipliedBy(2));
 
@@ -29,6 +30,8 @@ final class PathMonitor {
 
     /** A lossy path is probed this often, so that it is soon known to have recovered. */
     private static final Duration LOSSY_INTERVAL = Duration.ofMillis(500);
+
+    private static final Duration REFRESH_INTERVAL = Duration.ofMillis(500);
 
     private final PartialLoss loss = new PartialLoss();
 
@@ -62,8 +65,9 @@ final class PathMonitor {
                 loss.isLossy() || (failures > 0 && replies == 0) ? TunnelReason.PROBES_LOST : TunnelReason.PROBING);
     }
 
-    Duration lastProbe() {
-        return lastProbe;
+    /** Makes a probe due soon, although the path may be idle. */
+    void refresh() {
+        next = Comparators.min(next, lastProbe.plus(REFRESH_INTERVAL));
     }
 
     /** Records that the kernel has sent packets on the path. */

@@ -14,18 +14,26 @@ import java.util.Optional;
  *
  * @param token the token from the receiver's {@link Offer}
  * @param sequence the number of the probe, which the reply repeats
+ * @param digests the addresses that the sender's kernel expects
  */
-public record Probe(InetAddress source, InetAddress destination, boolean reply, long token, long sequence) {
+public record Probe(
+        InetAddress source, InetAddress destination, boolean reply, long token, long sequence, Digests digests) {
     /** The discard port. A firewall that opens only the agent's own ports blocks probes, as it blocks containers. */
     private static final int PORT = 9;
 
-    private static final byte VERSION = 1;
+    private static final byte VERSION = 2;
     private static final byte UDP = 17;
     private static final byte TTL = 64;
     private static final byte IPV4_WITHOUT_OPTIONS = 0x45;
     private static final short DONT_FRAGMENT = 0x4000;
     private static final int UDP_HEADER = 8;
-    private static final int BODY = 2 + 2 * Long.BYTES;
+    private static final int BODY = 2 + 4 * Long.BYTES;
+
+    /**
+     * The {@linkplain Announcement#digest digests} of the two nodes' addresses, as the kernel of the probe's sender has
+     * them.
+     */
+    public record Digests(long ofSender, long ofReceiver) {}
 
     public boolean isIpv6() {
         return source instanceof Inet6Address;
@@ -56,6 +64,7 @@ public record Probe(InetAddress source, InetAddress destination, boolean reply, 
                 .putShort((short) udpLength)
                 .putShort((short) 0);
         out.put(VERSION).put((byte) (reply ? 1 : 0)).putLong(token).putLong(sequence);
+        out.putLong(digests.ofSender()).putLong(digests.ofReceiver());
         // The addresses of the pseudo header directly precede the datagram, and the padding adds nothing.
         short checksum = InternetChecksum.of(UDP + udpLength, out.array(), addresses, out.position() - addresses);
         return out.putShort(header + UDP_HEADER - Short.BYTES, checksum == 0 ? -1 : checksum)
@@ -77,7 +86,13 @@ public record Probe(InetAddress source, InetAddress destination, boolean reply, 
         InetAddress source = address(in, ipv6);
         InetAddress destination = address(in, ipv6);
         in.position(header + UDP_HEADER + 1);
-        return Optional.of(new Probe(source, destination, in.get() != 0, in.getLong(), in.getLong()));
+        return Optional.of(new Probe(
+                source,
+                destination,
+                in.get() != 0,
+                in.getLong(),
+                in.getLong(),
+                new Digests(in.getLong(), in.getLong())));
     }
 
     private static InetAddress address(ByteBuffer in, boolean ipv6) {

@@ -8,7 +8,7 @@ public enum TunnelReason {
     NO_ADDRESS_RANGE,
     /** Weave Net's policy controller filters this node's traffic, and its rules expect bridged packets. */
     WEAVE_NPC,
-    /** The kernel has refused the nftables tables, the routes or the probe port. The agent retries. */
+    /** The kernel has refused the nftables tables, the tc filters or the port. The agent retries. */
     KERNEL_ERROR,
     /** The address of this node's probes is not allocated yet, usually because no node has a container yet. */
     NO_PROBE_ADDRESS,
@@ -16,12 +16,12 @@ public enum TunnelReason {
     ENCRYPTED,
     /** The peer is behind a router, or is reached over a link that is not plain Ethernet. */
     OTHER_SEGMENT,
-    /** The peer has not offered direct routing. It lacks the flag, or has a reason of its own. */
+    /** The peer has not offered direct routing. It lacks the flag, runs an earlier release, or has a reason of its own. */
     NOT_OFFERED,
-    /** IP forwarding is off on this node, for the IP version of the path. */
+    /** IP forwarding is off on this node. Only the releases up to 0.5.0 need it. */
     FORWARDING_OFF,
     /** The first probes are under way. */
     PROBING,
-    /** All or many probes get no reply. The network or a firewall drops packets with container addresses. */
+    /** All or many probes get no reply. The network drops packets with container addresses. */
     PROBES_LOST
 }

@@ -23,7 +23,7 @@ class DirectPathsSimulationTest {
     }
 
     @Test
-    void idleNodesKeepTheirLeasesWithFewProbesAndNoOffers() {
+    void idleNodesStayDirectWithFewProbesAndNoOffers() {
         network.offersSent = 0;
         network.updates = 0;
         network.probesSent = 0;
@@ -35,8 +35,8 @@ class DirectPathsSimulationTest {
 
         assertThat(network.offersSent).isZero();
         assertThat(network.updates).isZero();
-        // Each of 3 nodes sends a probe for each of 2 IP versions every 2 s, and gets a reply.
-        assertThat(network.probesSent).isLessThanOrEqualTo(3 * 2 * 30 * 2);
+        // Each of 3 nodes sends a probe on each of 4 paths every 10 s, and gets a reply.
+        assertThat(network.probesSent).isLessThanOrEqualTo(3 * 4 * 6 * 2);
     }
 
     @ParameterizedTest
@@ -76,18 +76,12 @@ class DirectPathsSimulationTest {
     }
 
     @Test
-    void peerThatStopsForwardingWithdrawsItsOfferUntilItForwardsAgain() {
-        Optional<TunnelReason> notOffered = Optional.of(TunnelReason.NOT_OFFERED);
-
-        b.forward(false, false);
-        network.run(1);
-        assertThat(a.reasons(b)).containsOnly(notOffered);
-
-        b.forward(true, false);
+    void peerWithoutIpv6AgreesOnIpv4Only() {
+        b.restartWith(SimulatedSegment.IPV4_ONLY);
         network.run(2);
-        assertThat(a.reasons(b)).containsExactly(Optional.empty(), notOffered);
+        assertThat(a.reasons(b)).containsExactly(Optional.empty(), Optional.of(TunnelReason.NOT_OFFERED));
 
-        b.forward(true, true);
+        b.restartWith(SimulatedSegment.RANGES);
         network.run(2);
         assertThat(network.isAllDirect()).isTrue();
     }
@@ -95,7 +89,7 @@ class DirectPathsSimulationTest {
     /** Two nodes with a direct path that one of them uses. Each direction then begins to lose a share of the probes. */
     private static SimulatedSegment lossy(long seed, double probeLoss) {
         SimulatedSegment pair = new SimulatedSegment(seed, 2);
-        pair.nodes.forEach(node -> node.forward(true, false));
+        pair.nodes.forEach(node -> node.restartWith(SimulatedSegment.IPV4_ONLY));
         pair.nodes.get(0).busy = true;
         pair.run(10);
         pair.probeLoss = probeLoss;
@@ -212,7 +206,6 @@ class DirectPathsSimulationTest {
             faulty.nodes.forEach(node -> {
                 node.running = true;
                 node.busy = false;
-                node.forward(true, true);
             });
             faulty.run(140); // The longest pause between offers is two minutes.
 
@@ -223,7 +216,7 @@ class DirectPathsSimulationTest {
     private static void injectFault(SimulatedSegment faulty) {
         Random random = faulty.random;
         SimulatedSegment.Node node = faulty.nodes.get(random.nextInt(faulty.nodes.size()));
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(8)) {
             case 0 -> node.restartSession();
             case 1 -> node.reconnect();
             case 2 -> node.running = !node.running;
@@ -232,8 +225,7 @@ class DirectPathsSimulationTest {
                 faulty.broken.add(
                         new SimulatedSegment.Direction(node, faulty.nodes.get(random.nextInt(faulty.nodes.size()))));
             case 5 -> faulty.broken.clear();
-            case 6 -> node.forward(random.nextBoolean(), random.nextBoolean());
-            case 7 -> faulty.heartbeatLoss = random.nextInt(3) * 0.2;
+            case 6 -> faulty.heartbeatLoss = random.nextInt(3) * 0.2;
             default -> faulty.probeLoss = random.nextInt(3) * 0.2;
         }
     }

@@ -3,6 +3,7 @@ package io.fastdp.direct.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.direct.path.DirectPaths.Neighbour;
+import io.fastdp.direct.path.Probe.Digests;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
@@ -24,17 +25,23 @@ class DirectPathsTest {
     private static final long TOKEN = 11;
     private static final Inet4Address OWN = Cidr.parseAddress("10.32.0.1");
     private static final Inet4Address THEIRS = Cidr.parseAddress("10.40.0.1");
-    private static final Optional<Segment> IPV4_ONLY =
-            Optional.of(new Segment(new LinkIndex(2), "eth0", MacAddress.of(1), true, false));
-    private static final Neighbour NEIGHBOUR = new Neighbour(1, false, IPV4_ONLY);
-    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, true, true);
-    private static final Probe PROBE = new Probe(THEIRS, OWN, false, TOKEN, 5);
+    private static final Optional<Segment> SEGMENT =
+            Optional.of(new Segment(new LinkIndex(2), "eth0", MacAddress.of(1)));
+    private static final Neighbour NEIGHBOUR = new Neighbour(1, false, SEGMENT);
+    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, false, true);
+    private static final Digests THEIR_DIGESTS = new Digests(1, 2);
+    private static final Digests OUR_DIGESTS = new Digests(3, 4);
+    private static final Probe PROBE = new Probe(THEIRS, OWN, false, TOKEN, 5, THEIR_DIGESTS);
 
     private final DirectPaths paths = new DirectPaths(SimulatedSegment.RANGES, OWN, TOKEN);
 
     private void agree() {
         paths.connected(Map.of(PEER, NEIGHBOUR));
         paths.offered(PEER, OFFER);
+    }
+
+    private Optional<Probe> received(Probe probe) {
+        return paths.received(probe, peer -> OUR_DIGESTS);
     }
 
     private List<TunnelReason> reasons() {
@@ -44,18 +51,18 @@ class DirectPathsTest {
     }
 
     @Test
-    void onlyForwardedVersionsAreAgreed() {
+    void onlyTheVersionsOfBothNodesAreAgreed() {
         agree();
 
         assertThat(paths.agreed())
-                .containsOnly(Map.entry(PATH, new Agreement(IPV4_ONLY.orElseThrow(), OFFER.mac(), THEIRS)));
-        assertThat(reasons()).containsExactly(TunnelReason.PROBING, TunnelReason.FORWARDING_OFF);
+                .containsOnly(Map.entry(PATH, new Agreement(SEGMENT.orElseThrow(), OFFER.mac(), THEIRS)));
+        assertThat(reasons()).containsExactly(TunnelReason.PROBING, TunnelReason.NOT_OFFERED);
     }
 
     @ParameterizedTest
     @CsvSource({"true, ENCRYPTED", "false, OTHER_SEGMENT"})
     void unsuitablePeerGetsNoOfferAndNoAgreement(boolean encrypted, TunnelReason reason) {
-        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, encrypted ? IPV4_ONLY : Optional.empty())));
+        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, encrypted ? SEGMENT : Optional.empty())));
 
         paths.offered(PEER, OFFER);
 
@@ -65,13 +72,26 @@ class DirectPathsTest {
     }
 
     @Test
-    void versionThatThePeerDoesNotForwardIsNotOffered() {
+    void provenPathHasThePeersLatestDigestsAndIsProbedEarlyOnRequest() {
         agree();
+        Duration now = Duration.ZERO;
+        for (int proof = 0; proof < PathMonitor.PROOFS; proof++) {
+            now = now.plus(DirectPaths.TICK);
+            long sequence = paths.probes(now, peer -> OUR_DIGESTS).get(0).sequence();
+            received(new Probe(THEIRS, OWN, true, TOKEN, sequence, THEIR_DIGESTS));
+        }
+        assertThat(paths.direct()).containsOnly(Map.entry(PATH, THEIR_DIGESTS));
+        long revision = paths.revision();
 
-        paths.offered(PEER, new Offer(22, OFFER.mac(), THEIRS, false, true, true));
+        received(new Probe(THEIRS, OWN, false, TOKEN, 9, new Digests(5, 2)));
 
-        assertThat(paths.agreed()).isEmpty();
-        assertThat(reasons()).startsWith(TunnelReason.NOT_OFFERED);
+        assertThat(paths.direct()).containsOnly(Map.entry(PATH, new Digests(5, 2)));
+        assertThat(paths.revision()).isGreaterThan(revision);
+        assertThat(paths.probes(now.plusSeconds(1), peer -> OUR_DIGESTS)).isEmpty();
+        paths.refresh(PATH);
+        assertThat(paths.probes(now.plusSeconds(1), peer -> OUR_DIGESTS))
+                .extracting(Probe::digests)
+                .containsExactly(OUR_DIGESTS);
     }
 
     @ParameterizedTest
@@ -79,9 +99,9 @@ class DirectPathsTest {
     void segmentOfAPeerWithoutAnAgreementIsReported(boolean encrypted) {
         long before = paths.revision();
 
-        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, IPV4_ONLY)));
+        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, SEGMENT)));
 
-        assertThat(paths.segments()).containsExactly(IPV4_ONLY.orElseThrow());
+        assertThat(paths.segments()).containsExactly(SEGMENT.orElseThrow());
         assertThat(paths.revision()).isGreaterThan(before);
     }
 
@@ -106,10 +126,10 @@ class DirectPathsTest {
     void agreementEndsWithItsConnection() {
         agree();
 
-        paths.connected(Map.of(PEER, new Neighbour(2, false, IPV4_ONLY)));
+        paths.connected(Map.of(PEER, new Neighbour(2, false, SEGMENT)));
 
         assertThat(paths.agreed()).isEmpty();
-        assertThat(paths.received(PROBE)).isEmpty();
+        assertThat(received(PROBE)).isEmpty();
     }
 
     @Test
@@ -130,7 +150,7 @@ class DirectPathsTest {
         paths.offered(PEER, OFFER);
 
         assertThat(paths.offers(DirectPaths.TICK))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, false, false)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, false)));
         assertThat(paths.offers(DirectPaths.TICK.multipliedBy(2))).isEmpty();
     }
 
@@ -140,18 +160,20 @@ class DirectPathsTest {
         paths.offers(Duration.ZERO);
 
         assertThat(paths.offers(Duration.ofSeconds(2)))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, false, true)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, true)));
     }
 
     @Test
     void onlyProbesOfAgreedPeersWithOurTokenAreAnswered() {
         agree();
 
-        assertThat(paths.received(PROBE)).contains(new Probe(OWN, THEIRS, true, OFFER.token(), 5));
-        assertThat(paths.received(new Probe(THEIRS, OWN, false, TOKEN + 1, 5))).isEmpty();
-        assertThat(paths.received(new Probe(Cidr.parseAddress("10.40.0.2"), OWN, false, TOKEN, 5)))
+        assertThat(received(PROBE)).contains(new Probe(OWN, THEIRS, true, OFFER.token(), 5, OUR_DIGESTS));
+        assertThat(received(new Probe(THEIRS, OWN, false, TOKEN + 1, 5, THEIR_DIGESTS)))
                 .isEmpty();
-        assertThat(paths.received(new Probe(THEIRS, OWN, true, TOKEN, 5))).isEmpty();
+        assertThat(received(new Probe(Cidr.parseAddress("10.40.0.2"), OWN, false, TOKEN, 5, THEIR_DIGESTS)))
+                .isEmpty();
+        assertThat(received(new Probe(THEIRS, OWN, true, TOKEN, 5, THEIR_DIGESTS)))
+                .isEmpty();
     }
 
     @Test
@@ -163,6 +185,6 @@ class DirectPathsTest {
 
         paths.connected(Map.of(PEER, NEIGHBOUR));
 
-        assertThat(paths.received(PROBE).map(Probe::token)).contains(OFFER.token());
+        assertThat(received(PROBE).map(Probe::token)).contains(OFFER.token());
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OfferTest {
-    private static final String BYTES = "01" + "01" + "0102030405060708" + "02aabbccddee" + "0a200001";
+    private static final String BYTES = "02" + "01" + "0102030405060708" + "02aabbccddee" + "0a200001";
     private static final Offer OFFER = new Offer(
             0x0102030405060708L,
             MacAddress.parse("02:aa:bb:cc:dd:ee"),
@@ -31,7 +31,7 @@ class OfferTest {
     @Test
     void wireFormatIsFixed() {
         assertThat(HexFormat.of().formatHex(OFFER.encode())).isEqualTo(BYTES);
-        assertThat(HexFormat.of().formatHex(OFFER.wantingReply(false).encode())).isEqualTo("0100" + BYTES.substring(4));
+        assertThat(HexFormat.of().formatHex(OFFER.wantingReply(false).encode())).isEqualTo("0200" + BYTES.substring(4));
         assertThat(decode(BYTES)).contains(OFFER);
     }
 
@@ -40,13 +40,13 @@ class OfferTest {
     void flagsExcludeIpVersions(String flags, boolean ipv4, boolean ipv6) {
         Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), ipv4, ipv6, false);
 
-        assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo("01" + flags + BYTES.substring(4));
+        assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo("02" + flags + BYTES.substring(4));
         assertThat(Offer.decode(offer.encode())).contains(offer);
     }
 
     @Test
     void fieldsAndFlagsOfLaterReleasesAreIgnored() {
-        assertThat(decode("01f8" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
+        assertThat(decode("02f8" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
     }
 
     @Test
@@ -56,9 +56,10 @@ class OfferTest {
         }
     }
 
-    @Test
-    void otherVersionIsRefused() {
-        assertThat(decode("02" + BYTES.substring(2))).isEmpty();
+    @ParameterizedTest
+    @ValueSource(strings = {"01", "03"})
+    void otherVersionIsRefused(String version) {
+        assertThat(decode(version + BYTES.substring(2))).isEmpty();
     }
 
     @ParameterizedTest

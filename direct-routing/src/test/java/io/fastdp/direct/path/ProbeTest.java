@@ -16,18 +16,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ProbeTest {
     private static final long TOKEN = 0x0102030405060708L;
+    private static final Probe.Digests DIGESTS = new Probe.Digests(0xa, 0xb);
     private static final Probe IPV4 = probe("10.32.0.1", "10.40.0.1", false);
     private static final Probe IPV6 = probe("fd00::a20:1", "fd00::a28:1", true);
 
     // These packets were computed from RFC 768, 791 and 8200, not by the encoder. Their lengths are odd.
-    private static final String IPV4_BYTES = "4500003100004000401126730a2000010a280001" + "c0000009001d1a46"
-            + "010001020304050607080000000000000007000000";
+    private static final String IPV4_BYTES = "4500004100004000401126630a2000010a280001" + "c0000009002d1911"
+            + "020001020304050607080000000000000007000000000000000a000000000000000b000000";
     private static final String IPV6_BYTES =
-            "60000000001d1140fd00000000000000000000000a200001fd00000000000000000000000a280001" + "c0000009001d2043"
-                    + "010101020304050607080000000000000007000000";
+            "60000000002d1140fd00000000000000000000000a200001fd00000000000000000000000a280001" + "c0000009002d1f0e"
+                    + "020101020304050607080000000000000007000000000000000a000000000000000b000000";
 
     private static Probe probe(String source, String destination, boolean reply) {
-        return new Probe(InetAddresses.forString(source), InetAddresses.forString(destination), reply, TOKEN, 7);
+        return new Probe(
+                InetAddresses.forString(source), InetAddresses.forString(destination), reply, TOKEN, 7, DIGESTS);
     }
 
     private static Optional<Probe> decode(String hex) {
@@ -46,8 +48,8 @@ class ProbeTest {
 
     @Test
     void wireFormatIsFixed() {
-        assertThat(HexFormat.of().formatHex(IPV4.encode(49, 49152))).isEqualTo(IPV4_BYTES);
-        assertThat(HexFormat.of().formatHex(IPV6.encode(69, 49152))).isEqualTo(IPV6_BYTES);
+        assertThat(HexFormat.of().formatHex(IPV4.encode(65, 49152))).isEqualTo(IPV4_BYTES);
+        assertThat(HexFormat.of().formatHex(IPV6.encode(85, 49152))).isEqualTo(IPV6_BYTES);
         assertThat(decode(IPV4_BYTES)).contains(IPV4);
         assertThat(decode(IPV6_BYTES)).contains(IPV6);
     }
@@ -57,9 +59,10 @@ class ProbeTest {
         Random random = new Random(1);
         for (int i = 0; i < 200; i++) {
             Probe ends = i % 2 == 0 ? IPV4 : IPV6;
-            int size = i < 2 ? 65_535 : 66 + random.nextInt(1500);
+            int size = i < 2 ? 65_535 : 82 + random.nextInt(1500);
 
-            byte[] packet = new Probe(ends.source(), ends.destination(), false, random.nextLong(), random.nextLong())
+            byte[] packet = new Probe(
+                            ends.source(), ends.destination(), false, random.nextLong(), random.nextLong(), DIGESTS)
                     .encode(size, random.nextInt(65_536));
 
             assertThat(packet.length).isEqualTo(size);
@@ -74,9 +77,9 @@ class ProbeTest {
 
     @Test
     void checksumOfZeroIsSentAsAllOnes() {
-        int checksum = Short.toUnsignedInt(ByteBuffer.wrap(IPV6.encode(69, 0)).getShort(46));
+        int checksum = Short.toUnsignedInt(ByteBuffer.wrap(IPV6.encode(85, 0)).getShort(46));
 
-        byte[] packet = IPV6.encode(69, checksum);
+        byte[] packet = IPV6.encode(85, checksum);
 
         assertThat(ByteBuffer.wrap(packet).getShort(46)).isEqualTo((short) 0xffff);
     }
@@ -108,10 +111,10 @@ class ProbeTest {
         "IPv4 options, false, 0, 70",
         "TCP, false, 9, 6",
         "other port, false, 23, 7",
-        "other version, false, 28, 2",
+        "other version, false, 28, 1",
         "IPv6 extension header, true, 6, 44",
         "other port over IPv6, true, 43, 7",
-        "other version over IPv6, true, 48, 2"
+        "other version over IPv6, true, 48, 1"
     })
     void otherPacketIsRefused(String name, boolean ipv6, int offset, byte value) {
         byte[] packet = (ipv6 ? IPV6 : IPV4).encode(100, 1);

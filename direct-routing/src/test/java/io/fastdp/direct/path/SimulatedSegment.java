@@ -30,6 +30,10 @@ final class SimulatedSegment {
     static final ContainerRanges RANGES = new ContainerRanges(
             Cidr.parse("10.32.0.0/12"), Optional.of(new Ipv6Range(IpPrefix.parse("fd00::/96"), false, true)));
 
+    static final ContainerRanges IPV4_ONLY = new ContainerRanges(RANGES.ipv4(), Optional.empty());
+
+    private static final Probe.Digests DIGESTS = new Probe.Digests(0, 0);
+
     /** One direction between two nodes. */
     record Direction(Node from, Node to) {}
 
@@ -73,33 +77,35 @@ final class SimulatedSegment {
 
         private final Inet4Address address;
         private final Map<PeerName, Offer> waiting = new TreeMap<>();
-        private final Map<Boolean, Duration> sendsUntil = new HashMap<>();
         private final Map<PathId, Duration> acceptsUntil = new HashMap<>();
         private Set<PathId> agreed = Set.of();
         private Set<PathId> diverted = Set.of();
         private final Map<PeerName, Integer> tunnelLosses = new HashMap<>();
-        private Segment segment;
+        private final Segment segment;
+        private Duration sendsUntil = Duration.ZERO;
+        private ContainerRanges ranges = RANGES;
         private DirectPaths paths;
         private long revision;
         private long connection;
 
         private Node(int number) {
             name = PeerName.of(number);
-            segment = new Segment(new LinkIndex(2), "eth0", MacAddress.of(number), true, true);
+            segment = new Segment(new LinkIndex(2), "eth0", MacAddress.of(number));
             address = Cidr.parseAddress("10.32.0." + number);
             paths = new DirectPaths(RANGES, address, random.nextLong());
         }
 
         /** Starts a new session, which the peers' mesh connections do not show. */
         void restartSession() {
-            paths = new DirectPaths(RANGES, address, random.nextLong());
+            paths = new DirectPaths(ranges, address, random.nextLong());
             revision = 0;
             agreed = Set.of();
             diverted = Set.of();
         }
 
-        void forward(boolean ipv4, boolean ipv6) {
-            segment = new Segment(segment.link(), segment.name(), segment.mac(), ipv4, ipv6);
+        void restartWith(ContainerRanges next) {
+            ranges = next;
+            restartSession();
         }
 
         /** Why each IP version takes the tunnel to a peer. */
@@ -118,12 +124,12 @@ final class SimulatedSegment {
         /** The number of IP versions that the kernel sends directly to a peer. */
         long versionsSentTo(Node peer) {
             return diverted.stream()
-                    .filter(path -> path.peer().equals(peer.name) && hasLease(path))
+                    .filter(path -> path.peer().equals(peer.name) && hasLease())
                     .count();
         }
 
-        private boolean hasLease(PathId path) {
-            return now.compareTo(sendsUntil.getOrDefault(path.ipv6(), Duration.ZERO)) < 0;
+        private boolean hasLease() {
+            return now.compareTo(sendsUntil) < 0;
         }
 
         /** A tunnel sends a heartbeat every 750 ms if it is in use, and otherwise every 10 s. A miss starts a survey. */
@@ -154,18 +160,19 @@ final class SimulatedSegment {
             if (revision != paths.revision()) {
                 revision = paths.revision();
                 agreed = paths.agreed().keySet();
-                diverted = paths.direct();
+                diverted = paths.direct().keySet();
                 updates++;
             }
             assertThat(diverted)
                     .as("seed %d: paths at revision %d", seed, revision)
-                    .isEqualTo(paths.direct());
+                    .isEqualTo(paths.direct().keySet());
             // The agent reads the counters in every second tick.
             if (busy && now.dividedBy(DirectPaths.TICK) % 2 == 0) {
                 diverted.forEach(path -> paths.used(path, now));
             }
+            sendsUntil = now.plus(DirectPaths.SEND_LEASE);
             paths.offers(now).forEach(this::offer);
-            paths.probes(now).forEach(this::send);
+            paths.probes(now, peer -> DIGESTS).forEach(this::send);
         }
 
         private void offer(PeerName to, Offer offer) {
@@ -179,7 +186,6 @@ final class SimulatedSegment {
 
         private void send(Probe probe) {
             probesSent++;
-            sendsUntil.put(probe.isIpv6(), now.plus(DirectPaths.SEND_LEASE));
             Node to = nodes.stream()
                     .filter(each -> each.address.equals(ContainerRanges.allocated(probe.destination())))
                     .findFirst()
@@ -193,7 +199,7 @@ final class SimulatedSegment {
             if (agreed.contains(path)) {
                 acceptsUntil.put(path, now.plus(DirectPaths.ACCEPT_LEASE));
                 if (running) {
-                    paths.received(probe).ifPresent(this::send);
+                    paths.received(probe, peer -> DIGESTS).ifPresent(this::send);
                 }
             }
         }
@@ -202,7 +208,7 @@ final class SimulatedSegment {
             for (PathId path : diverted) {
                 Duration until =
                         node(path.peer()).acceptsUntil.getOrDefault(new PathId(name, path.ipv6()), Duration.ZERO);
-                if (hasLease(path) && now.compareTo(until) >= 0) {
+                if (hasLease() && now.compareTo(until) >= 0) {
                     throw new AssertionError("seed " + seed + ": at " + now + ", " + name + " sends on " + path
                             + ", but the peer accepts only until " + until);
                 }

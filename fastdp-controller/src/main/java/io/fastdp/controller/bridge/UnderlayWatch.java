@@ -5,7 +5,6 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.datapath.BridgePlan;
 import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
@@ -170,9 +169,7 @@ public final class UnderlayWatch implements Closeable {
         boolean ofEveryLink = route.kind() == RouteEntry.Kind.OTHER
                 || destination.isMulticastAddress()
                 || (destination instanceof Inet6Address && destination.isLinkLocalAddress());
-        return ofEveryLink
-                        || DirectRoutingResources.isTable(route.table())
-                        || route.link().filter(own::contains).isPresent()
+        return ofEveryLink || route.link().filter(own::contains).isPresent()
                 ? Optional.empty()
                 : Optional.of("the route to " + route.destination() + " changed");
     }

@@ -78,7 +78,6 @@ public final class KernelProgrammer implements AutoCloseable {
     private ReachableEndpoints wantedEndpoints = ReachableEndpoints.NONE;
     private ReachableEndpoints currentEndpoints = ReachableEndpoints.NONE;
     private boolean lostNeighbours;
-    private boolean keepsLocalNeighbours;
 
     /**
      * Frames that will be sent together. Other work closes the batch, since a frame must not overtake the encryption
@@ -156,15 +155,6 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Restores IPsec policies that another program removed; queued behind other work. */
     void repairEncryption() {
         run("IPsec", this::auditEncryption);
-    }
-
-    /** Sets whether the bridge has permanent neighbour entries for the containers on this node; queued. */
-    public void keepLocalNeighbours(boolean wanted) {
-        run("neighbours", () -> {
-            keepsLocalNeighbours = wanted;
-            wantedEndpoints = wantedEndpoints.withLocal(wanted);
-            convergeNeighbours();
-        });
     }
 
     /** Counters of the work done. */
@@ -285,7 +275,7 @@ public final class KernelProgrammer implements AutoCloseable {
         // Encryption comes first, so that no frame leaves by a path that is not encrypted yet.
         protect(want.get());
         wantedEndpoints =
-                want.get().endpoints().behind(wantedEndpoints.tunnels()).withLocal(keepsLocalNeighbours);
+                want.get().endpoints().behind(wantedEndpoints.tunnels());
         want.get().tables().apply();
         followPeerPorts();
     }

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * The MAC and IP addresses on other, currently reachable peers, for which the Linux bridge should have neighbour and
- * forwarding (FDB) entries. Immutable.
+ * forwarding (FDB) entries. The floating addresses of local containers count too, because another node may still claim
+ * them after a failover. Immutable.
  *
  * @param peers the peers that can be reached
  * @param learned the peers of MAC addresses that were learned from frames rather than announced; used only on the VXLAN
@@ -29,19 +30,16 @@ import java.util.stream.Stream;
  * @param tunnels the VXLAN device of each peer that has one; all other peers are behind the bridge's port
  *     {@code vethwe-bridge}
  * @param bridge the MAC address of this node's bridge
- * @param withLocal whether all addresses of the containers on this node get neighbour entries. Their floating
- *     addresses always count, because another node may still claim those after a failover
  */
 public record ReachableEndpoints(
         EndpointTable table,
         Set<PeerName> peers,
         Map<MacAddress, PeerName> learned,
         Map<PeerName, LinkIndex> tunnels,
-        MacAddress bridge,
-        boolean withLocal) {
+        MacAddress bridge) {
     /** No endpoints. */
     public static final ReachableEndpoints NONE =
-            new ReachableEndpoints(EndpointTable.EMPTY, Set.of(), Map.of(), Map.of(), MacAddress.ZERO, false);
+            new ReachableEndpoints(EndpointTable.EMPTY, Set.of(), Map.of(), Map.of(), MacAddress.ZERO);
 
     /** The reachable endpoints of a state, without their tunnel ports yet. */
     public static ReachableEndpoints of(ForwardingState state, boolean withLearned) {
@@ -53,16 +51,11 @@ public record ReachableEndpoints(
                 state.routingTable().peers().keySet(),
                 learned,
                 Map.of(),
-                MacAddress.of(state.self().value()),
-                false);
+                MacAddress.of(state.self().value()));
     }
 
     ReachableEndpoints behind(Map<PeerName, LinkIndex> ports) {
-        return new ReachableEndpoints(table, peers, learned, ports, bridge, withLocal);
-    }
-
-    ReachableEndpoints withLocal(boolean wanted) {
-        return new ReachableEndpoints(table, peers, learned, tunnels, bridge, wanted);
+        return new ReachableEndpoints(table, peers, learned, ports, bridge);
     }
 
     List<BridgeEndpoint> all() {
@@ -81,9 +74,6 @@ public record ReachableEndpoints(
         changed.addAll(before.learned.keySet());
         Sets.symmetricDifference(table.local().entrySet(), before.table.local().entrySet())
                 .forEach(entry -> changed.add(entry.getKey()));
-        if (withLocal != before.withLocal) {
-            changed.addAll(table.local().keySet());
-        }
         return changed;
     }
 
@@ -94,7 +84,7 @@ public record ReachableEndpoints(
                 .filter(entry -> entry.getValue().origin() != LocalEndpoint.Origin.BRIDGE)
                 .map(entry ->
                         BridgeEndpoint.ofLocal(entry.getKey(), entry.getValue().addresses()))
-                .map(endpoint -> withLocal ? endpoint : endpoint.floating());
+                .map(BridgeEndpoint::floating);
         return Stream.concat(remoteAmong(macs), here).toList();
     }
 

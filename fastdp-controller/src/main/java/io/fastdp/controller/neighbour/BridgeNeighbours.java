@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  * towards its peer: either {@code vethwe-bridge} or that peer's VXLAN device. Neighbour suppression on that port keeps
  * ARP for known addresses on this node.
  *
- * <p>With direct routing, the host routes packets to the local containers, so they get neighbour entries too. So do
- * their floating addresses in any case. The bridge does not answer ARP for them, because their ports have no neighbour
- * suppression.
+ * <p>The floating addresses of local containers get neighbour entries too. The bridge does not answer ARP for them,
+ * because their ports have no neighbour suppression.
  *
  * <p>Entries of an earlier run are taken over. Neighbour entries are recognised by their protocol number, and
  * forwarding entries by being static, since no other program adds static ones on those ports. Confined to one thread;

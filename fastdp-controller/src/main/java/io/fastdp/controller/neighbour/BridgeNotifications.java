@@ -27,7 +27,6 @@ public final class BridgeNotifications {
     private boolean watched;
     private boolean complete;
     private boolean remotesChanged = true;
-    private boolean neighbourDeleted = true;
 
     /**
      * The newest state of each entry that has changed; empty if it was deleted.
@@ -44,7 +43,6 @@ public final class BridgeNotifications {
     }
 
     synchronized void onNeighbour(Neighbour neighbour, boolean present) {
-        neighbourDeleted |= neighbour.link().equals(bridge) && !(present && neighbour.isPermanent());
         if (neighbour.link().equals(bridge) && hasRoom()) {
             neighbours.put(neighbour.address(), present ? Optional.of(neighbour) : Optional.empty());
         }
@@ -73,7 +71,6 @@ public final class BridgeNotifications {
     synchronized void onMissed() {
         complete = false;
         remotesChanged = true;
-        neighbourDeleted = true;
     }
 
     /** Returns the changes since the previous call. */
@@ -83,13 +80,6 @@ public final class BridgeNotifications {
         forwarding = new HashMap<>();
         complete = watched;
         return changes;
-    }
-
-    /** Whether a permanent neighbour entry of the bridge may have been deleted since the previous call. */
-    public synchronized boolean takeNeighbourDeleted() {
-        boolean deleted = neighbourDeleted;
-        neighbourDeleted = !watched;
-        return deleted;
     }
 
     /** Whether the remote address of some VXLAN device may have changed since the previous call. */

@@ -3,7 +3,6 @@ package io.fastdp.controller.neighbour;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.ReceiveLoop;
 import io.fastdp.controller.device.BestEffort;
-import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkClosedException;
@@ -145,8 +144,7 @@ public final class NeighbourRelay implements Closeable {
     private void forget(InetAddress address, MacAddress owner) throws NetlinkException {
         Optional<Neighbour> stale = route.neighbours()
                 .get(bridge, address)
-                .filter(known -> known.isPermanent() && !known.mac().equals(Optional.of(owner)))
-                .filter(known -> !known.mac().equals(Optional.of(DirectRoutingResources.PROBE_MAC)));
+                .filter(known -> known.isPermanent() && !known.mac().equals(Optional.of(owner)));
         if (stale.isPresent()) {
             route.neighbours().deleteAll(List.of(stale.get()));
         }

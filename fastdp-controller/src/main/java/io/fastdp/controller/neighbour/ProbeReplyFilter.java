@@ -36,8 +36,6 @@ public final class ProbeReplyFilter {
             .equal(PacketField.PACKET_TYPE, FieldValue.u8(PACKET_HOST), true)
             .goTo(LOCAL);
 
-    private static final PacketField SOURCE_MAC = PacketField.link(MacAddress.BYTES, MacAddress.BYTES);
-
     /** An ARP reply to the address 0.0.0.0. */
     private static final NftRule ARP_REPLY = NftRule.builder()
             .equal(PacketField.ETHER_TYPE, FieldValue.be16(EtherTypes.ARP), true)
@@ -80,7 +78,7 @@ public final class ProbeReplyFilter {
      */
     public static PortFilter open(NetlinkKernel kernel, MacAddress bridge) {
         NftRule fromHost = NftRule.builder()
-                .equal(SOURCE_MAC, FieldValue.mac(bridge), true)
+                .equal(PacketField.SOURCE_MAC, FieldValue.mac(bridge), true)
                 .accept();
         List<NftRule> shared = List.of(fromHost, ARP_REPLY, ADVERTISEMENT);
         return new PortFilter(new ManagedTable(kernel, AgentTable.PROBES, NftFamily.NETDEV), attached -> {

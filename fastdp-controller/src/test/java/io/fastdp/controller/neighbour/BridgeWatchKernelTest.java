@@ -12,7 +12,6 @@ import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
@@ -120,26 +119,6 @@ class BridgeWatchKernelTest {
 
             assertThat(appeared).isEqualTo(new AgentEvent.LocalSeen(attachment.mac()));
             assertThat(gone).isEqualTo(new AgentEvent.LocalUnseen(attachment.mac()));
-        }
-    }
-
-    /** Direct routing relies on this report to restore the neighbour entry of its probes. */
-    @Test
-    void neighbourEntryThatExposingFlushesIsReported() throws Exception {
-        Link bridge = node.link("weave");
-        node.route.neighbours().put(Neighbour.permanent(bridge.index(), ip("10.32.0.9"), REMOTE, 0));
-        BridgeNeighbours neighbours = node.neighbours();
-        try (LocalEndpointWatch endpoints = watch(neighbours)) {
-            assertThat(endpoints).isNotNull();
-            await(AgentEvent.LocalsListed.class::isInstance);
-            neighbours.notifications().takeNeighbourDeleted();
-
-            node.route.links().setMac(bridge.index(), bridge.mac());
-
-            // Notifications arrive in order, so the alarm for the next change follows that of the deletion.
-            node.route.links().delete(node.link(DeviceNames.ROUTER_PORT).index());
-            assertThat(alarms.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
-            assertThat(neighbours.notifications().takeNeighbourDeleted()).isTrue();
         }
     }
 

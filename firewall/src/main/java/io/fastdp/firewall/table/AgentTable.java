@@ -23,7 +23,11 @@ public enum AgentTable {
     REFLECTED("fastdp-reflected", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
     PROBES("fastdp-probes", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
     SECONDARY("fastdp-secondary", Scope.ISOLATION, Protection.AUDIT, INET, BRIDGE),
-    DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, BRIDGE, IP, IP6),
+    DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
+    /** Stands in for the egress hook on kernels that lack it. */
+    DIRECT_ON_BRIDGE("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
+    /** Only the releases up to 0.5.0 create these tables. */
+    FORMER_DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, IP, IP6),
     SOURCES("fastdp-sources", Scope.DATA_PATH, Protection.AUDIT, BRIDGE, NETDEV),
     MULTICAST("fastdp-multicast", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, INET),
     HOST_RULES("fastdp", Scope.FIREWALL, Protection.AUDIT, IP, IP6),

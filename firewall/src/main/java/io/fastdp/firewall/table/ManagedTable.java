@@ -187,8 +187,12 @@ public final class ManagedTable implements Closeable {
             SetContent content = each.getValue();
             SetContent old = before.elements.get(set);
             Difference difference = content.since(old != null ? old : nft().elements(name, set)::stream);
-            // The kernel refuses overlapping ranges, so the old ones must be deleted first.
-            (set.ranges() ? steps : deletions).add(new Step(set, false, difference.deleted(), content.batchSize()));
+            // The kernel refuses overlapping ranges and a second value for a key, so the old ones must be deleted
+            // first.
+            boolean isMap = difference.deleted().stream()
+                    .anyMatch(it -> it.value().isPresent() || it.counter().isPresent());
+            (set.ranges() || isMap ? steps : deletions)
+                    .add(new Step(set, false, difference.deleted(), content.batchSize()));
             steps.add(new Step(set, true, difference.added(), content.batchSize()));
         }
         steps.addAll(Lists.reverse(deletions));

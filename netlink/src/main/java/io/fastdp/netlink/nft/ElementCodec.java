@@ -19,15 +19,17 @@ import java.util.Optional;
 final class ElementCodec {
     private ElementCodec() {}
 
-    /** @param withVerdict false for deletions */
-    static void write(NftSet set, NftElement element, boolean withVerdict, AttributeWriter list) {
+    /** @param withData false for deletions */
+    static void write(NftSet set, NftElement element, boolean withData, AttributeWriter list) {
         list.nestFlagged(Nft.NFTA_LIST_ELEM, to -> {
             key(Nft.NFTA_SET_ELEM_KEY, element.first(), to);
             if (set.hasRangesOfFields()) {
                 key(Nft.NFTA_SET_ELEM_KEY_END, element.last(), to);
             }
-            if (withVerdict) {
+            if (withData) {
                 element.verdict().ifPresent(verdict -> to.nestFlagged(Nft.NFTA_SET_ELEM_DATA, verdict::writeTo));
+                element.value().ifPresent(value -> key(Nft.NFTA_SET_ELEM_DATA, value, to));
+                element.counter().ifPresent(counter -> to.string(Nft.NFTA_SET_ELEM_OBJREF, counter));
             }
         });
         if (set.ranges() && !set.hasRangesOfFields() && !element.last().isLast()) {
@@ -38,20 +40,18 @@ final class ElementCodec {
         }
     }
 
-    /** Writes an element of a map of counters. */
-    static void writeCounter(FieldValue key, String counter, AttributeWriter list) {
-        list.nestFlagged(Nft.NFTA_LIST_ELEM, to -> {
-            key(Nft.NFTA_SET_ELEM_KEY, key, to);
-            to.string(Nft.NFTA_SET_ELEM_OBJREF, counter);
-        });
-    }
-
     private static void key(int attribute, FieldValue key, AttributeWriter to) {
         to.nestFlagged(attribute, value -> value.bytes(Nft.NFTA_DATA_VALUE, key.octets()));
     }
 
     /** An element in the kernel's form. */
-    private record Installed(FieldValue key, Optional<FieldValue> keyEnd, boolean end, Optional<NftVerdict> verdict) {}
+    private record Installed(
+            FieldValue key,
+            Optional<FieldValue> keyEnd,
+            boolean end,
+            Optional<NftVerdict> verdict,
+            Optional<FieldValue> value,
+            Optional<String> counter) {}
 
     /** Decodes the elements of a set from all messages, in the order of their keys. */
     static List<NftElement> read(boolean ranges, List<ByteBuffer> payloads) {
@@ -76,6 +76,8 @@ final class ElementCodec {
         FieldValue key = FieldValue.of();
         Optional<FieldValue> keyEnd = Optional.empty();
         Optional<NftVerdict> verdict = Optional.empty();
+        Optional<FieldValue> value = Optional.empty();
+        Optional<String> counter = Optional.empty();
         boolean end = false;
         while (from.next()) {
             switch (from.type()) {
@@ -84,16 +86,21 @@ final class ElementCodec {
                 case Nft.NFTA_SET_ELEM_FLAGS -> end = (from.be32() & Nft.NFT_SET_ELEM_INTERVAL_END) != 0;
                 case Nft.NFTA_SET_ELEM_DATA -> {
                     AttributeReader data = from.nested();
-                    if (data.seek(Nft.NFTA_DATA_VERDICT)) {
-                        verdict = Optional.of(NftVerdict.read(data.nested()));
+                    while (data.next()) {
+                        if (data.type() == Nft.NFTA_DATA_VERDICT) {
+                            verdict = Optional.of(NftVerdict.read(data.nested()));
+                        } else if (data.type() == Nft.NFTA_DATA_VALUE) {
+                            value = Optional.of(FieldValue.of(data.bytes()));
+                        }
                     }
                 }
+                case Nft.NFTA_SET_ELEM_OBJREF -> counter = Optional.of(from.string());
                 default -> {
                     // timeouts and comments, in sets of other programs
                 }
             }
         }
-        return new Installed(key, keyEnd, end, verdict);
+        return new Installed(key, keyEnd, end, verdict, value, counter);
     }
 
     private static FieldValue value(AttributeReader data) {
@@ -111,7 +118,7 @@ final class ElementCodec {
                 } else if (ranges) {
                     last = i + 1 < sorted.size() ? sorted.get(i + 1).key().previous() : last.last();
                 }
-                elements.add(new NftElement(each.key(), last, each.verdict()));
+                elements.add(new NftElement(each.key(), last, each.verdict(), each.value(), each.counter()));
             }
         }
         return elements;

@@ -65,6 +65,7 @@ final class Nft {
     static final int NFTA_SET_KEY_TYPE = 4;
     static final int NFTA_SET_KEY_LEN = 5;
     static final int NFTA_SET_DATA_TYPE = 6;
+    static final int NFTA_SET_DATA_LEN = 7;
     static final int NFTA_SET_DESC = 9;
     static final int NFTA_SET_ID = 10;
     static final int NFTA_SET_TIMEOUT = 11;
@@ -107,7 +108,9 @@ final class Nft {
     static final int NFTA_IMMEDIATE_DREG = 1;
     static final int NFTA_IMMEDIATE_DATA = 2;
     static final int NFTA_LOOKUP_SET = 1;
+    static final int NFTA_LOOKUP_SREG = 2;
     static final int NFTA_LOOKUP_DREG = 3;
+    static final int NFTA_FWD_SREG_DEV = 1;
     static final int NFTA_NAT_TYPE = 1;
     static final int NFTA_NAT_FAMILY = 2;
     static final int NFTA_NAT_REG_ADDR_MIN = 3;

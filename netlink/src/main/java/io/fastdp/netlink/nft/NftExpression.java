@@ -188,6 +188,16 @@ public record NftExpression(String name, ByteBuffer attributes) {
         return of("lookup", to -> to.string(1, map).be32(2, Nft.NFT_REG_1).be32(3, Nft.NFT_REG_VERDICT));
     }
 
+    /** Looks up a value in a map by the register and those after it, and loads it; the rule ends if there is none. */
+    static NftExpression valueFrom(String map) {
+        return of("lookup", to -> to.string(Nft.NFTA_LOOKUP_SET, map).be32(Nft.NFTA_LOOKUP_SREG, Nft.NFT_REG_1).be32(Nft.NFTA_LOOKUP_DREG, Nft.NFT_REG_1));
+    }
+
+    /** Sends the frame through the link whose index is in the register. */
+    static NftExpression forward() {
+        return of("fwd", to -> to.be32(Nft.NFTA_FWD_SREG_DEV, Nft.NFT_REG_1));
+    }
+
     static NftExpression verdict(NftVerdict verdict) {
         return of("immediate", to -> to.be32(1, Nft.NFT_REG_VERDICT).nestFlagged(2, verdict::writeTo));
     }

@@ -1,5 +1,6 @@
 package io.fastdp.netlink.nft;
 
+import io.fastdp.netlink.route.LinkIndex;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.netlink.IpVersion;
@@ -269,6 +270,19 @@ public record NftRule(List<NftExpression> expressions, String comment) {
                     NftExpression.write(Nft.NFT_PAYLOAD_LL_HEADER, 0, MacAddress.BYTES, 0, false));
         }
 
+        /** Overwrites a header field. No checksum is corrected. */
+        public Builder write(PacketField field, FieldValue value) {
+            return add(NftExpression.constant(value.octets()), field.store());
+        }
+
+        /**
+         * Overwrites a header field with the value that a map has for the concatenated key fields. No checksum is
+         * corrected. The rule ends if the map has no such key.
+         */
+        public Builder writeFrom(PacketField field, String map, PacketField... key) {
+            return load(key).add(NftExpression.valueFrom(map), field.store());
+        }
+
         /** Exempts the packet from connection tracking. The chain must run before conntrack does. */
         public Builder untracked() {
             return add(NftExpression.notrack());
@@ -368,6 +382,11 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         /** Looks up the verdict for these fields in a map of this table; goes on to the next rule if there is none. */
         public NftRule verdictFrom(String map, PacketField... fields) {
             return load(fields).end(NftExpression.verdictFrom(map));
+        }
+
+        /** Sends the frame unchanged through a link; valid only in the family {@code netdev}. */
+        public NftRule forwardTo(LinkIndex link) {
+            return add(NftExpression.constant(host(link.value()))).end(NftExpression.forward());
         }
 
         /** Masquerades the connection behind an address of this host; valid only in a chain of type nat. */

@@ -1,6 +1,7 @@
 package io.fastdp.netlink.nft;
 
 import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.MacAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -55,6 +56,9 @@ public final class PacketField {
     public static final PacketField CONNECTION_STATUS = connection(Nft.NFT_CT_STATUS, 4);
     /** One octet: 0 = as the connection was opened, 1 = a reply. */
     public static final PacketField CONNECTION_DIRECTION = connection(Nft.NFT_CT_DIRECTION, 1);
+
+    public static final PacketField DESTINATION_MAC = link(0, MacAddress.BYTES);
+    public static final PacketField SOURCE_MAC = link(MacAddress.BYTES, MacAddress.BYTES);
 
     /** Only where {@link #IP_VERSION} was compared, or in tables of the family {@code ip}. */
     public static final PacketField IPV4_SOURCE = network(12, 4);
@@ -157,6 +161,12 @@ public final class PacketField {
     /** Empty for metadata. */
     Optional<Position> position() {
         return position;
+    }
+
+    /** The expression that writes the register into this header field. */
+    NftExpression store() {
+        Position at = position.orElseThrow(() -> new IllegalArgumentException("only header fields can be written"));
+        return NftExpression.write(at.header(), at.offset(), at.length(), 0, false);
     }
 
     /** How many registers of four octets it fills. */

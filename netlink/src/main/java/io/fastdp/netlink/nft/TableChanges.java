@@ -90,15 +90,20 @@ public final class TableChanges {
      * Linux 5.16 refuse it.
      */
     public NftChange addEgressChain(String name, String device) {
-        return addDeviceChain(name, device, Nft.NF_NETDEV_EGRESS);
+        return addDeviceChain(name, device, Nft.NF_NETDEV_EGRESS, 0);
     }
 
     /** Adds a base chain for the frames that a device receives, to a table of the family {@code netdev}. */
     public NftChange addIngressChain(String name, String device) {
-        return addDeviceChain(name, device, Nft.NF_NETDEV_INGRESS);
+        return addIngressChain(name, device, 0);
     }
 
-    private NftChange addDeviceChain(String name, String device, int hook) {
+    /** The same with a priority. Chains of one device run from the lowest to the highest, whatever their tables. */
+    public NftChange addIngressChain(String name, String device, int priority) {
+        return addDeviceChain(name, device, Nft.NF_NETDEV_INGRESS, priority);
+    }
+
+    private NftChange addDeviceChain(String name, String device, int hook, int priority) {
         return change(
                 "add chain " + name + " to",
                 Nft.NFT_MSG_NEWCHAIN,
@@ -107,7 +112,7 @@ public final class TableChanges {
                         .nestFlagged(
                                 Nft.NFTA_CHAIN_HOOK,
                                 at -> at.be32(Nft.NFTA_HOOK_HOOKNUM, hook)
-                                        .be32(Nft.NFTA_HOOK_PRIORITY, 0)
+                                        .be32(Nft.NFTA_HOOK_PRIORITY, priority)
                                         .string(Nft.NFTA_HOOK_DEV, device))
                         .string(Nft.NFTA_CHAIN_TYPE, "filter"));
     }
@@ -248,6 +253,15 @@ public final class TableChanges {
         return addSet(map, Nft.NFT_SET_OBJECT, to -> to.be32(Nft.NFTA_SET_OBJ_TYPE, Nft.NFT_OBJECT_COUNTER));
     }
 
+    /** Adds a map from single keys to values of one type, for {@link NftRule.Builder#writeFrom}. */
+    public NftChange addMap(NftSet map, FieldType value) {
+        return addSet(
+                map,
+                Nft.NFT_SET_MAP,
+                to -> to.be32(Nft.NFTA_SET_DATA_TYPE, FieldType.numberOf(List.of(value)))
+                        .be32(Nft.NFTA_SET_DATA_LEN, value.length()));
+    }
+
     private NftChange addSet(NftSet set, int flags, Consumer<AttributeWriter> more) {
         return change(
                 "add set " + set.name() + " to",
@@ -280,15 +294,14 @@ public final class TableChanges {
 
     /** Adds elements to a map of counters. Each key maps to the name of an existing counter. */
     public NftChange addCounterElements(NftSet map, Map<FieldValue, String> counters) {
-        return elements(
-                "add",
-                Nft.NFT_MSG_NEWSETELEM,
+        return addElements(
                 map,
-                counters.entrySet(),
-                (each, to) -> ElementCodec.writeCounter(each.getKey(), each.getValue(), to));
+                counters.entrySet().stream()
+                        .map(each -> NftElement.of(each.getKey()).toCounter(each.getValue()))
+                        .toList());
     }
 
-    /** Deletes elements; their verdicts are ignored. */
+    /** Deletes elements; their verdicts, values and counters are ignored. */
     public NftChange deleteElements(NftSet set, Collection<NftElement> elements) {
         return elements(
                 "delete",

@@ -11,6 +11,7 @@ import static io.fastdp.netlink.route.TrafficControl.header;
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.nio.ByteBuffer;
@@ -22,8 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Manages tc filters ({@code u32} with {@code mirred}) that redirect or mirror frames from one link's ingress to
- * another link. Thread-safe; see {@link RouteNetlink}.
+ * Manages tc filters ({@code u32} with {@code mirred}) that redirect or mirror frames from one link to
+ * another. They act on incoming frames, unless a method says otherwise. Thread-safe; see {@link RouteNetlink}.
  */
 public final class Redirects {
     private static final int RTM_DELTFILTER = 45;
@@ -75,8 +76,17 @@ public final class Redirects {
 
     /** Those of a link, by their priorities. */
     public Map<Integer, Redirect> of(LinkIndex link) throws NetlinkException {
+        return list(link, INGRESS);
+    }
+
+    /** Like {@link #of}, for the frames that a link sends. */
+    public Map<Integer, Redirect> ofOutgoing(LinkIndex link) throws NetlinkException {
+        return list(link, TrafficControl.EGRESS);
+    }
+
+    private Map<Integer, Redirect> list(LinkIndex link, int hook) throws NetlinkException {
         Map<Integer, Redirect> all = new TreeMap<>();
-        TrafficControl.filters(socket, "list redirects of link " + link, link, INGRESS, Redirects::read)
+        TrafficControl.filters(socket, "list redirects of link " + link, link, hook, Redirects::read)
                 .forEach(each -> all.put(each.getKey(), each.getValue()));
         return all;
     }
@@ -97,7 +107,15 @@ public final class Redirects {
      */
     public void addForZeroAddresses(LinkIndex link, int priority, LinkIndex to) throws NetlinkException {
         Redirect redirect = new Redirect(to, false);
-        add(link, redirect, write(link, priority, redirect, ZERO_ADDRESSES));
+        add(link, redirect, write(filter(link, INGRESS, priority), redirect, ZERO_ADDRESSES));
+    }
+
+    /** Like {@link #add}, but redirects the frames that a link sends from one source MAC address. */
+    public void addOutgoing(LinkIndex link, int priority, MacAddress source, LinkIndex to) throws NetlinkException {
+        Redirect redirect = new Redirect(to, false);
+        List<Key> keys = List.of(new Key(-8, -1, (int) (source.toLong() >>> Short.SIZE)), new Key(-4, 0xffff_0000, (int)
+                (source.toLong() << Short.SIZE)));
+        add(link, redirect, write(filter(link, TrafficControl.EGRESS, priority), redirect, keys));
     }
 
     private void add(LinkIndex link, Redirect redirect, AttributeWriter filter) throws NetlinkException {
@@ -116,20 +134,25 @@ public final class Redirects {
 
     /** Removes the one of a priority, if there is one. */
     public void delete(LinkIndex link, int priority) throws NetlinkException {
-        socket.executeUnless(
-                Errno.ENOENT,
-                "delete filter " + priority + " of link " + link,
-                RTM_DELTFILTER,
-                0,
-                filter(link, priority));
+        delete(link, INGRESS, priority);
+    }
+
+    /** Like {@link #delete}, for the frames that a link sends. */
+    public void deleteOutgoing(LinkIndex link, int priority) throws NetlinkException {
+        delete(link, TrafficControl.EGRESS, priority);
+    }
+
+    private void delete(LinkIndex link, int hook, int priority) throws NetlinkException {
+        String operation = "delete filter " + priority + " of link " + link;
+        socket.executeUnless(Errno.ENOENT, operation, RTM_DELTFILTER, 0, filter(link, hook, priority));
     }
 
     static AttributeWriter write(LinkIndex link, int priority, Redirect redirect) {
         Key key = redirect.copiesGroups() ? new Key(DESTINATION_WORD, GROUP_BIT, GROUP_BIT) : new Key(0, 0, 0);
-        return write(link, priority, redirect, List.of(key));
+        return write(filter(link, INGRESS, priority), redirect, List.of(key));
     }
 
-    private static AttributeWriter write(LinkIndex link, int priority, Redirect redirect, List<Key> keys) {
+    private static AttributeWriter write(AttributeWriter filter, Redirect redirect, List<Key> keys) {
         boolean copies = redirect.copiesGroups();
         // struct tc_u32_sel, followed by its keys
         AttributeWriter selector = new AttributeWriter()
@@ -155,20 +178,19 @@ public final class Redirects {
                 .toByteBuffer();
         Consumer<AttributeWriter> action = first ->
                 first.string(TCA_KIND, "mirred").nestFlagged(TCA_OPTIONS, it -> it.bytes(TCA_MIRRED_PARMS, mirred));
-        return filter(link, priority)
-                .string(TCA_KIND, "u32")
+        return filter.string(TCA_KIND, "u32")
                 .nest(
                         TCA_OPTIONS,
                         options -> options.nest(TCA_U32_ACT, list -> list.nest(1, action))
                                 .bytes(TCA_U32_SEL, selector.toByteBuffer()));
     }
 
-    private static AttributeWriter filter(LinkIndex link, int priority) {
+    private static AttributeWriter filter(LinkIndex link, int hook, int priority) {
         int protocol = ByteBuffer.allocate(Short.BYTES)
                 .putShort(0, (short) ETH_P_ALL)
                 .order(ByteOrder.nativeOrder())
                 .getShort(0);
-        return header(link, 0, INGRESS, priority << Short.SIZE | protocol);
+        return header(link, 0, hook, priority << Short.SIZE | protocol);
     }
 
     /** Empty for other filters, and for the tables that the kernel lists with those of {@code u32}. */

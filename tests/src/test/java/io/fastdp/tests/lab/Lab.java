@@ -133,9 +133,6 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
             return own != Underlay.IPV4
                     && route.addresses().addUnique(new InterfaceAddress(link, IpPrefix.parse(node.ipv6() + "/64")));
         });
-        if (Environment.routesDirectly()) {
-            node.enableForwarding();
-        }
         return node;
     }
 

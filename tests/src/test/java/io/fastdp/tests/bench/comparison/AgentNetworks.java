@@ -26,7 +26,10 @@ final class AgentNetworks {
 
     /** Forwards with VXLAN devices. */
     static Ends kernel(Node one, Node two, String... flags) {
-        List<Agent> agents = launch(List.of(one, two), "--no-openvswitch", flags);
+        return connect(launch(List.of(one, two), "--no-openvswitch", flags), one, two);
+    }
+
+    private static Ends connect(List<Agent> agents, Node one, Node two) {
         Ends pods = new Ends(addPod(one), addPod(two));
         agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));
         // The agents raise the MTU after they have probed the path.
@@ -42,21 +45,16 @@ final class AgentNetworks {
 
     /** Returns when the pods' own packets are routed in both directions, which is later than the agents' probes. */
     static Ends direct(Node one, Node two) {
-        Ends pods = kernel(one, two, "--direct-routing");
+        List<Agent> agents = launch(List.of(one, two), "--no-openvswitch", "--direct-routing");
+        Ends pods = connect(agents, one, two);
         Await.until(
                 "direct routing between " + one + " and " + two,
                 Lab.COMMAND_LIMIT,
                 () -> one.fastdp("status", "connections").output()
                         + two.fastdp("status", "connections").output(),
-                () -> isRouted(pods.client(), pods.server()) && isRouted(pods.server(), pods.client()));
+                () -> pods.client().run("ping", "-n", "-c1", "-W1", pods.server().address()).succeeded()
+                        && agents.stream().allMatch(agent -> agent.metric("fastdp_direct_received_packets_total") > 0));
         return pods;
-    }
-
-    /** A reply starts with a TTL of 64. Each node that routes it subtracts one, whereas the tunnel leaves it alone. */
-    private static boolean isRouted(TestPod from, TestPod to) {
-        return to.run("ping", "-n", "-c", "1", "-W", "1", from.address())
-                .output()
-                .contains(" ttl=62 ");
     }
 
     static Ends sleeve(Node one, Node two, String... flags) {

@@ -11,6 +11,8 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.direct.RoundTrip;
+import io.fastdp.tests.lab.direct.SwitchFilter;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
@@ -35,37 +37,35 @@ class TraceDirectRoutingIT {
             Node there = cluster.node(2);
             TestPod left = attach(here, "left");
             TestPod right = attach(there, "right");
+            awaitPaths(cluster.lab(), left, right);
             for (String address : List.of(
                     right.address(), right.withDerivedIpv6(Lab.IPV6_RANGE).address())) {
-                awaitPath(left, address);
                 assertThat(trace(here, "left", address))
                         .contains(ANSWERED, DIRECT, "routed directly from node01")
                         .doesNotContain("VXLAN", " - - ");
             }
             assertCaptured(here, left, right);
 
-            filter(there, "forward", "iifname eth0 tcp dport 80 counter drop");
+            filter(there, "iifname eth0 tcp dport 80 counter drop");
+            assertThat(trace(here, "left", right.address(), "tcp", "80")).contains(": arrives", DIRECT);
+            filter(there, "iifname weave tcp dport 80 counter drop");
             assertThat(trace(here, "left", right.address(), "tcp", "80"))
                     .contains("is lost: nftables refuses it", "from node01");
-            filter(here, "forward", "iifname eth0 tcp sport 81 counter drop");
-            assertThat(trace(here, "left", right.address(), "tcp", "81"))
-                    .contains("no reply comes back", "(the reply)");
 
             left.run("sysctl", "-qw", "net.ipv4.ip_default_ttl=255").orFail();
             assertThat(trace(here, "left", right.address())).contains(ANSWERED, "the sender's TTL is 255", "VXLAN");
             left.run("sysctl", "-qw", "net.ipv4.ip_default_ttl=64").orFail();
 
-            there.run("ip", "rule", "add", "to", left.address(), "priority", "100", "unreachable")
-                    .orFail();
-            assertThat(trace(here, "left", right.address())).contains("is lost: rp_filter drops");
-
-            filter(there, "forward", "iifname eth0 drop");
-            Await.until(
-                    "the fallback",
-                    Lab.COMMAND_LIMIT,
-                    cluster::logs,
-                    () -> cluster.agent(1).connections().contains("no reply"));
-            assertThat(trace(here, "left", right.address())).contains(ANSWERED, "in the tunnel: probes get no reply");
+            try (SwitchFilter filter = SwitchFilter.dropIpv4(here)) {
+                Await.until(
+                        "the fallback",
+                        Lab.COMMAND_LIMIT,
+                        cluster::logs,
+                        () -> cluster.agent(1).connections().contains("no reply"));
+                assertThat(trace(here, "left", right.address()))
+                        .contains(ANSWERED, "in the tunnel: probes get no reply");
+                assertThat(filter.dropped()).isPositive();
+            }
         }
     }
 
@@ -74,25 +74,19 @@ class TraceDirectRoutingIT {
         try (Cluster cluster = start()) {
             TestPod left = attach(cluster.node(1), "left");
             TestPod right = attach(cluster.node(2), "right");
-            awaitPath(left, right.address());
-            awaitPath(left, right.withDerivedIpv6(Lab.IPV6_RANGE).address());
+            awaitPaths(cluster.lab(), left, right);
 
             assertThat(cluster.node(1).fastdp("verify").orFail().output())
                     .contains("Direct routing: used by 1 pair of nodes; the tunnels work, too");
 
-            filter(cluster.node(2), "forward", "iifname eth0 udp dport 6799 drop");
+            dropVerifyProbes(cluster.node(2), "iifname vethwe-direct");
             assertThat(cluster.node(1).fastdp("verify").output())
                     .startsWith("fault: nothing from node01 arrives at node02")
                     .contains("the tunnels work, too");
 
-            cluster.node(2).run("nft", "delete table inet fault").orFail();
-            // Only frames from the tunnel cross the bridge. Blocking the tunnel's ports would end the connection.
-            cluster.node(2)
-                    .run(
-                            "nft",
-                            "table bridge fault { chain in-forward { type filter hook forward priority -200;"
-                                    + " oifname vethwepl* udp dport 6799 drop; }; }")
-                    .orFail();
+            cluster.node(2).run("nft", "delete table bridge fault").orFail();
+            // Blocking the tunnel's ports would end the connection.
+            dropVerifyProbes(cluster.node(2), "iifname != vethwe-direct");
             CommandResult broken = cluster.node(1).fastdp("verify");
             assertThat(broken.output())
                     .as(broken::toString)
@@ -116,8 +110,8 @@ class TraceDirectRoutingIT {
             TestPod job = here.run("job-0");
             TestPod db = there.run("db-0");
             TestPod free = there.run("free-0");
-            awaitPath(job, free.address());
-            awaitPath(web, db.address());
+            awaitPath(here.lab(), job, free);
+            awaitPath(here.lab(), web, db);
             SimulatedKubeProxy.iptables(here.node(), List.of(new Service("10.96.0.1", List.of(db, free))));
 
             assertThat(trace(here.node(), job + "", db.address(), "tcp", "8080"))
@@ -126,9 +120,9 @@ class TraceDirectRoutingIT {
                     .contains(": arrives", DIRECT);
             for (String protocol : List.of("tcp", "udp")) {
                 assertThat(trace(here.node(), web + "", "10.96.0.1", protocol, "80"))
-                        .contains(": arrives", "second packet", DIRECT);
+                        .contains(": arrives", DIRECT);
             }
-            filter(there.node(), "forward", "iifname eth0 tcp dport 8080 counter drop");
+            filter(there.node(), "iifname weave tcp dport 8080 counter drop");
             assertThat(trace(here.node(), web + "", "10.96.0.1", "tcp", "80")).contains("is lost: nftables refuses it");
             assertThat(trace(here.node(), here.node().address(), free.address()))
                     .contains("the host itself sends it");
@@ -160,25 +154,33 @@ class TraceDirectRoutingIT {
                         "-qw",
                         "net.ipv4.ip_forward=1",
                         "net.ipv6.conf.all.forwarding=1",
+                        "net.bridge.bridge-nf-call-iptables=1",
                         "net.ipv4.conf.all.rp_filter=1")
                 .orFail();
     }
 
-    /** Waits until packets are routed directly both ways. Each host takes one from their TTL. */
-    private static void awaitPath(TestPod from, String to) {
-        Await.until(
-                "a direct path to " + to,
-                Lab.COMMAND_LIMIT,
-                () -> "",
-                () -> from.run("ping", "-n", "-c1", "-W1", to).output().contains("ttl=62")
-                        && from.run("ping", "-n", "-c1", "-W1", "-t3", to).succeeded());
+    private static void awaitPaths(Lab lab, TestPod from, TestPod to) {
+        awaitPath(lab, from, to);
+        awaitPath(lab, from.withDerivedIpv6(Lab.IPV6_RANGE), to.withDerivedIpv6(Lab.IPV6_RANGE));
     }
 
-    private static void filter(Node node, String hook, String rule) {
+    private static void awaitPath(Lab lab, TestPod from, TestPod to) {
+        RoundTrip.DIRECT.await(lab, from, to, () -> "");
+    }
+
+    private static void filter(Node node, String rule) {
         node.run(
                         "nft",
-                        "table inet fault { chain in-%1$s { type filter hook %1$s priority 0; %2$s; }; }"
-                                .formatted(hook, rule))
+                        "table inet fault { chain in-forward { type filter hook forward priority 0; %s; }; }"
+                                .formatted(rule))
+                .orFail();
+    }
+
+    private static void dropVerifyProbes(Node node, String from) {
+        node.run(
+                        "nft",
+                        "table bridge fault { chain in-forward { type filter hook forward priority -200; " + from
+                                + " oifname vethwepl* udp dport 6799 drop; }; }")
                 .orFail();
     }
 
@@ -188,7 +190,7 @@ class TraceDirectRoutingIT {
         node.fastdp("capture", "left", "--packets=24", "-w", file.toString()).orFail();
         assertThat(Files.readString(file, ISO_8859_1))
                 .as(ping::errors)
-                .contains("node01 weave", "node01 eth0")
+                .contains("node01 eth0")
                 .doesNotContain("vethwe-x");
     }
 

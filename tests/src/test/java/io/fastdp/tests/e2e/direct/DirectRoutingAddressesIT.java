@@ -12,10 +12,10 @@ import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.direct.RoundTrip;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
+import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.TcpStream;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Routes follow the containers' addresses. Hosts, gateways and masqueraded connections keep the tunnel. */
+/** Direct paths follow the containers' addresses. Hosts, gateways and masqueraded connections keep the tunnel. */
 @AnyKernel
 @Thorough
 class DirectRoutingAddressesIT {
@@ -33,7 +33,10 @@ class DirectRoutingAddressesIT {
 
     @BeforeAll
     static void start() {
-        cluster = DirectCluster.start(Lab.open(), 3, node -> DirectCluster.filterReversePaths(node, 1));
+        cluster = DirectCluster.start(Lab.open(), 3, node -> {
+            node.enableForwarding();
+            DirectCluster.filterReversePaths(node, 1);
+        });
         lab = cluster.lab();
         hosts = List.of(cluster.expose(1), cluster.expose(2), cluster.expose(3));
     }
@@ -86,15 +89,19 @@ class DirectRoutingAddressesIT {
         cluster.assertStaysInTunnel(foreign, cluster.pod(1));
     }
 
+    /** A node drops direct packets of an address that it does not know yet, so a new pod must begin in the tunnel. */
     @Test
-    void manyPodsNeedFewRoutes() {
-        List<TestPod> pods = IntStream.range(0, 30)
-                .mapToObj(number -> cluster.node(2).pod("many" + number))
-                .toList();
+    void newPodsLoseNoPacketWhileTheyBecomeDirect() {
+        for (int number = 0; number < 5; number++) {
+            TestPod fresh = cluster.node(2).pod("fresh" + number);
+            fresh.awaitPing(cluster.pod(1), cluster::describe);
+            ContinuousPing ping = ContinuousPing.start(fresh, cluster.pod(1));
 
-        pods.forEach(pod -> cluster.await(DIRECT, cluster.pod(1), pod));
+            cluster.await(DIRECT, cluster.pod(1), fresh);
 
-        assertThat(DirectRoutingState.routesToPeers(cluster.node(1))).hasSizeBetween(2, 10);
+            ping.awaitAnswers(10, cluster::describe);
+            ping.endWithoutLoss(cluster::describe);
+        }
     }
 
     @Test

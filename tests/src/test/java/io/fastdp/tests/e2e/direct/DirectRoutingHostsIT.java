@@ -5,7 +5,6 @@ import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.AnyKernel;
-import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -51,7 +50,6 @@ class DirectRoutingHostsIT {
         }
     }
 
-    /** Exposing an address flushes the bridge's neighbour entries, among them that of the probe address. */
     @Test
     void exposingAnAddressCausesNoFallback() {
         try (DirectCluster cluster = DirectCluster.start(2)) {
@@ -64,17 +62,6 @@ class DirectRoutingHostsIT {
             ping.endWithoutLoss(cluster::describe);
             assertThat(List.of(cluster.agent(1), cluster.agent(2)))
                     .allMatch(agent -> agent.metric("fastdp_direct_fallbacks_total") == 0);
-        }
-    }
-
-    @Test
-    void reversePathFilterThatBecomesStrict() {
-        try (DirectCluster cluster = DirectCluster.start(2)) {
-            cluster.await(DIRECT);
-
-            DirectCluster.filterReversePaths(cluster.node(2), 1);
-
-            assertTalkDirectly(cluster);
         }
     }
 
@@ -95,19 +82,36 @@ class DirectRoutingHostsIT {
         }
     }
 
-    @Test
-    void firewallThatDropsRoutedPacketsLeavesTrafficInTheTunnel() {
-        try (DirectCluster cluster = DirectCluster.start(2)) {
+    /** None of these rules affects the tunnel's inner packets. They are added after the probes have proven the path. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "iptables -I FORWARD -i eth0 -j DROP; ip6tables -I FORWARD -i eth0 -j DROP",
+                "iptables -t nat -A PREROUTING -i eth0 -p tcp ! --dport 6783 ! --sport 6783 -j DNAT --to 192.0.2.1",
+                "nft 'table inet vpn { chain restore { type filter hook prerouting priority mangle;"
+                        + " ct state established meta mark set ct mark & 0x00ff0000; }; }'",
+                "nft 'table inet firewalld { chain back { type filter hook prerouting priority 10;"
+                        + " iifname eth0 meta l4proto tcp fib saddr . mark . iif oif missing drop; }; }'",
+                "nft 'table netdev edge { chain in { type filter hook ingress device eth0 priority -500;"
+                        + " ip saddr 10.0.0.0/8 drop; ip6 saddr fd00:32::/32 drop; }; }'"
+            })
+    void rulesForTheCardDoNotAffectDirectPackets(String command) {
+        Consumer<Node> prepare = node -> {
+            DirectCluster.filterReversePaths(node, 1);
+            node.run("sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=1", "net.bridge.bridge-nf-call-ip6tables=1")
+                    .orFail();
+        };
+        try (DirectCluster cluster = start(prepare, "--ipalloc-range6=" + Lab.IPV6_RANGE)) {
             cluster.await(DIRECT);
 
-            cluster.node(2)
-                    .run(
-                            "nft",
-                            "add table ip site; add chain ip site forward { type filter hook forward priority 10; };"
-                                    + " add rule ip site forward iifname eth0 drop")
-                    .orFail();
+            cluster.lab().nodes().forEach(node -> node.run("sh", "-ec", command).orFail());
 
-            cluster.await(TUNNEL);
+            assertTalkDirectly(cluster);
+            TestPod from = cluster.pod(1).withDerivedIpv6(Lab.IPV6_RANGE);
+            TestPod to = cluster.pod(2).withDerivedIpv6(Lab.IPV6_RANGE);
+            try (TcpStream stream = TcpStream.open(cluster.lab(), from, to)) {
+                cluster.await(DIRECT, stream, from, to);
+            }
         }
     }
 
@@ -144,18 +148,12 @@ class DirectRoutingHostsIT {
     }
 
     @Test
-    void sleeveNodesRouteDirectlyOnceTheyForward() {
+    void sleeveNodesRouteDirectlyWithoutIpForwarding() {
         try (DirectCluster cluster = DirectCluster.of(Cluster.startSleeveOnly(2, DirectCluster.ON))) {
-            cluster.node(1).enableForwarding();
-            cluster.node(2).run("sysctl", "-qw", "net.ipv4.ip_forward=0").orFail();
-            cluster.assertStaysInTunnel(cluster.pod(1), cluster.pod(2));
-            Await.until(
-                    "the reason",
-                    Lab.COMMAND_LIMIT,
-                    cluster::describe,
-                    () -> cluster.agent(1).connections().contains("has not offered"));
-
-            cluster.node(2).enableForwarding();
+            cluster.lab()
+                    .nodes()
+                    .forEach(node ->
+                            node.run("sysctl", "-qw", "net.ipv4.ip_forward=0").orFail());
 
             assertTalkDirectly(cluster);
         }

@@ -84,18 +84,16 @@ class DirectRoutingIT {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 6})
-    void onlyATtlFrom3To254IsRouted(int version) {
+    void packetsKeepTheirTtlAndOnly255StaysInTheTunnel(int version) {
         TestPod from = inFamily(left, version);
         TestPod to = inFamily(right, version);
 
-        for (String ttl : List.of("1", "2", "255")) {
-            assertThat(cluster.ping(from, to, "-t", ttl))
-                    .as("TTL " + ttl)
-                    .isEqualTo(new RoundTrip(RoundTrip.Carriage.TUNNEL, RoundTrip.Carriage.DIRECT));
-        }
-        for (String ttl : List.of("3", "254")) {
+        for (String ttl : List.of("1", "254")) {
             assertThat(cluster.ping(from, to, "-t", ttl)).as("TTL " + ttl).isEqualTo(DIRECT);
         }
+        assertThat(from.run("ping", "-n", "-c1", "-W10", to.address()).output()).contains(" ttl=64 ");
+        assertThat(cluster.ping(from, to, "-t", "255"))
+                .isEqualTo(new RoundTrip(RoundTrip.Carriage.TUNNEL, RoundTrip.Carriage.DIRECT));
     }
 
     @ParameterizedTest
@@ -110,10 +108,19 @@ class DirectRoutingIT {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 6})
-    void fragmentedPacketsArrive(int version) {
-        RoundTrip trip = cluster.ping(inFamily(left, version), inFamily(right, version), "-s", "5000");
+    void fragmentsAreRouted(int version) {
+        TestPod from = inFamily(left, version);
+        TestPod to = inFamily(right, version);
 
-        assertThat(trip).isNotEqualTo(RoundTrip.LOST);
+        List<CapturedPacket> packets = PacketCapture.onSwitch(
+                lab,
+                () -> from.run("ping", "-n", "-c1", "-W10", "-s", "5000", to.address())
+                        .orFail());
+
+        assertThat(packets)
+                .filteredOn(packet -> packet.isFrom(from.address()) && packet.isTo(to.address()))
+                .hasSizeGreaterThan(3)
+                .noneMatch(CapturedPacket::inVxlan);
     }
 
     @Test
@@ -165,8 +172,8 @@ class DirectRoutingIT {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {4, 6})
-    void podSourcesAreAcceptedOnlyFromAgreedPeers(int version) {
+    @CsvSource({"4, 10.47.200.1", "6, fd00:32::a2f:c801"})
+    void podSourcesAreAcceptedOnlyFromTheAgreedPeerThatAnnouncesThem(int version, String unannounced) {
         Node stranger = lab.node(3);
         Node peer = cluster.node(1);
         String source = inFamily(left, version).address();
@@ -174,14 +181,16 @@ class DirectRoutingIT {
         String target = underlayMac(cluster.node(2));
         UdpFrame foreign = new UdpFrame(underlayMac(stranger), target, source, destination, 0);
         UdpFrame agreed = new UdpFrame(underlayMac(peer), target, source, destination, 0);
+        UdpFrame forged = agreed.withSource(unannounced);
         Agent agent = cluster.agent(2);
         String refused = "fastdp_direct_refused_packets_total";
         double before = agent.metric(refused);
 
         try (PacketCapture receiver = PacketCapture.in(right)) {
             foreign.send(lab, stranger.name(), "eth0");
-            Await.until("refusal", Lab.COMMAND_LIMIT, cluster::describe, () -> agent.metric(refused) > before);
-            assertThat(receiver.packets()).noneMatch(foreign::matches);
+            forged.send(lab, peer.name(), "eth0");
+            Await.until("refusals", Lab.COMMAND_LIMIT, cluster::describe, () -> agent.metric(refused) >= before + 2);
+            assertThat(receiver.packets()).noneMatch(foreign::matches).noneMatch(forged::matches);
 
             agreed.send(lab, peer.name(), "eth0");
             receiver.await("the same packet from the peer", agreed::matches);

@@ -119,7 +119,6 @@ class DirectRoutingPeersIT {
     @Test
     void relayedFramesAreNotDiverted() {
         try (DirectCluster cluster = DirectCluster.of(Cluster.startLine(DirectCluster.ON))) {
-            cluster.lab().nodes().forEach(Node::enableForwarding);
             cluster.await(DIRECT, cluster.pod(2), cluster.pod(1));
             cluster.await(DIRECT, cluster.pod(2), cluster.pod(3));
 

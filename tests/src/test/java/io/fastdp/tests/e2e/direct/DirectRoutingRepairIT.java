@@ -37,20 +37,14 @@ class DirectRoutingRepairIT {
     @ValueSource(
             strings = {
                 "nft flush ruleset",
-                "nft delete table bridge fastdp-direct",
-                "nft flush table ip fastdp-direct",
-                "nft flush set bridge fastdp-direct senders4",
-                "nft flush set ip fastdp-direct peers; nft flush set ip fastdp-direct accepted",
-                "nft flush map bridge fastdp-direct receivers4",
-                "ip rule del priority 678",
-                "ip rule del priority 679",
-                "ip -6 rule del priority 680",
-                "ip route flush table 6783",
-                "ip route flush table 6784",
-                "ip route flush table 6785",
-                "ip -6 route flush table 6783",
-                "ip neighbour flush dev eth0 nud permanent",
-                "sysctl -qw net.ipv4.conf.eth0.src_valid_mark=0",
+                "nft delete table netdev fastdp-direct",
+                "nft flush table netdev fastdp-direct",
+                "nft flush set netdev fastdp-direct senders4",
+                "nft flush set netdev fastdp-direct peers; nft flush set netdev fastdp-direct accepted",
+                "nft flush map netdev fastdp-direct receivers4",
+                "nft flush map netdev fastdp-direct sources6",
+                "nft flush map netdev fastdp-direct locals4",
+                "ip link set vethwe-direct nomaster",
                 "ip link del vethwe-direct",
                 "ip link set vethwe-prober down",
                 "ip link set eth0 down; ip link set eth0 up"
@@ -71,6 +65,17 @@ class DirectRoutingRepairIT {
             awaitDirectPaths();
             cluster.await(DIRECT, stream, cluster.pod(1), cluster.pod(2));
         }
+    }
+
+    @Test
+    void recreatedTunnelIsFollowed() {
+        awaitDirectPaths();
+
+        cluster.node(1)
+                .run("sh", "-ec", "ip link del $(ip -brief link | grep -o '^vethwe-x[0-9a-f]*')")
+                .orFail();
+
+        awaitDirectPaths();
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
@@ -39,11 +38,10 @@ class DirectRoutingRestartIT {
     }
 
     @Test
-    void restartedAgentAdoptsItsRoutes() {
+    void restartedAgentAdoptsItsRules() {
         try (DirectCluster cluster = start()) {
             cluster.await(DIRECT);
             ContinuousPing ping = ContinuousPing.start(cluster.pod(1), cluster.pod(2));
-            RunningCommand monitor = cluster.node(1).start("monitor", "ip", "monitor", "route", "rule");
             try (TcpStream stream = TcpStream.open(cluster.lab(), cluster.pod(2), cluster.pod(1))) {
 
                 for (Agent.End end : List.of(Agent.End.TERM, Agent.End.KILL)) {
@@ -56,7 +54,6 @@ class DirectRoutingRestartIT {
             }
 
             ping.endWithoutLoss(cluster::describe);
-            assertThat(monitor.output().lines()).noneMatch(line -> line.matches("Deleted .*(table|lookup) 678[345].*"));
         }
     }
 

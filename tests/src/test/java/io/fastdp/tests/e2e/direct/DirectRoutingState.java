@@ -6,8 +6,8 @@ import java.util.List;
 /** Reads what direct routing has put into a node's kernel, with the tools that an operator would use. */
 final class DirectRoutingState {
     private static final String LIST = """
-            for family in bridge ip ip6; do
-                nft --stateless --terse list table $family fastdp-direct 2>/dev/null | grep -v '^$' | sed "s/^/$family /"
+            for family in netdev bridge ip ip6; do
+                nft --stateless --terse list table $family fastdp-direct 2>/dev/null | grep -v '^$' | sed -E "s/(in|out)-[0-9]+/\\1/; s/^/$family /"
             done
             for version in 4 6; do
                 ip -$version rule | grep -E 'lookup 678[345]' | sed "s/^/IPv$version /"
@@ -20,16 +20,8 @@ final class DirectRoutingState {
 
     private DirectRoutingState() {}
 
-    /** Returns the tables without set elements and counters, and the rules, routes, neighbours, links and sysctls. */
+    /** Returns the tables without set elements and counters, the links, and whatever earlier releases have added. */
     static List<String> of(Node node) {
         return node.run("sh", "-c", LIST).output().lines().sorted().toList();
-    }
-
-    static List<String> routesToPeers(Node node) {
-        return node.run("ip", "route", "show", "table", "6783")
-                .orFail()
-                .output()
-                .lines()
-                .toList();
     }
 }

@@ -51,7 +51,9 @@ class AgentTablesIT {
     private enum Setup {
         PRIMARY,
         SECONDARY,
-        KUBERNETES
+        KUBERNETES,
+        /** Only older kernels or releases have the table. {@code DirectKernelKernelTest} damages the one in use. */
+        NONE
     }
 
     private enum Damage {
@@ -67,6 +69,7 @@ class AgentTablesIT {
             case VXLAN, REFLECTED, PROBES, DIRECT, SOURCES, MULTICAST, HOST_RULES -> Setup.PRIMARY;
             case SECONDARY -> Setup.SECONDARY;
             case POLICY -> Setup.KUBERNETES;
+            case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
         };
     }
 

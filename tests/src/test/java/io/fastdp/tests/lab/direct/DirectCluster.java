@@ -1,5 +1,6 @@
 package io.fastdp.tests.lab.direct;
 
+import java.nio.file.Path;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Nodes on one switch that forward IP packets, with connected agents and one pod each. */
+/** Nodes on one switch, with connected agents and one pod each. */
 public final class DirectCluster implements AutoCloseable {
     public static final String RANGE = "10.32.0.0/12";
     public static final String ON = "--direct-routing";
@@ -44,7 +45,6 @@ public final class DirectCluster implements AutoCloseable {
     public static DirectCluster start(Lab lab, int size, Consumer<Node> prepare, String... flags) {
         try {
             for (int number = 1; number <= size; number++) {
-                lab.node(number).enableForwarding();
                 prepare.accept(lab.node(number));
             }
         } catch (RuntimeException | AssertionError e) {
@@ -98,6 +98,11 @@ public final class DirectCluster implements AutoCloseable {
     public void relaunch(int number, String... flags) {
         cluster.relaunchWith(number, withDefaults(flags))
                 .awaitEstablished("", cluster.agents().size() - 1);
+    }
+
+    /** Starts another program on a node with the flags of its last agent, and waits until it is connected. */
+    public void relaunch(int number, Path program) {
+        cluster.relaunch(number, program).awaitEstablished("", cluster.agents().size() - 1);
     }
 
     /** Gives a node an address on the bridge, and returns the node as an end of pings. */
