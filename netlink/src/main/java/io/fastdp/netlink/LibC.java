@@ -6,8 +6,10 @@ import com.kenai.jffi.Invoker;
 import com.kenai.jffi.Library;
 import com.kenai.jffi.MemoryIO;
 import com.kenai.jffi.PageManager;
+import com.kenai.jffi.Platform;
 import com.kenai.jffi.Type;
 import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import jnr.ffi.LastError;
@@ -120,6 +122,7 @@ public final class LibC {
     private static final long SENDMMSG = Library.getDefault().getSymbolAddress("sendmmsg");
     private static final long POLL = Library.getDefault().getSymbolAddress("poll");
     private static final long SETSOCKOPT = Library.getDefault().getSymbolAddress("setsockopt");
+    private static final long SYSCALL = Library.getDefault().getSymbolAddress("syscall");
 
     /** Five words in, one out, all in registers. Functions with fewer parameters ignore the rest. */
     private static final CallContext FIVE_WORDS = new CallContext(
@@ -241,6 +244,20 @@ public final class LibC {
     /** Like the other overload, with the address of the value, for options that change between packets. */
     public static int setsockopt(int fd, int level, int option, long value, int length) {
         return call(SETSOCKOPT, fd, level, option, value, length);
+    }
+
+    /** Takes a {@code union bpf_attr} at position 0. The C library has no wrapper for this call. */
+    public static int bpf(int command, ByteBuffer attributes, int size) {
+        int number = switch (Platform.getPlatform().getCPU()) {
+            case X86_64 -> 321;
+            case AARCH64 -> 280;
+            default -> -1; // ENOSYS
+        };
+        try {
+            return call(SYSCALL, number, command, address(attributes), size, 0);
+        } finally {
+            Reference.reachabilityFence(attributes);
+        }
     }
 
     public static int eventfd(int flags) {

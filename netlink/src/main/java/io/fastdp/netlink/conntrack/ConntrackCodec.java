@@ -6,6 +6,7 @@ import io.fastdp.netlink.MalformedMessageException;
 import io.fastdp.netlink.NetfilterMessage;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,10 +28,17 @@ final class ConntrackCodec {
     private static final int CTA_TUPLE_ORIG = 1;
     private static final int CTA_TUPLE_REPLY = 2;
     private static final int CTA_STATUS = 3;
+    private static final int CTA_PROTOINFO = 4;
+    private static final int CTA_TIMEOUT = 7;
     private static final int CTA_MARK = 8;
     private static final int CTA_ID = 12;
     private static final int CTA_ZONE = 18;
+    private static final int CTA_MARK_MASK = 21;
     private static final int CTA_FILTER = 25;
+
+    private static final int CTA_PROTOINFO_TCP = 1;
+    private static final int CTA_PROTOINFO_TCP_STATE = 1;
+    private static final int TCP_CONNTRACK_ESTABLISHED = 3;
 
     private static final int CTA_FILTER_ORIG_FLAGS = 1;
     private static final int CTA_FILTER_REPLY_FLAGS = 2;
@@ -75,6 +83,36 @@ final class ConntrackCodec {
                             .u32(CTA_FILTER_REPLY_FLAGS, parts(filter.reply())));
         }
         return to;
+    }
+
+    /** Requests the connections of both IP versions that have all these bits in their mark. */
+    static AttributeWriter requestMarked(int bits) {
+        return NetfilterMessage.body(AF_UNSPEC, 0).be32(CTA_MARK, bits).be32(CTA_MARK_MASK, bits);
+    }
+
+    static AttributeWriter setTimeout(TrackedConnection connection, Duration timeout) {
+        return name(connection).be32(CTA_TIMEOUT, (int) timeout.toSeconds());
+    }
+
+    static AttributeWriter clearMark(TrackedConnection connection, int bits) {
+        return name(connection).be32(CTA_MARK, 0).be32(CTA_MARK_MASK, bits);
+    }
+
+    /** The time until the entry expires, if it is that of a TCP connection in the state ESTABLISHED. */
+    static Optional<Duration> readEstablishedTimeout(ByteBuffer payload) {
+        AttributeReader info = NetfilterMessage.attributes(payload);
+        AttributeReader timeout = NetfilterMessage.attributes(payload);
+        if (!info.seek(CTA_PROTOINFO) || !timeout.seek(CTA_TIMEOUT)) {
+            return Optional.empty();
+        }
+        AttributeReader protocol = info.nested();
+        if (!protocol.seek(CTA_PROTOINFO_TCP)) {
+            return Optional.empty();
+        }
+        AttributeReader tcp = protocol.nested();
+        return tcp.seek(CTA_PROTOINFO_TCP_STATE) && tcp.u8() == TCP_CONNTRACK_ESTABLISHED
+                ? Optional.of(Duration.ofSeconds(Integer.toUnsignedLong(timeout.be32())))
+                : Optional.empty();
     }
 
     private static void addresses(int attribute, TuplePattern pattern, AttributeWriter to) {

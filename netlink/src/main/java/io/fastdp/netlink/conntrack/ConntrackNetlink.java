@@ -1,5 +1,6 @@
 package io.fastdp.netlink.conntrack;
 
+import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
@@ -9,10 +10,12 @@ import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkSocket;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Lists and deletes entries of the conntrack table of one network namespace. The kernel tracks connections only if a
+ * Lists, changes and deletes entries of the conntrack table of one network namespace. The kernel tracks connections only if a
  * rule or another subsystem requires it. Thread-safe: requests are serialised.
  */
 public final class ConntrackNetlink implements Closeable {
@@ -45,6 +48,37 @@ public final class ConntrackNetlink implements Closeable {
                 }
             }
         });
+    }
+
+    /**
+     * Passes on the established TCP connections that have all these bits in their mark, each with the time until its
+     * entry expires. The limits are those of {@link #forEach}.
+     */
+    public void forEachEstablished(int markBits, BiConsumer<TrackedConnection, Duration> connections)
+            throws NetlinkException {
+        NetlinkMessage request = NetlinkMessage.request(
+                ConntrackCodec.GET, 0, ConntrackCodec.requestMarked(markBits).toByteBuffer());
+        socket.stream("list marked connections", request, message -> {
+            if (message.type() == ConntrackCodec.NEW) {
+                ConntrackCodec.readEstablishedTimeout(message.payload())
+                        .ifPresent(left -> connections.accept(ConntrackCodec.read(message.payload()), left));
+            }
+        });
+    }
+
+    /** Sets the time until a connection's entry expires, unless it is gone. Its next packet sets that time again. */
+    public void setTimeout(TrackedConnection connection, Duration timeout) throws NetlinkException {
+        change("set the timeout of " + connection, ConntrackCodec.setTimeout(connection, timeout));
+    }
+
+    /** Clears bits of a connection's mark, unless the connection is gone. */
+    public void clearMark(TrackedConnection connection, int bits) throws NetlinkException {
+        change("change the mark of " + connection, ConntrackCodec.clearMark(connection, bits));
+    }
+
+    private void change(String operation, AttributeWriter body) throws NetlinkException {
+        NetlinkMessage request = NetlinkMessage.request(ConntrackCodec.NEW, 0, body.toByteBuffer());
+        NetlinkCalls.attempt(() -> socket.request(operation, request), Errno.ENOENT);
     }
 
     /**

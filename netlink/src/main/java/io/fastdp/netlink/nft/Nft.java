@@ -167,6 +167,7 @@ final class Nft {
     static final int NFT_CT_STATE = 0;
     static final int NFT_CT_DIRECTION = 1;
     static final int NFT_CT_STATUS = 2;
+    static final int NFT_CT_MARK = 3;
     static final int NFT_CT_PROTO_DST = 12;
     static final int NFT_CT_DST_IP = 20;
     static final int NFT_CT_DST_IP6 = 22;

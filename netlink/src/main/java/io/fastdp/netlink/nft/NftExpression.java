@@ -126,6 +126,11 @@ public record NftExpression(String name, ByteBuffer attributes) {
         return of("ct", to -> to.be32(1, register).be32(2, key));
     }
 
+    /** Sets a property of the packet's connection from the register; key: {@code enum nft_ct_keys}. */
+    static NftExpression setConnection(int key) {
+        return of("ct", to -> to.be32(2, key).be32(4, Nft.NFT_REG_1));
+    }
+
     /** Loads a part of the tuple with which the packet's connection was opened; key: {@code enum nft_ct_keys}. */
     static NftExpression original(int key) {
         return of("ct", to -> to.be32(1, Nft.NFT_REG_1).be32(2, key).u8(3, 0)); // IP_CT_DIR_ORIGINAL
@@ -190,7 +195,11 @@ public record NftExpression(String name, ByteBuffer attributes) {
 
     /** Looks up a value in a map by the register and those after it, and loads it; the rule ends if there is none. */
     static NftExpression valueFrom(String map) {
-        return of("lookup", to -> to.string(Nft.NFTA_LOOKUP_SET, map).be32(Nft.NFTA_LOOKUP_SREG, Nft.NFT_REG_1).be32(Nft.NFTA_LOOKUP_DREG, Nft.NFT_REG_1));
+        return of(
+                "lookup",
+                to -> to.string(Nft.NFTA_LOOKUP_SET, map)
+                        .be32(Nft.NFTA_LOOKUP_SREG, Nft.NFT_REG_1)
+                        .be32(Nft.NFTA_LOOKUP_DREG, Nft.NFT_REG_1));
     }
 
     /** Sends the frame through the link whose index is in the register. */

@@ -1,11 +1,11 @@
 package io.fastdp.netlink.nft;
 
-import io.fastdp.netlink.route.LinkIndex;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.LinkIndex;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -259,6 +259,14 @@ public record NftRule(List<NftExpression> expressions, String comment) {
                     NftExpression.meta(Nft.NFT_META_MARK),
                     NftExpression.andThenXor(host(~mask), host(value & mask)),
                     NftExpression.setMeta(Nft.NFT_META_MARK));
+        }
+
+        /** Sets bits of the connection's mark, or clears them; the others stay. */
+        public Builder markConnection(int bits, boolean set) {
+            return add(
+                    NftExpression.connection(Nft.NFT_CT_MARK, Nft.NFT_REG_1),
+                    NftExpression.andThenXor(host(~bits), host(set ? bits : 0)),
+                    NftExpression.setConnection(Nft.NFT_CT_MARK));
         }
 
         /** Readdresses a frame to this host. It is valid only in the prerouting hook of the family {@code bridge}. */

@@ -81,6 +81,16 @@ public final class PacketTap extends PacketSocket {
         });
     }
 
+    /** Opens a tap that receives nothing. It makes {@code /proc/net/packet} show that a link is being captured. */
+    public static PacketTap idleOn(LinkIndex link) throws NetlinkException {
+        String name = "tap on link " + link;
+        PacketTap tap = new PacketTap(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW), 1);
+        return NetlinkCalls.closingOnFailure(tap::close, () -> {
+            LibC.checked("bind " + name, LibC.bind(tap.fd(), linkAddress(0, link.value())));
+            return tap;
+        });
+    }
+
     /** Returns the packets that have arrived, without waiting. */
     public List<Packet> receive() throws NetlinkException {
         int received = checkReceived(receive(messages));

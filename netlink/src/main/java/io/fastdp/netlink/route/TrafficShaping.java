@@ -3,13 +3,17 @@ package io.fastdp.netlink.route;
 import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
 import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
 
+import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.TableSocket;
 import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.Set;
 
-/** Creates the devices and queueing disciplines that limit bandwidth. Thread-safe; see {@link RouteNetlink}. */
+/** Creates and finds the devices and queueing disciplines that limit bandwidth. Thread-safe; see {@link RouteNetlink}. */
 public final class TrafficShaping {
+    private static final int RTM_GETQDISC = 38;
     private static final int TC_H_ROOT = 0xffff_ffff;
     private static final int TCA_TBF_PARMS = 1;
     private static final int TCA_TBF_BURST = 6;
@@ -57,6 +61,22 @@ public final class TrafficShaping {
                                 TrafficControl.TCA_OPTIONS,
                                 options ->
                                         options.bytes(TCA_TBF_PARMS, parameters).u32(TCA_TBF_BURST, burstBytes)));
+    }
+
+    /** The links that have a queueing discipline other than {@code noqueue}. Those for tc filters count too. */
+    public Set<LinkIndex> linksWithQdisc() throws NetlinkException {
+        var query = new TableSocket.Query<>(
+                "list qdiscs", RTM_GETQDISC, TrafficControl.RTM_NEWQDISC, TrafficShaping::linkWithQdisc);
+        return Set.copyOf(
+                socket.dump(query, new AttributeWriter().putBytes(ByteBuffer.allocate(TrafficControl.TCMSG))));
+    }
+
+    private static Optional<LinkIndex> linkWithQdisc(ByteBuffer payload) {
+        FixedHeader header = new FixedHeader(payload, TrafficControl.TCMSG, "tcmsg");
+        AttributeReader attributes = header.attributes();
+        return attributes.seek(TrafficControl.TCA_KIND) && attributes.string().equals("noqueue")
+                ? Optional.empty()
+                : Optional.of(header.index(4));
     }
 
     /** {@code struct tc_ratespec}. */
