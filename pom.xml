@@ -25,6 +25,7 @@
     <module>direct-routing</module>
     <module>source-guard</module>
     <module>multicast</module>
+    <module>ebpf</module>
     <module>cni</module>
     <module>docker</module>
     <module>diagnostics</module>
@@ -134,6 +135,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>source-guard</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>ebpf</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

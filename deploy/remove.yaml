@@ -37,8 +37,8 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              # DAC_OVERRIDE: the plugin directories may not be owned by root.
-              add: [DAC_OVERRIDE, NET_ADMIN, NET_RAW]
+              # DAC_OVERRIDE: the plugin directories may not be owned by root. SYS_ADMIN: to detach eBPF programs.
+              add: [DAC_OVERRIDE, NET_ADMIN, NET_RAW, SYS_ADMIN]
             seLinuxOptions:
               type: spc_t
           volumeMounts:

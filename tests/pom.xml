@@ -78,6 +78,11 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>ebpf</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>multicast</artifactId>
       <scope>test</scope>
     </dependency>

@@ -108,6 +108,7 @@ final class AgentAssembly {
     private final HttpApi api;
     private final IpsecSetup encryption;
     private final MulticastAssembly multicast;
+    private final CacheAssembly cache;
     private final PeerName self;
     private final SecureRandom random = new SecureRandom();
     private final PeerUid uid = PeerUid.of(random.nextLong(1, Long.MAX_VALUE));
@@ -144,6 +145,7 @@ final class AgentAssembly {
         this.api = api;
         this.encryption = new IpsecSetup(kernel, config.mesh());
         this.multicast = new MulticastAssembly(config.datapath(), kernel);
+        this.cache = new CacheAssembly(config, kernel);
         this.parts = parts;
         this.onEnd = onEnd;
         this.self = PeerName.parse(config.identity().name().orElseThrow());
@@ -156,6 +158,7 @@ final class AgentAssembly {
         // The store's lock detects another running agent, whose devices must not be changed.
         Optional<AllocationStore> store = fresh ? Optional.empty() : openStore();
         try {
+            cache.stopPredecessor();
             encryption.closePort();
             BridgeState bridge = config.role() == NetworkRole.SECONDARY
                     ? selectIsolated(node)
@@ -268,6 +271,7 @@ final class AgentAssembly {
             Runnable announceLeave)
             throws IOException {
         HostBridge host = host(node, forwarder, attacher, adopted);
+        cache.start(forwarder, host.attached(), parts);
         DirectRoutingAssembly direct = directRouting(forwarder);
         firewall = FirewallAssembly.start(config, self, kernel, host.gateway(), allocator(), services, api)
                 .map(parts::add);
@@ -309,8 +313,7 @@ final class AgentAssembly {
                             host.search();
                             then.run();
                         })),
-                new PolicyNetwork(
-                        type, allocator(), config.ipam().ipv6(), mesh, forwarder.loop()::state),
+                new PolicyNetwork(type, allocator(), config.ipam().ipv6(), mesh, forwarder.loop()::state, cache::clear),
                 new PolicyFirewall(firewall, () -> node.selector().restartIfWeaveNpcChanged(restart(mesh))),
                 api::serveMetrics);
     }
@@ -326,7 +329,7 @@ final class AgentAssembly {
                         firewall,
                         allocator(),
                         config.ipam().ipv6()),
-                () -> new AgentStatus.Features(direct.status(), multicast.status(), guard.status()),
+                () -> new AgentStatus.Features(direct.status(), cache.status(), multicast.status(), guard.status()),
                 problems,
                 forwarder.sleeve().isPresent());
     }
@@ -356,7 +359,8 @@ final class AgentAssembly {
                 forwarder.loop()::state,
                 addresses.map(IpamIntegration::host),
                 services::ranges,
-                clock);
+                clock,
+                cache);
         direct.start(kernel, forwarder.mesh(), parts);
         return direct;
     }

@@ -8,11 +8,15 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.direct.DirectRouting;
 import io.fastdp.direct.DirectRoutingHost;
 import io.fastdp.direct.DirectRoutingStatus;
+import io.fastdp.direct.kernel.TrafficCounts;
 import io.fastdp.direct.path.TunnelReason;
+import io.fastdp.ebpf.CacheTraffic;
+import io.fastdp.ebpf.CacheTraffic.Way;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.mesh.Mesh;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
@@ -31,6 +35,7 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     private final Supplier<ForwardingState> state;
     private final Optional<AddressControl> allocator;
     private final Optional<ProbeAddress> probeAddress;
+    private final CacheAssembly cache;
     private volatile Optional<DirectRouting> running = Optional.empty();
     private volatile Optional<HostRulesReconciler> firewall = Optional.empty();
     private volatile boolean mayAllocate;
@@ -41,7 +46,9 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
             Supplier<ForwardingState> state,
             Optional<AddressControl> allocator,
             Supplier<? extends Collection<IpPrefix>> serviceRanges,
-            Supplier<Duration> clock) {
+            Supplier<Duration> clock,
+            CacheAssembly cache) {
+        this.cache = cache;
         this.config = config;
         this.bridge = bridge;
         this.state = state;
@@ -54,7 +61,8 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
         if (config.datapath().directRouting()) {
             running = Optional.of(parts.add(DirectRouting.start(config, kernel, mesh, this)));
         } else {
-            DirectRouting.retire(kernel, () -> probeAddress.ifPresent(ProbeAddress::release)).ifPresent(parts::add);
+            DirectRouting.retire(kernel, () -> probeAddress.ifPresent(ProbeAddress::release))
+                    .ifPresent(parts::add);
         }
     }
 
@@ -70,7 +78,22 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
 
     /** Returns empty without the flag. */
     Optional<DirectRoutingStatus> status() {
-        return running.map(DirectRouting::status);
+        CacheTraffic cached = cache.traffic();
+        return running.map(it -> it.status().plus(count(cached.of(Way.TO_DIRECT)), count(cached.of(Way.FROM_DIRECT))));
+    }
+
+    @Override
+    public void clearCache() {
+        cache.clear();
+    }
+
+    @Override
+    public TrafficCounts.Count sentByCache(MacAddress peer, boolean ipv6) {
+        return count(cache.traffic().on(new CacheTraffic.DirectPath(peer, ipv6)));
+    }
+
+    private static TrafficCounts.Count count(CacheTraffic.Count cached) {
+        return new TrafficCounts.Count(cached.packets(), cached.bytes());
     }
 
     @Override

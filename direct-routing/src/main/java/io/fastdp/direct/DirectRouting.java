@@ -1,11 +1,11 @@
 package io.fastdp.direct;
 
-import io.fastdp.direct.path.AddressPlanner;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.direct.kernel.DirectKernel;
+import io.fastdp.direct.path.AddressPlanner;
 import io.fastdp.direct.path.ContainerRanges;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.direct.path.TunnelReason;
@@ -136,6 +136,7 @@ public final class DirectRouting implements Closeable {
         }
         try {
             DirectKernel.stopSending(kernel);
+            host.clearCache();
         } catch (IOException e) {
             LOG.warn("Unable to stop direct routing at once; it ends with its lease: {}", e.getMessage());
         }
@@ -146,7 +147,8 @@ public final class DirectRouting implements Closeable {
                 config.ipam().range().orElseThrow().network(), config.ipam().ipv6());
         try (RouteNetlink route = RouteNetlink.open(kernel);
                 NftNetlink nft = NftNetlink.open(kernel);
-                DirectKernel installed = DirectKernel.install(route, nft, config.datapath().bridge(), ranges, probeAddress)) {
+                DirectKernel installed =
+                        DirectKernel.install(route, nft, config.datapath().bridge(), ranges, probeAddress)) {
             DirectPaths paths = new DirectPaths(ranges, probeAddress, new SecureRandom().nextLong());
             DirectSession session = new DirectSession(
                     host,
@@ -159,8 +161,7 @@ public final class DirectRouting implements Closeable {
                     this::now);
             while (closed.getCount() > 0 && usableProbeAddress().equals(Optional.of(probeAddress))) {
                 if (!session.tick()) {
-                    LOG.info(
-                            "Reinstalling direct routing, because its port or the bridge has changed");
+                    LOG.info("Reinstalling direct routing, because its port or the bridge has changed");
                     return;
                 }
                 status = session.status();

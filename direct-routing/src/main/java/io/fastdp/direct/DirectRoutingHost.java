@@ -1,7 +1,9 @@
 package io.fastdp.direct;
 
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.direct.kernel.TrafficCounts;
 import io.fastdp.direct.path.TunnelReason;
+import io.fastdp.netlink.MacAddress;
 import java.net.Inet4Address;
 import java.util.Optional;
 
@@ -18,4 +20,10 @@ public interface DirectRoutingHost {
 
     /** Why the agent's configuration rules direct routing out on this node, if it does. */
     Optional<TunnelReason> obstacle();
+
+    /** Makes the next packet of every connection meet the rules of direct routing, because they have changed. */
+    void clearCache();
+
+    /** The traffic that the eBPF cache has sent to a peer's network card, past the counters of direct routing. */
+    TrafficCounts.Count sentByCache(MacAddress peer, boolean ipv6);
 }

@@ -35,6 +35,20 @@ public record DirectRoutingStatus(
         paths = List.copyOf(paths);
     }
 
+    /** Returns a copy that also counts traffic that has bypassed the counters of direct routing. */
+    public DirectRoutingStatus plus(Count moreSent, Count moreReceived) {
+        return new DirectRoutingStatus(
+                unavailable,
+                error,
+                probeAddress,
+                paths,
+                routes,
+                fallbacks,
+                refusedPackets,
+                sent.plus(moreSent),
+                received.plus(moreReceived));
+    }
+
     /**
      * The path to one peer, for one IP version.
      *

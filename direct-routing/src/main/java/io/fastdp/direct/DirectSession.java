@@ -1,11 +1,11 @@
 package io.fastdp.direct;
 
-import io.fastdp.direct.path.AddressPlan;
-import io.fastdp.direct.path.AddressPlanner;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.kernel.TrafficCounts;
+import io.fastdp.direct.path.AddressPlan;
+import io.fastdp.direct.path.AddressPlanner;
 import io.fastdp.direct.path.Agreement;
 import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.direct.path.PathId;
@@ -53,6 +53,7 @@ final class DirectSession {
     private final Supplier<Duration> clock;
 
     private TrafficCounts traffic = TrafficCounts.NONE;
+    private Map<PathId, Agreement> agreed = Map.of();
     private Set<PathId> direct = Set.of();
     private AddressPlan plan = AddressPlan.EMPTY;
     /** The revision of the paths with which the kernel was last programmed. */
@@ -158,9 +159,10 @@ final class DirectSession {
             return;
         }
         revision = paths.revision();
-        Map<PathId, Agreement> agreed = paths.agreed();
+        agreed = paths.agreed();
         plan = planner.update(state.endpoints(), agreed, paths.direct(), now);
         kernel.update(paths.segments(), agreed, plan);
+        host.clearCache();
         Set<PathId> before = direct;
         direct = plan.receivers().keySet();
         totals.fallbacks += lost.size();
@@ -225,15 +227,23 @@ final class DirectSession {
         }
     }
 
+    private TrafficCounts.Count sentOn(PathId path) {
+        Agreement peer = agreed.get(path);
+        return traffic.sentOn(path)
+                .plus(peer == null ? TrafficCounts.Count.ZERO : host.sentByCache(peer.mac(), path.ipv6()));
+    }
+
     DirectRoutingStatus status() {
         List<DirectRoutingStatus.Path> all = paths.states().stream()
                 .map(each -> new DirectRoutingStatus.Path(
                         each.id().peer(),
                         each.id().ipv6(),
                         each.link(),
-                        direct.contains(each.id()) ? each.tunnelled() : each.tunnelled().or(() -> Optional.of(TunnelReason.PROBING)),
-                        traffic.sentOn(each.id()).packets(),
-                        traffic.sentOn(each.id()).bytes()))
+                        direct.contains(each.id())
+                                ? each.tunnelled()
+                                : each.tunnelled().or(() -> Optional.of(TunnelReason.PROBING)),
+                        sentOn(each.id()).packets(),
+                        sentOn(each.id()).bytes()))
                 .toList();
         return new DirectRoutingStatus(
                 Optional.empty(),

@@ -62,6 +62,7 @@ final class MetricsPage {
                 .podMtu()
                 .ifPresent(pod -> page.gauge("fastdp_pod_mtu_bytes", "MTU that new containers get.", pod.mtu()));
         status.features().directRouting().map(DirectRoutingMetrics::of).ifPresent(page.metrics::addAll);
+        status.features().ebpf().map(CacheMetrics::of).ifPresent(page.metrics::addAll);
         status.features().multicast().map(MulticastMetrics::of).ifPresent(page.metrics::addAll);
         status.features().guard().map(SourceGuardMetrics::of).ifPresent(page.metrics::addAll);
         status.policies().ifPresent(page::policies);

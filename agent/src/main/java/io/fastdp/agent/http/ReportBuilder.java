@@ -5,10 +5,13 @@ import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.CacheReport;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.ebpf.CacheStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Completes the {@link AgentReport} with the sections that other modules' snapshots provide. Pure. */
@@ -22,6 +25,11 @@ final class ReportBuilder {
     /** Omits the DNS entries and the router's large tables, except for the given MAC addresses. */
     static AgentReport withoutTables(AgentStatus status, List<String> macs) {
         return of(status, status.router().withoutTables(macs), false);
+    }
+
+    private static CacheReport report(CacheStatus cache) {
+        return new CacheReport(
+                cache.state().name().toLowerCase(Locale.ROOT), cache.summary(), cache.containers(), cache.cards());
     }
 
     private static AgentReport of(AgentStatus status, RouterReport router, boolean tables) {
@@ -39,6 +47,7 @@ final class ReportBuilder {
                 host.ipv6(),
                 host.formerIpv6(),
                 features.directRouting().map(DirectRoutingFormatter::report),
+                features.ebpf().map(ReportBuilder::report),
                 features.multicast().map(multicast -> MulticastFormatter.report(multicast, status.router())),
                 features.guard().map(guard -> guard.state().code()),
                 status.names().map(names -> DnsHandler.report(names, tables)),

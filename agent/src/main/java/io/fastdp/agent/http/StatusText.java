@@ -65,6 +65,7 @@ final class StatusText {
         status.features()
                 .directRouting()
                 .ifPresent(routing -> line(page, "DirectRouting", DirectRoutingFormatter.summary(routing)));
+        status.features().ebpf().ifPresent(cache -> line(page, "eBPF", cache.summary()));
         status.features()
                 .multicast()
                 .ifPresent(multicast -> line(page, "Multicast", MulticastFormatter.summary(multicast)));

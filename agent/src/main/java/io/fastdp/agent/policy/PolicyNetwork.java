@@ -29,8 +29,14 @@ public record PolicyNetwork(
         Optional<AllocatorService> addresses,
         Optional<Ipv6Range> ipv6,
         Mesh mesh,
-        Supplier<ForwardingState> state)
+        Supplier<ForwardingState> state,
+        Runnable cacheClearer)
         implements PolicyHost.Network {
+    @Override
+    public void clearCache() {
+        cacheClearer.run();
+    }
+
     @Override
     public Optional<String> whyUnfiltered() {
         return bridge == BridgeType.FASTDP

@@ -8,6 +8,7 @@ import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
+import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
@@ -67,6 +68,7 @@ public record AgentStatus(
     /** The optional features of the data path. Each is empty if it is off, the guard only on a secondary network. */
     public record Features(
             Optional<DirectRoutingStatus> directRouting,
+            Optional<CacheStatus> ebpf,
             Optional<MulticastStatus> multicast,
             Optional<GuardStatus> guard) {}
 
@@ -79,7 +81,7 @@ public record AgentStatus(
                 RouterReport.EMPTY,
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
                 new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
-                new Features(Optional.empty(), Optional.empty(), Optional.empty()),
+                new Features(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.dns.DnsStatus;
+import io.fastdp.ebpf.CacheStatus;
+import io.fastdp.ebpf.CacheTraffic;
 import io.fastdp.guard.GuardStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,6 +67,8 @@ class MetricsDocumentTest {
         String metrics = MetricsPage.text(
                 new StatusBuilder(CapturedReport.withHeldPeer(CapturedReport.status(1)))
                         .with(MetricsPageTest.policies())
+                        .with(new CacheStatus(
+                                CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), CacheTraffic.NONE))
                         .with(MulticastStatuses.small().features().multicast().orElseThrow())
                         .with(DirectStatuses.with().features().directRouting().orElseThrow())
                         .build(),

@@ -12,6 +12,7 @@ import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
 import io.fastdp.diagnostics.report.RouterReport.MacOwner;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
+import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.firewall.RulesStatus;
 import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
@@ -32,6 +33,7 @@ public final class StatusBuilder {
     private Optional<Ipv6Range> ipv6;
     private Optional<RulesStatus> rules;
     private Optional<DirectRoutingStatus> directRouting;
+    private Optional<CacheStatus> ebpf;
     private Optional<MulticastStatus> multicast;
     private Optional<GuardStatus> guard;
     private Optional<DnsStatus> names;
@@ -54,6 +56,7 @@ public final class StatusBuilder {
         ipv6 = base.host().ipv6();
         rules = base.host().rules();
         directRouting = base.features().directRouting();
+        ebpf = base.features().ebpf();
         multicast = base.features().multicast();
         guard = base.features().guard();
         names = base.names();
@@ -102,6 +105,11 @@ public final class StatusBuilder {
 
     public StatusBuilder with(DirectRoutingStatus value) {
         directRouting = Optional.of(value);
+        return this;
+    }
+
+    public StatusBuilder with(CacheStatus value) {
+        ebpf = Optional.of(value);
         return this;
     }
 
@@ -205,7 +213,7 @@ public final class StatusBuilder {
                 router,
                 dataPath,
                 new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules),
-                new AgentStatus.Features(directRouting, multicast, guard),
+                new AgentStatus.Features(directRouting, ebpf, multicast, guard),
                 names,
                 policies);
     }

@@ -155,6 +155,9 @@ public final class Doctor {
                 new Host(Map.of(), grown, 0),
                 () -> new Host(CounterReader.settings(devices), grown, reader.neighbours()));
         AgentSnapshot end = agentReader.end();
+        end.report()
+                .flatMap(report -> CacheAdvice.note(report, wouldCacheHelp(settled, ends, host)))
+                .ifPresent(external::add);
         CpuLoad cpuLoad = load.end(scan.hasTimedOut());
         return new NodeReadings(
                 end,
@@ -172,6 +175,16 @@ public final class Doctor {
                 cpuLoad,
                 openAddresses,
                 scan.unseen());
+    }
+
+    private static boolean wouldCacheHelp(Devices devices, List<PodInterfaceSnapshot> pods, Host host) {
+        long sent = pods.stream()
+                .mapToLong(pod -> host.increaseOf("received " + pod.port()))
+                .sum();
+        return sent >= CacheAdvice.BUSY
+                && !devices.isSecondary()
+                && host.filtersBridged()
+                && CacheAdvice.kernelHasTcx();
     }
 
     /** Starts to capture tunnel packets from other nodes in the background. */
@@ -257,7 +270,8 @@ public final class Doctor {
     private List<String> directPeers(DoctorScan scan, Optional<AgentReport> report, String bridge) {
         return report.isEmpty()
                 ? List.of()
-                : scan.read("direct routing", List.of(), () -> DirectPathReader.candidates(kernel, report.get(), bridge));
+                : scan.read(
+                        "direct routing", List.of(), () -> DirectPathReader.candidates(kernel, report.get(), bridge));
     }
 
     /** Samples the multicast of a node without snooping, unless there is little of it or only one other node. */

@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param ipv6 the containers' IPv6 range, if they have one
  * @param formerIpv6 networks of other prefixes that containers still use
  * @param directRouting the state of direct routing, if it is on
+ * @param ebpf the state of the eBPF cache, if its flag is given
  * @param multicast the state of multicast snooping, if it is on
  * @param sourceGuard the code of the source guard's state; empty on a secondary network
  * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
@@ -37,6 +38,7 @@ public record AgentReport(
         @JsonMember("IPv6") Optional<Ipv6Range> ipv6,
         @JsonMember(value = "FormerIPv6", omitEmpty = true) List<IpPrefix> formerIpv6,
         Optional<DirectRoutingReport> directRouting,
+        @JsonMember("EBPF") Optional<CacheReport> ebpf,
         Optional<MulticastReport> multicast,
         Optional<String> sourceGuard,
         @JsonMember("DNS") Optional<Dns> dns,

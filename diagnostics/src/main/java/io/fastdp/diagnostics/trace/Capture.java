@@ -10,6 +10,7 @@ import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.PacketTap;
 import io.fastdp.netlink.packet.PacketTap.Packet;
 import io.fastdp.netlink.packet.SocketFilter;
+import io.fastdp.netlink.route.Link;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,6 +42,8 @@ public final class Capture implements Closeable {
     private final int vxlanPort;
     /** The host's tap, followed by the pod's. */
     private final List<NamespaceTap> taps = new ArrayList<>();
+
+    private Optional<PacketTap> onPort = Optional.empty();
 
     private final List<Seen> waiting = new ArrayList<>();
 
@@ -104,11 +107,21 @@ public final class Capture implements Closeable {
                 capture.taps.add(NamespaceTap.open(kernel, Optional.empty(), filter, snapLength, BUFFER));
                 if (end.pod().isPresent()) {
                     capture.taps.add(NamespaceTap.open(kernel, end.pod(), filter, snapLength, BUFFER));
+                    capture.keepOutOfCache(end.pod().get().port());
                 }
                 return capture;
             } catch (IOException | RuntimeException | Error e) {
                 capture.close();
                 throw e;
+            }
+        }
+    }
+
+    /** The eBPF cache leaves out a port that has a packet socket, so that its packets pass all devices. */
+    private void keepOutOfCache(String port) throws IOException {
+        for (Link link : taps.get(0).devices().values()) {
+            if (link.name().equals(port)) {
+                onPort = Optional.of(PacketTap.idleOn(link.index()));
             }
         }
     }
@@ -215,5 +228,6 @@ public final class Capture implements Closeable {
     @Override
     public void close() {
         taps.forEach(tap -> tap.socket().close());
+        onPort.ifPresent(PacketTap::close);
     }
 }

@@ -22,6 +22,7 @@ import java.util.OptionalInt;
  * @param masqueradeLocal whether traffic to local containers is masqueraded, off by {@code --no-masq-local}
  * @param rules where the host's packet filter rules are kept, {@code --host-rules}
  * @param directRouting whether packets to nodes on the same segment may bypass the tunnel, {@code --direct-routing}
+ * @param ebpf whether established connections skip the bridge and netfilter, {@code --ebpf}
  * @param multicastSnooping whether a group's frames are sent only towards its subscribers, {@code
  *     --multicast-snooping}
  * @param sourceGuard whether containers are kept from claiming others' addresses, off by {@code --source-guard=false}
@@ -39,6 +40,7 @@ public record DatapathOptions(
         boolean masqueradeLocal,
         FirewallMode rules,
         boolean directRouting,
+        boolean ebpf,
         boolean multicastSnooping,
         boolean sourceGuard,
         NetworkRole role) {
@@ -61,6 +63,7 @@ public record DatapathOptions(
                 masqueradeLocal,
                 rules,
                 directRouting,
+                ebpf,
                 multicastSnooping,
                 sourceGuard,
                 role);

@@ -78,6 +78,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private ReachableEndpoints wantedEndpoints = ReachableEndpoints.NONE;
     private ReachableEndpoints currentEndpoints = ReachableEndpoints.NONE;
     private boolean lostNeighbours;
+    private volatile Runnable onChange = () -> {};
 
     /**
      * Frames that will be sent together. Other work closes the batch, since a frame must not overtake the encryption
@@ -160,6 +161,11 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Counters of the work done. */
     public ProgrammerCounters counters() {
         return counters;
+    }
+
+    /** Sets an action that runs on the programmer's thread when a plan may have changed how packets are forwarded. */
+    public void onChange(Runnable action) {
+        onChange = action;
     }
 
     /** Queues a plan. It replaces an older one that is still waiting. */
@@ -274,10 +280,14 @@ public final class KernelProgrammer implements AutoCloseable {
         }
         // Encryption comes first, so that no frame leaves by a path that is not encrypted yet.
         protect(want.get());
-        wantedEndpoints =
-                want.get().endpoints().behind(wantedEndpoints.tunnels());
-        want.get().tables().apply();
-        followPeerPorts();
+        onChange.run();
+        wantedEndpoints = want.get().endpoints().behind(wantedEndpoints.tunnels());
+        try {
+            want.get().tables().apply();
+            followPeerPorts();
+        } finally {
+            onChange.run();
+        }
     }
 
     /** Applies IPsec and the sender filter. Whichever of them refuses unknown senders is in place before the other goes. */

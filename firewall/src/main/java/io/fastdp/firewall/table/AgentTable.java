@@ -30,6 +30,7 @@ public enum AgentTable {
     FORMER_DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, IP, IP6),
     SOURCES("fastdp-sources", Scope.DATA_PATH, Protection.AUDIT, BRIDGE, NETDEV),
     MULTICAST("fastdp-multicast", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, INET),
+    EBPF("fastdp-ebpf", Scope.DATA_PATH, Protection.AUDIT, INET),
     HOST_RULES("fastdp", Scope.FIREWALL, Protection.AUDIT, IP, IP6),
     POLICY("fastdp-policy", Scope.FIREWALL, Protection.AUDIT, INET, BRIDGE);
 

@@ -31,12 +31,18 @@ public interface ConntrackCleaner {
      */
     int endAll(Predicate<AttemptedConnection> which) throws NetlinkException;
 
-    /** The connections of a real kernel. */
-    static ConntrackCleaner of(NetlinkKernel kernel) {
+    /**
+     * The connections of a real kernel.
+     *
+     * @param clearCache runs after each call, since a cached connection outlasts its conntrack entry. {@link #end} is
+     *     called after every change of the rules, so it also runs then.
+     */
+    static ConntrackCleaner of(NetlinkKernel kernel, Runnable clearCache) {
         return new ConntrackCleaner() {
             @Override
             public void end(Collection<InetAddress> released) throws NetlinkException {
                 if (released.isEmpty()) {
+                    clearCache.run();
                     return;
                 }
                 try (ConntrackNetlink tracker = ConntrackNetlink.open(kernel)) {
@@ -49,6 +55,8 @@ public interface ConntrackCleaner {
                             delete(tracker, filter, flow -> true);
                         }
                     }
+                } finally {
+                    clearCache.run();
                 }
             }
 
@@ -56,6 +64,8 @@ public interface ConntrackCleaner {
             public int endAll(Predicate<AttemptedConnection> which) throws NetlinkException {
                 try (ConntrackNetlink tracker = ConntrackNetlink.open(kernel)) {
                     return delete(tracker, ConnectionFilter.ALL, which);
+                } finally {
+                    clearCache.run();
                 }
             }
         };

@@ -73,7 +73,7 @@ public final class PolicyAgent implements PolicyControl {
                 settings(node, options, kernel),
                 host.network(),
                 tables,
-                ConntrackCleaner.of(kernel),
+                ConntrackCleaner.of(kernel, host.network()::clearCache),
                 new NpcHandover(host.firewall(), inbox::put),
                 new PolicyErrorReporter(
                         node,

@@ -37,6 +37,9 @@ public record PolicyHost(
 
         /** The addresses of other nodes' bridges with the names of their nodes, in a fixed order. */
         SortedMap<InetAddress, String> bridges();
+
+        /** Makes the next packet of every connection meet the rules and conntrack, because they have changed. */
+        void clearCache();
     }
 
     /** Controls whether the host's firewall sends traffic to the chains of Weave Net's policy controller. */

@@ -72,6 +72,9 @@ final class FakeHost implements PolicyHost.Containers, PolicyHost.Network, Polic
     }
 
     @Override
+    public void clearCache() {}
+
+    @Override
     public Optional<String> whyUnfiltered() {
         return unfiltered;
     }

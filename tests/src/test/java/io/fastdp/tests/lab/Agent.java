@@ -66,6 +66,9 @@ public final class Agent {
         if (Environment.routesDirectly()) {
             command.add("--direct-routing");
         }
+        if (Environment.cachesConnections()) {
+            command.add("--ebpf");
+        }
         command.addAll(List.of(more));
         peers.forEach(peer -> command.add(peer.address()));
         return new Agent(node, node.lab().start(node.name(), "agent", command));
@@ -102,6 +105,7 @@ public final class Agent {
                         "INIT_CONTAINER=true",
                         "EXPECT_NPC=0",
                         "DIRECT_ROUTING=" + Environment.routesDirectly(),
+                        "EBPF=" + Environment.cachesConnections(),
                         "HOSTNAME=" + node.name(),
                         "FASTDP_KUBE_API=" + apiServer,
                         "DB_PREFIX=" + node.lab().directory(node.name()).resolve("weave"),

@@ -52,6 +52,11 @@ public final class Environment {
         return "yes".equals(variable("FASTDP_E2E_DIRECT_ROUTING", "no"));
     }
 
+    /** Whether all agents get {@code --ebpf}. */
+    public static boolean cachesConnections() {
+        return "yes".equals(variable("FASTDP_E2E_EBPF", "no"));
+    }
+
     /** Requires root, which is enough for nodes without openvswitch. */
     public static void requireRoot() {
         require("root".equals(System.getProperty("user.name")), "root");

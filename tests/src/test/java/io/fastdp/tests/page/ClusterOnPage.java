@@ -203,7 +203,10 @@ public final class ClusterOnPage implements StubAgent {
                         List.of(),
                         Optional.of(new RulesStatus("nftables", ""))),
                 new AgentStatus.Features(
-                        Optional.empty(), snoops ? Optional.of(snooping()) : Optional.empty(), Optional.empty()),
+                        Optional.empty(),
+                        Optional.empty(),
+                        snoops ? Optional.of(snooping()) : Optional.empty(),
+                        Optional.empty()),
                 Optional.empty(),
                 Optional.of(enforced()));
     }

@@ -108,6 +108,7 @@ public final class LaunchConfigReader {
             return;
         }
         refuse(LaunchFlag.DIRECT_ROUTING, "the host does not route its packets");
+        refuse(LaunchFlag.EBPF, "the host does not track its connections");
         refuse(LaunchFlag.EXPECT_NPC, "network policies do not apply to it");
         refuse(LaunchFlag.NO_BRIDGED_FASTDP, "its isolation from the host needs a Linux bridge");
         refuseIf(
@@ -236,6 +237,7 @@ public final class LaunchConfigReader {
                 !values.on(LaunchFlag.NO_MASQ_LOCAL),
                 ruleTables(),
                 values.on(LaunchFlag.DIRECT_ROUTING),
+                values.on(LaunchFlag.EBPF),
                 values.on(LaunchFlag.MULTICAST_SNOOPING),
                 values.on(LaunchFlag.SOURCE_GUARD),
                 role());

@@ -72,6 +72,9 @@ public enum LaunchFlag {
     DIRECT_ROUTING(Group.FORWARDING, """
             Route the containers' packets without a tunnel to nodes on the same Ethernet segment, for as long as probes
             prove that the path works. Both nodes need this flag."""),
+    EBPF(Group.FORWARDING, """
+            Let established connections skip the bridge and netfilter, with a cache in eBPF. It needs Linux 6.6. It
+            changes two conntrack settings for the whole node, and hides most packets from the host's rules."""),
     MULTICAST_SNOOPING(Group.FORWARDING, """
             Send a multicast group's frames only to nodes whose containers have joined the group. Nodes without this
             flag are sent all groups."""),

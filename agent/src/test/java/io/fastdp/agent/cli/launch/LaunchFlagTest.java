@@ -29,6 +29,7 @@ class LaunchFlagTest {
             dns-ttl NUMBER "1"
             docker-api TEXT "unix:///var/run/docker.sock"
             docker-bridge TEXT ""
+            ebpf SWITCH "false"
             expect-npc SWITCH "false"
             help SWITCH "false"
             host TEXT ""
@@ -124,6 +125,7 @@ class LaunchFlagTest {
                         "WEAVE_METRICS_ADDR metrics-addr",
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",
+                        "EBPF ebpf",
                         "MULTICAST_SNOOPING multicast-snooping",
                         "SECONDARY_NETWORK secondary",
                         "SOURCE_GUARD source-guard",

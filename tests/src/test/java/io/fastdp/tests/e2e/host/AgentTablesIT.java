@@ -8,6 +8,7 @@ import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.bpf.Tcx;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftErrors;
@@ -66,7 +67,7 @@ class AgentTablesIT {
     /** A new entry of the registry does not compile until it is listed here, and fails unless the node has its tables. */
     private static Setup setupOf(AgentTable table) {
         return switch (table) {
-            case VXLAN, REFLECTED, PROBES, DIRECT, SOURCES, MULTICAST, HOST_RULES -> Setup.PRIMARY;
+            case VXLAN, REFLECTED, PROBES, DIRECT, SOURCES, MULTICAST, EBPF, HOST_RULES -> Setup.PRIMARY;
             case SECONDARY -> Setup.SECONDARY;
             case POLICY -> Setup.KUBERNETES;
             case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
@@ -81,6 +82,7 @@ class AgentTablesIT {
                 "--host-rules=nftables",
                 "--no-masq-local",
                 "--multicast-snooping",
+                "--ebpf",
                 "--ipalloc-range6=" + Lab.IPV6_RANGE)) {
             cluster.await(DIRECT);
             cluster.await(
@@ -139,8 +141,10 @@ class AgentTablesIT {
 
     private static void damageEach(Setup setup, Node node, Agent agent) throws IOException {
         try (NftNetlink nft = node.inside(() -> NftNetlink.open(NetlinkKernel.host()))) {
+            boolean hasTcx = new Tcx().isSupported();
             List<TableName> tables = Stream.of(AgentTable.values())
                     .filter(table -> setupOf(table) == setup && (table != AgentTable.VXLAN || hasPersistentOwners(nft)))
+                    .filter(table -> table != AgentTable.EBPF || hasTcx)
                     .flatMap(table -> table.names().stream())
                     .toList();
             Map<TableName, List<String>> intact = new HashMap<>();

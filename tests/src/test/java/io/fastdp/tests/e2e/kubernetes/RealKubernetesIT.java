@@ -75,7 +75,8 @@ class RealKubernetesIT {
     private void applyManifest() throws IOException {
         String variables = "- name: INIT_CONTAINER";
         String direct = Environment.routesDirectly() ? "- {name: DIRECT_ROUTING, value: '1'}\n" + " ".repeat(12) : "";
-        kubernetes.apply(Files.readString(Path.of(MANIFEST)).replace(variables, direct + variables));
+        String cache = Environment.cachesConnections() ? "- {name: EBPF, value: '1'}\n" + " ".repeat(12) : "";
+        kubernetes.apply(Files.readString(Path.of(MANIFEST)).replace(variables, direct + cache + variables));
     }
 
     @AfterEach

@@ -1,6 +1,5 @@
 package io.fastdp.tests.lab.direct;
 
-import java.nio.file.Path;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.traffic.TcpStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +98,15 @@ public final class DirectCluster implements AutoCloseable {
     public void relaunch(int number, String... flags) {
         cluster.relaunchWith(number, withDefaults(flags))
                 .awaitEstablished("", cluster.agents().size() - 1);
+    }
+
+    /** Starts the next agents of all nodes with direct routing and these flags, and waits until they are connected. */
+    public void relaunchAll(String... flags) {
+        int size = cluster.agents().size();
+        for (int number = 1; number <= size; number++) {
+            cluster.relaunchWith(number, withDefaults(flags));
+        }
+        cluster.agents().forEach(agent -> agent.awaitEstablished("", size - 1));
     }
 
     /** Starts another program on a node with the flags of its last agent, and waits until it is connected. */

@@ -99,6 +99,7 @@ public final class KubernetesNode implements Closeable {
                 "env",
                 "INIT_CONTAINER=true",
                 "DIRECT_ROUTING=" + Environment.routesDirectly(),
+                "EBPF=" + Environment.cachesConnections(),
                 "HOSTNAME=" + node.name(),
                 "FASTDP_KUBE_API=" + api.uri(),
                 "DB_PREFIX=" + lab.directory(node.name()).resolve("weave")));

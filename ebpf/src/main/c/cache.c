@@ -1,0 +1,420 @@
+// A cache of TCP and UDP connections in front of the bridge (ADR 61). It decides nothing. The egress programs record
+// what the ordinary path has done to a packet that nftables marked as established. The ingress programs repeat that for
+// the flow's packets of the next second. Every other packet takes the ordinary path.
+#include "cache.h"
+
+#define SECOND 1000000000ull
+#define LIFETIME SECOND
+#define LEASE (3 * SECOND)
+// How long after its expiry a flow still shows where the opposite flow comes from.
+#define MIRROR_LIFETIME (2 * SECOND)
+// How long a packet that passed the rules before their change may take to reach an egress program.
+#define IN_FLIGHT (SECOND / 100)
+
+#define OVERHEAD ((int)sizeof(struct tunnel))
+#define VXLAN_FLAGS BE32(0x08000000)
+#define IPV4_WITHOUT_OPTIONS 0x45
+#define FRAGMENT_BITS BE16(0x3fff)
+#define ECN_BITS 3
+#define ECN_CONGESTED 3
+#define ECN_CAPABLE 2
+#define TCP_HEADER 20
+#define TCP_CHECKSUM 16
+#define TCP_FIN_SYN_RST 0x07
+#define TCP_ACK 0x10
+
+#define ORDINARY TC_ACT_UNSPEC
+#define DROP TC_ACT_SHOT
+
+// What parse reads from a frame.
+struct packet {
+    struct flow flow;
+    struct ethernet ethernet;
+    __u8 ecn;
+    __be16 id;
+    __be32 sequence, acknowledgement;
+};
+
+INLINE void *at(struct __sk_buff *skb, int offset, int length) {
+    void *start = (void *)(long)skb->data + offset;
+    return start + length <= (void *)(long)skb->data_end ? start : 0;
+}
+
+INLINE void *only_value(struct map *map) {
+    __u32 zero = 0;
+    return map_lookup_elem(map, &zero);
+}
+
+INLINE int same_mac(const struct mac *a, const struct mac *b) {
+    return !((a->words[0] ^ b->words[0]) | (a->words[1] ^ b->words[1]) | (a->words[2] ^ b->words[2]));
+}
+
+INLINE int same_flow(const struct flow *one, const volatile struct flow *other) {
+    const __u64 *a = (const void *)one;
+    const volatile __u64 *b = (const volatile void *)other;
+    return !((a[0] ^ b[0]) | (a[1] ^ b[1]) | (a[2] ^ b[2]) | (a[3] ^ b[3]) | (a[4] ^ b[4]));
+}
+
+INLINE void reverse(struct flow *into, const struct flow *flow) {
+    *into = (struct flow){flow->to, flow->from, flow->to_port, flow->from_port, flow->protocol, flow->is_ipv6};
+}
+
+INLINE int is_plain_ipv4(const struct ethernet *ethernet, const struct iphdr *ip) {
+    return ethernet->type == BE16(ETH_P_IP) && *(const __u8 *)ip == IPV4_WITHOUT_OPTIONS &&
+           !(ip->frag_off & FRAGMENT_BITS);
+}
+
+// Lets conntrack see the packets that follow the start or the end of a connection, in both directions.
+INLINE void forget(const struct flow *flow) {
+    struct flow back;
+    struct hop *hop = map_lookup_elem(&flows, flow);
+    if (hop) {
+        reverse(&back, &hop->leaves);
+        map_delete_elem(&flows, flow);
+    } else {
+        reverse(&back, flow);
+    }
+    if (map_lookup_elem(&flows, &back)) map_delete_elem(&flows, &back);
+}
+
+INLINE int parse_transport(struct __sk_buff *skb, int offset, __u32 length, struct packet *packet) {
+    struct udphdr *ports = at(skb, offset, sizeof *ports);
+    if (!ports || length < sizeof *ports || offset + length > skb->len) return 0;
+    packet->flow.from_port = ports->source;
+    packet->flow.to_port = ports->dest;
+    if (packet->flow.protocol == IPPROTO_UDP) return 1;
+    __u8 *tcp = at(skb, offset, TCP_HEADER);
+    if (packet->flow.protocol != IPPROTO_TCP || !tcp || length < TCP_HEADER) return 0;
+    packet->sequence = ((__be32 *)tcp)[1];
+    packet->acknowledgement = ((__be32 *)tcp)[2];
+    if (!(tcp[13] & TCP_FIN_SYN_RST)) return tcp[13] & TCP_ACK && tcp[12] >> 4 >= TCP_HEADER / 4;
+    forget(&packet->flow);
+    return 0;
+}
+
+// Reads the frame at an offset, and returns whether its packet may be cached.
+INLINE int parse(struct __sk_buff *skb, int offset, struct packet *packet) {
+    struct ethernet *ethernet = at(skb, offset, ETH_HLEN + sizeof(struct iphdr));
+    if (!ethernet || skb->vlan_present || skb->len - offset > 0xffff - OVERHEAD) return 0;
+    __builtin_memset(packet, 0, sizeof *packet);
+    packet->ethernet = *ethernet;
+    offset += ETH_HLEN;
+    struct iphdr *ip = (void *)(ethernet + 1);
+    if (is_plain_ipv4(ethernet, ip)) {
+        if (BE16(ip->tot_len) < sizeof *ip) return 0;
+        packet->flow.from.words[3] = ip->saddr;
+        packet->flow.to.words[3] = ip->daddr;
+        packet->flow.protocol = ip->protocol;
+        packet->ecn = ip->tos & ECN_BITS;
+        packet->id = ip->id;
+        return parse_transport(skb, offset + sizeof *ip, BE16(ip->tot_len) - sizeof *ip, packet);
+    }
+    struct ipv6hdr *ip6 = at(skb, offset, sizeof *ip6);
+    if (!ip6 || packet->ethernet.type != BE16(ETH_P_IPV6) || ip6->version != 6) return 0;
+    packet->flow.from = *(struct address *)&ip6->saddr;
+    packet->flow.to = *(struct address *)&ip6->daddr;
+    packet->flow.protocol = ip6->nexthdr;
+    packet->flow.is_ipv6 = 1;
+    packet->ecn = ip6->flow_lbl[0] >> 4 & ECN_BITS;
+    return parse_transport(skb, offset + sizeof *ip6, BE16(ip6->payload_len), packet);
+}
+
+// A tunnel with a UDP checksum, such as every tunnel over IPv6, is not cached: no helper has the card compute it.
+INLINE struct tunnel *parse_tunnel(struct __sk_buff *skb) {
+    struct tunnel *tunnel = at(skb, 0, sizeof *tunnel);
+    return tunnel && is_plain_ipv4(&tunnel->ethernet, (void *)&tunnel->ip) && tunnel->ip.protocol == IPPROTO_UDP &&
+                   !tunnel->udp.check && tunnel->flags == VXLAN_FLAGS &&
+                   (__u32)BE16(tunnel->ip.tot_len) + ETH_HLEN == skb->len
+               ? tunnel
+               : 0;
+}
+
+INLINE int is_direct(const struct settings *now, __be32 last_word) {
+    return (last_word & now->direct_mask) == now->direct_network;
+}
+
+// Repeating
+
+// Copies the hop of a packet, and returns whether the ordinary path has lately carried such a packet.
+INLINE int look_up(struct __sk_buff *skb, int offset, const struct packet *packet, struct hop *hop) {
+    struct settings *now = only_value(&settings);
+    struct hop *found = map_lookup_elem(&flows, &packet->flow);
+    if (!now || !found) return 0;
+    *hop = *found;
+    // The kernel gives a deleted element to another flow at once, even while it is being read.
+    asm volatile("" ::: "memory");
+    return same_flow(&packet->flow, &found->arrives) && hop->epoch == now->epoch && hop->in == skb->ifindex &&
+           ktime_get_coarse_ns() < hop->until && same_mac(&packet->ethernet.from, &hop->sender) &&
+           (hop->any_receiver || same_mac(&packet->ethernet.to, &hop->receiver)) &&
+           (skb->gso_size ? skb->gso_size <= hop->longest_segment : skb->len - offset <= hop->longest);
+}
+
+// Applies the hop's NAT to the TCP packet in the frame at an offset.
+INLINE long translate(struct __sk_buff *skb, int offset, const struct hop *hop) {
+    const struct flow *old = &hop->arrives, *new = &hop->leaves;
+    __u32 change = csum_diff(&old->from, 2 * sizeof old->from, &new->from, 2 * sizeof new->from, 0);
+    int ip = offset + ETH_HLEN, tcp;
+    if (old->is_ipv6) {
+        tcp = ip + sizeof(struct ipv6hdr);
+        int addresses = ip + __builtin_offsetof(struct ipv6hdr, saddr);
+        if (skb_store_bytes(skb, addresses, &new->from, 2 * sizeof new->from, BPF_F_RECOMPUTE_CSUM)) return -1;
+    } else {
+        tcp = ip + sizeof(struct iphdr);
+        __be32 addresses[] = {new->from.words[3], new->to.words[3]};
+        if (skb_store_bytes(skb, ip + __builtin_offsetof(struct iphdr, saddr), addresses, sizeof addresses, 0) ||
+            l3_csum_replace(skb, ip + __builtin_offsetof(struct iphdr, check), 0, change, 0))
+            return -1;
+    }
+    const __u32 *old_ports = (const void *)&old->from_port, *new_ports = (const void *)&new->from_port;
+    return l4_csum_replace(skb, tcp + TCP_CHECKSUM, 0, change, BPF_F_PSEUDO_HDR) ||
+           l4_csum_replace(skb, tcp + TCP_CHECKSUM, *old_ports, *new_ports, sizeof *new_ports) ||
+           skb_store_bytes(skb, tcp, new_ports, sizeof *new_ports, 0);
+}
+
+INLINE void count(struct count *counter, __u32 bytes) {
+    if (counter) {
+        counter->packets++;
+        counter->bytes += bytes;
+    }
+}
+
+INLINE void count_way(struct __sk_buff *skb, int offset, __u32 way) {
+    count(map_lookup_elem(&totals, &way), skb->len - offset - ETH_HLEN);
+}
+
+// Gives a frame the addresses with which the ordinary path has sent it on.
+INLINE long readdress(struct __sk_buff *skb, const struct hop *hop) {
+    return (hop->translated && translate(skb, 0, hop)) || skb_store_bytes(skb, 0, &hop->headers.ethernet, ETH_HLEN, 0);
+}
+
+INLINE int deliver(struct __sk_buff *skb, const struct hop *hop) {
+    count_way(skb, 0, hop->way);
+    return redirect_peer(hop->out, 0);
+}
+
+INLINE int send_directly(struct __sk_buff *skb, const struct hop *hop) {
+    if (readdress(skb, hop)) return DROP;
+    struct direct_path path = {hop->headers.ethernet.to, hop->arrives.is_ipv6};
+    count(map_lookup_elem(&sent_directly, &path), skb->len - ETH_HLEN);
+    count_way(skb, 0, TO_DIRECT);
+    return redirect(hop->out, 0);
+}
+
+INLINE int encapsulate(struct __sk_buff *skb, const struct packet *packet, struct hop *hop) {
+    __u64 flags = BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_ENCAP_L3_IPV4 | BPF_F_ADJ_ROOM_ENCAP_L4_UDP |
+                  BPF_F_ADJ_ROOM_ENCAP_L2_ETH | BPF_F_ADJ_ROOM_ENCAP_L2(ETH_HLEN);
+    if (skb_adjust_room(skb, OVERHEAD, BPF_ADJ_ROOM_MAC, flags)) return ORDINARY;
+    struct tunnel *tunnel = &hop->headers.tunnel;
+    // RFC 3168, section 9.1.1
+    tunnel->ip.tos = (tunnel->ip.tos & ~ECN_BITS) | (packet->ecn == ECN_CONGESTED ? ECN_CAPABLE : packet->ecn);
+    tunnel->ip.id = packet->flow.is_ipv6 ? get_prandom_u32() : packet->id;
+    tunnel->ip.tot_len = BE16(skb->len - ETH_HLEN);
+    tunnel->udp.len = BE16(skb->len - ETH_HLEN - sizeof tunnel->ip);
+    tunnel->ip.check = 0;
+    __u32 sum = 0;
+#pragma unroll
+    for (unsigned word = 0; word < sizeof tunnel->ip / 2; word++) sum += ((__u16 *)tunnel)[ETH_HLEN / 2 + word];
+    sum = (sum & 0xffff) + (sum >> 16);
+    tunnel->ip.check = ~(sum + (sum >> 16));
+    if (skb_store_bytes(skb, 0, &hop->headers, sizeof hop->headers, 0)) return DROP;
+    if (hop->translated && translate(skb, OVERHEAD, hop)) return DROP;
+    count_way(skb, OVERHEAD, TO_TUNNEL);
+    return redirect(hop->out, 0);
+}
+
+// The ingress of a container's bridge port.
+SECTION("tc") int fastdp_from_pod(struct __sk_buff *skb) {
+    struct packet packet;
+    struct hop hop;
+    if (!parse(skb, 0, &packet)) return ORDINARY;
+    if (!look_up(skb, 0, &packet, &hop)) {
+        struct note *note = packet.flow.protocol == IPPROTO_TCP ? only_value(&notes) : 0;
+        if (note)
+            *note = (struct note){packet.flow, skb->ifindex, packet.sequence, packet.acknowledgement, packet.ethernet.to};
+        return ORDINARY;
+    }
+    if (hop.way == TO_TUNNEL) return encapsulate(skb, &packet, &hop);
+    if (hop.way == TO_DIRECT) return send_directly(skb, &hop);
+    if (hop.way != LOCAL) return ORDINARY;
+    if (hop.translated && readdress(skb, &hop)) return DROP;
+    skb_change_type(skb, PACKET_HOST);
+    return deliver(skb, &hop);
+}
+
+// Whether a packet's tunnel is the opposite of one that this node sends. The VNI holds the short ids of both ends.
+INLINE int is_mirror(const struct tunnel *received, const struct tunnel *sent) {
+    __u32 vni = BE32(sent->vni) >> 8;
+    return received->ip.saddr == sent->ip.daddr && received->ip.daddr == sent->ip.saddr &&
+           BE32(received->vni) == (vni >> 12 | (vni & 0xfff) << 12) << 8;
+}
+
+// The ingress of a network card. The node's own packets leave before any lookup of a flow.
+SECTION("tc") int fastdp_from_net(struct __sk_buff *skb) {
+    struct packet packet;
+    struct hop hop;
+    struct settings *now = only_value(&settings);
+    if (!now) return ORDINARY;
+    struct tunnel *tunnel = parse_tunnel(skb);
+    if (tunnel && tunnel->udp.dest == now->vxlan_port && !is_direct(now, tunnel->ip.daddr)) {
+        if (skb->pkt_type != PACKET_HOST || (tunnel->ip.tos & ECN_BITS) == ECN_CONGESTED) return ORDINARY;
+        if (!parse(skb, OVERHEAD, &packet) || !look_up(skb, OVERHEAD, &packet, &hop)) return ORDINARY;
+        if (hop.way != FROM_TUNNEL || !is_mirror(tunnel, &hop.headers.tunnel)) return ORDINARY;
+        __u64 flags = BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_NO_CSUM_RESET;
+        if (packet.flow.is_ipv6) flags |= DECAPSULATE_IPV6;
+        if (skb_adjust_room(skb, -OVERHEAD, BPF_ADJ_ROOM_MAC, flags)) return ORDINARY;
+        csum_level(skb, BPF_CSUM_LEVEL_DEC);
+    } else {
+        int last_word = skb->protocol == BE16(ETH_P_IPV6) ? sizeof(struct ipv6hdr) - 4 : sizeof(struct iphdr) - 4;
+        __be32 *to = at(skb, ETH_HLEN + last_word, sizeof *to);
+        if (!to || !is_direct(now, *to) || skb->pkt_type != PACKET_HOST) return ORDINARY;
+        if (!parse(skb, 0, &packet) || !look_up(skb, 0, &packet, &hop) || hop.way != FROM_DIRECT) return ORDINARY;
+    }
+    return readdress(skb, &hop) ? DROP : deliver(skb, &hop);
+}
+
+// Learning
+
+// Starts a hop for a marked packet that leaves through this link. Returns 0 if nothing may be learnt now.
+INLINE int begin(struct __sk_buff *skb, int offset, struct packet *packet, struct hop *hop) {
+    struct settings *now = only_value(&settings);
+    struct lease *may_learn = only_value(&lease);
+    if (!now || !may_learn) return 0;
+    __u32 epoch = now->epoch;
+    __u64 time = ktime_get_coarse_ns();
+    if (!epoch || time < may_learn->from || time >= may_learn->until || !parse(skb, offset, packet)) return 0;
+    __builtin_memset(hop, 0, sizeof *hop);
+    hop->arrives = hop->leaves = packet->flow;
+    hop->until = time + LIFETIME;
+    hop->epoch = epoch;
+    hop->out = skb->ifindex;
+    hop->longest = skb->gso_size ? 0 : skb->len - offset;
+    hop->longest_segment = skb->gso_size;
+    hop->translated = (skb->mark & TRANSLATED) != 0;
+    hop->sender = packet->ethernet.from;
+    hop->receiver = packet->ethernet.to;
+    hop->headers.ethernet = packet->ethernet;
+    int is_group = packet->ethernet.to.words[0] & 1;
+    return !is_group && (!hop->translated || packet->flow.protocol == IPPROTO_TCP);
+}
+
+// A packet of a flow that has a hop was too large for it, or is one of several copies of a flooded frame.
+INLINE void remember(const struct hop *hop) {
+    struct hop *old = map_lookup_elem(&flows, &hop->arrives);
+    if (!old || old->epoch != hop->epoch || old->until + LIFETIME <= hop->until) {
+        map_update_elem(&flows, &hop->arrives, hop, BPF_ANY);
+    } else if (old->way != hop->way || old->out != hop->out ||
+               old->headers.tunnel.ip.daddr != hop->headers.tunnel.ip.daddr ||
+               !same_mac(&old->headers.ethernet.to, &hop->headers.ethernet.to)) {
+        old->way = AMBIGUOUS;
+    } else {
+        if (hop->longest > old->longest) old->longest = hop->longest;
+        if (hop->longest_segment > old->longest_segment) old->longest_segment = hop->longest_segment;
+    }
+}
+
+// Learns the hop of a packet from a local container. Its later packets must come from that container's port.
+INLINE void learn_sent(const struct packet *packet, const struct container *sender, struct hop *hop) {
+    // A frame that the host has routed has the bridge's address. Direct routing has checked the address that it replaced.
+    if (hop->way != TO_DIRECT && !same_mac(&hop->sender, &sender->mac)) return;
+    hop->in = sender->port;
+    hop->sender = sender->mac;
+    hop->any_receiver = hop->way == TO_DIRECT;
+    if (hop->translated) {
+        struct note *note = only_value(&notes);
+        if (!note || note->port != hop->in || note->sequence != packet->sequence ||
+            note->acknowledgement != packet->acknowledgement)
+            return;
+        hop->arrives.to = note->flow.to;
+        hop->arrives.to_port = note->flow.to_port;
+        hop->receiver = note->receiver;
+        if (!same_flow(&hop->arrives, &note->flow)) return;
+    }
+    remember(hop);
+}
+
+// Learns the hop of a packet from another node, or of a reply from a Service. Its later packets must come from where
+// the opposite flow has lately gone in cleartext.
+INLINE void learn_received(struct hop *hop) {
+    reverse(&hop->arrives, &hop->leaves);
+    struct hop *sent = map_lookup_elem(&flows, &hop->arrives);
+    if (!sent || sent->epoch != hop->epoch || sent->until + MIRROR_LIFETIME + LIFETIME < hop->until ||
+        sent->in != hop->out || sent->translated != hop->translated)
+        return;
+    hop->in = sent->out;
+    if (sent->way == TO_TUNNEL) {
+        hop->way = FROM_TUNNEL;
+        hop->headers.tunnel = sent->headers.tunnel;
+    } else if (sent->way == TO_DIRECT) {
+        hop->way = FROM_DIRECT;
+        hop->sender = sent->headers.ethernet.to;
+        hop->receiver = sent->headers.ethernet.from;
+    } else if (sent->way != LOCAL || !same_mac(&hop->sender, &sent->headers.ethernet.to)) {
+        return;
+    }
+    struct flow arrives;
+    reverse(&arrives, &sent->leaves);
+    asm volatile("" ::: "memory");
+    if (!same_flow(&hop->arrives, &sent->arrives)) return;
+    hop->arrives = arrives;
+    remember(hop);
+}
+
+// The egress of a container's bridge port.
+SECTION("tc") int fastdp_to_pod(struct __sk_buff *skb) {
+    struct packet packet;
+    struct hop hop;
+    if (!(skb->mark & ESTABLISHED) || !begin(skb, 0, &packet, &hop)) return ORDINARY;
+    struct container *receiver = map_lookup_elem(&containers, &packet.flow.to);
+    if (!receiver || receiver->port != skb->ifindex || !same_mac(&receiver->mac, &hop.receiver)) return ORDINARY;
+    struct container *sender = map_lookup_elem(&containers, &packet.flow.from);
+    if (sender)
+        learn_sent(&packet, sender, &hop);
+    else
+        learn_received(&hop);
+    return ORDINARY;
+}
+
+// The egress of a network card. ESP and sleeve teach it nothing.
+SECTION("tc") int fastdp_to_net(struct __sk_buff *skb) {
+    struct packet packet;
+    struct hop hop;
+    if (!(skb->mark & ESTABLISHED)) return ORDINARY;
+    // A tunnel clears the incoming link, so a container's own VXLAN packet is never taken for the node's.
+    if (skb->ingress_ifindex) {
+        struct settings *now = only_value(&settings);
+        if (!now || !begin(skb, 0, &packet, &hop) || !is_direct(now, packet.flow.to.words[3])) return ORDINARY;
+        hop.way = TO_DIRECT;
+    } else {
+        struct tunnel *tunnel = parse_tunnel(skb);
+        if (!tunnel || !begin(skb, OVERHEAD, &packet, &hop)) return ORDINARY;
+        hop.way = TO_TUNNEL;
+        hop.headers.tunnel = *tunnel;
+    }
+    struct container *sender = map_lookup_elem(&containers, &packet.flow.from);
+    if (!sender) return ORDINARY;
+    if (hop.way == TO_DIRECT) {
+        struct direct_path path = {packet.ethernet.to, packet.flow.is_ipv6};
+        struct count zero = {0, 0};
+        if (!map_lookup_elem(&sent_directly, &path)) map_update_elem(&sent_directly, &path, &zero, BPF_NOEXIST);
+    }
+    learn_sent(&packet, sender, &hop);
+    return ORDINARY;
+}
+
+// The agent runs this program every second. Without an agent, nothing would void the entries when its rules change.
+SECTION("tc") int fastdp_renew(struct __sk_buff *skb __attribute__((unused))) {
+    struct lease *may_learn = only_value(&lease);
+    if (may_learn) may_learn->until = ktime_get_coarse_ns() + LEASE;
+    return ORDINARY;
+}
+
+// The agent runs this program to void all entries.
+SECTION("tc") int fastdp_clear(struct __sk_buff *skb __attribute__((unused))) {
+    struct settings *now = only_value(&settings);
+    struct lease *may_learn = only_value(&lease);
+    if (!now || !may_learn || !now->epoch) return ORDINARY;
+    may_learn->from = ktime_get_ns() + IN_FLIGHT;
+    asm volatile("" ::: "memory");
+    now->epoch = now->epoch == ~0u ? 1 : now->epoch + 1;
+    return ORDINARY;
+}

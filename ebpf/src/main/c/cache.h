@@ -1,0 +1,141 @@
+// The data of the connection cache, and the kernel's helpers that it calls. CachePrograms.java knows the layout of the
+// structs settings, container and count, and of the maps' keys.
+#include <linux/bpf.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <linux/in.h>
+#include <linux/ip.h>
+#include <linux/ipv6.h>
+#include <linux/pkt_cls.h>
+#include <linux/udp.h>
+
+#define INLINE static inline __attribute__((always_inline))
+#define SECTION(name) __attribute__((section(name), used))
+
+// All supported processors are little-endian.
+#define BE16(value) __builtin_bswap16(value)
+#define BE32(value) __builtin_bswap32(value)
+
+// None of these helpers needs a GPL-compatible licence string.
+#define HELPER(result, name, ...) static result (*const name)(__VA_ARGS__) = (void *)BPF_FUNC_##name
+HELPER(void *, map_lookup_elem, void *map, const void *key);
+HELPER(long, map_update_elem, void *map, const void *key, const void *value, __u64 flags);
+HELPER(long, map_delete_elem, void *map, const void *key);
+HELPER(__u64, ktime_get_ns, void);
+HELPER(__u64, ktime_get_coarse_ns, void);
+HELPER(__u32, get_prandom_u32, void);
+HELPER(long, skb_store_bytes, struct __sk_buff *skb, __u32 offset, const void *from, __u32 length, __u64 flags);
+HELPER(long, skb_adjust_room, struct __sk_buff *skb, __s32 change, __u32 mode, __u64 flags);
+HELPER(long, skb_change_type, struct __sk_buff *skb, __u32 type);
+HELPER(__s64, csum_diff, const void *from, __u32 from_size, const void *to, __u32 to_size, __u32 seed);
+HELPER(long, csum_level, struct __sk_buff *skb, __u64 change);
+HELPER(long, l3_csum_replace, struct __sk_buff *skb, __u32 offset, __u64 from, __u64 to, __u64 size);
+HELPER(long, l4_csum_replace, struct __sk_buff *skb, __u32 offset, __u64 from, __u64 to, __u64 flags);
+HELPER(long, redirect, __u32 link, __u64 flags);
+HELPER(long, redirect_peer, __u32 link, __u64 flags);
+
+// BPF_F_ADJ_ROOM_DECAP_L3_IPV6, which headers before Linux 6.3 lack.
+#define DECAPSULATE_IPV6 (1ull << 8)
+
+// Bits of the packet mark, which the rules of MarkRules.java set.
+#define ESTABLISHED 0x04000000
+#define TRANSLATED 0x08000000
+
+struct mac {
+    __u16 words[3];
+};
+
+struct ethernet {
+    struct mac to, from;
+    __be16 type;
+};
+
+// The headers before the inner frame of a VXLAN packet over IPv4.
+struct __attribute__((packed, aligned(2))) tunnel {
+    struct ethernet ethernet;
+    struct iphdr ip;
+    struct udphdr udp;
+    __be32 flags, vni;
+};
+
+// An IPv4 address is the last word, and the others are zero.
+struct address {
+    __be32 words[4];
+};
+
+// One direction of a connection.
+struct __attribute__((aligned(8))) flow {
+    struct address from, to;
+    __be16 from_port, to_port;
+    __u16 protocol, is_ipv6;
+};
+
+// The ways that a cached packet takes. They are also the indexes of the map totals.
+enum way { LOCAL, TO_TUNNEL, FROM_TUNNEL, TO_DIRECT, FROM_DIRECT, WAYS, AMBIGUOUS = WAYS };
+
+// What the ordinary path has done to a packet of one flow.
+struct hop {
+    struct flow arrives; // The key. It comes first, so that a reader notices when the element is reused.
+    struct flow leaves;
+    __u64 until;
+    __u32 epoch;
+    __u32 in, out;                      // The links on which packets must arrive and will leave.
+    __u32 longest, longest_segment;     // The largest sizes that the ordinary path has carried.
+    __u8 way, translated, any_receiver;
+    struct mac sender, receiver;        // The MAC addresses with which frames must arrive.
+    struct __attribute__((aligned(2))) {
+        struct tunnel tunnel;           // As this node sends it, also on the way FROM_TUNNEL.
+        struct ethernet ethernet;       // As the frame has left.
+    } headers;
+};
+
+// Zeros turn the cache off. Later releases rely on that to stop the programs of this one.
+struct settings {
+    __u32 epoch;                        // Entries of other epochs are void.
+    __be32 direct_network, direct_mask; // The last word of the addresses that are routed directly.
+    __be16 vxlan_port;
+    __u16 unused;
+};
+
+// When the programs may learn.
+struct lease {
+    __u64 from, until;
+};
+
+struct container {
+    __u32 port;
+    struct mac mac;
+    __u16 unused;
+};
+
+// The last TCP packet that a container has given to the ordinary path on one processor, before NAT.
+struct note {
+    struct flow flow;
+    __u32 port;
+    __be32 sequence, acknowledgement;
+    struct mac receiver;
+};
+
+struct direct_path {
+    struct mac peer;
+    __u16 is_ipv6;
+};
+
+struct count {
+    __u64 packets, bytes;
+};
+
+// ElfObject.java reads these definitions.
+struct map {
+    __u32 type, key_size, value_size, entries;
+};
+#define MAP(name, type, key, value, entries) \
+    struct map name SECTION("maps") = {BPF_MAP_TYPE_##type, sizeof(key), sizeof(value), entries}
+
+MAP(settings, ARRAY, __u32, struct settings, 1);
+MAP(lease, ARRAY, __u32, struct lease, 1);
+MAP(containers, HASH, struct address, struct container, 4096);
+MAP(flows, LRU_HASH, struct flow, struct hop, 16384);
+MAP(notes, PERCPU_ARRAY, __u32, struct note, 1);
+MAP(totals, PERCPU_ARRAY, __u32, struct count, WAYS);
+MAP(sent_directly, LRU_PERCPU_HASH, struct direct_path, struct count, 2048);

@@ -1,0 +1,80 @@
+package io.fastdp.ebpf;
+
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.bpf.BpfProgram;
+import io.fastdp.netlink.bpf.Tcx;
+import io.fastdp.netlink.bpf.Tcx.Direction;
+import io.fastdp.netlink.bpf.Tcx.Hook;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds, attaches and detaches the cache's programs, including those that an earlier agent has left. Other programs on
+ * the same hooks are not touched. Not thread-safe.
+ */
+final class CacheHooks {
+    private final Tcx tcx = new Tcx();
+
+    private interface Visitor {
+        void visit(BpfProgram program) throws NetlinkException;
+    }
+
+    boolean isSupported() throws NetlinkException {
+        return tcx.isSupported();
+    }
+
+    static List<Hook> of(LinkIndex link) {
+        return List.of(new Hook(link, Direction.INGRESS), new Hook(link, Direction.EGRESS));
+    }
+
+    /** Turns off the programs on these links. Unlike detaching them, that takes no time. */
+    void turnOff(List<Link> links) throws NetlinkException {
+        List<Integer> seen = new ArrayList<>();
+        for (Link link : links) {
+            for (Hook hook : of(link.index())) {
+                List<Integer> unseen = tcx.programs(hook).stream()
+                        .filter(id -> !seen.contains(id))
+                        .toList();
+                visitOwn(unseen, CachePrograms::turnOff);
+                seen.addAll(unseen);
+            }
+        }
+    }
+
+    /** Leaves a hook with this program of the cache, or with none. Returns whether that has changed anything. */
+    boolean reconcile(Hook hook, Optional<BpfProgram> wanted) throws NetlinkException {
+        List<Integer> before = tcx.programs(hook);
+        List<Integer> others = new ArrayList<>(before);
+        boolean[] missing = {
+            wanted.filter(program -> !others.remove((Integer) program.id())).isPresent()
+        };
+        visitOwn(others, old -> {
+            if (missing[0]) {
+                tcx.replace(hook, old, wanted.orElseThrow());
+                missing[0] = false;
+            } else {
+                tcx.detach(hook, old);
+            }
+        });
+        if (missing[0]) {
+            tcx.attach(hook, wanted.orElseThrow());
+        }
+        return !tcx.programs(hook).equals(before);
+    }
+
+    private static void visitOwn(List<Integer> ids, Visitor visitor) throws NetlinkException {
+        for (int id : ids) {
+            Optional<BpfProgram> found = BpfProgram.open(id);
+            if (found.isPresent()) {
+                try (BpfProgram program = found.get()) {
+                    if (program.name().startsWith(CachePrograms.PREFIX)) {
+                        visitor.visit(program);
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package io.fastdp.ebpf;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.netlink.route.RoutePath;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Asks the kernel which container ports and network cards the cache may use. Not thread-safe. */
+final class CacheLinks {
+    private static final Path PACKET_SOCKETS = Path.of("/proc/thread-self/net/packet");
+    private static final int INTERFACE_COLUMN = 4;
+
+    private final RouteNetlink route;
+    private final Map<InetAddress, Optional<LinkIndex>> routes = new HashMap<>();
+    private Map<LinkIndex, Link> links = Map.of();
+    private Set<LinkIndex> queued = Set.of();
+
+    CacheLinks(RouteNetlink route) {
+        this.route = route;
+    }
+
+    /** Reads the links and their qdiscs again. */
+    void reload() throws NetlinkException {
+        links = Maps.uniqueIndex(route.links().list(), Link::index);
+        queued = route.shaping().linksWithQdisc();
+    }
+
+    void forgetRoutes() {
+        routes.clear();
+    }
+
+    Set<LinkIndex> all() {
+        return links.keySet();
+    }
+
+    /** The ports that the programs can deliver to: they hand a packet to a veth's other end in another namespace. */
+    Set<LinkIndex> veths(Set<LinkIndex> ports) {
+        return Set.copyOf(Sets.filter(ports, port -> {
+            Link link = links.get(port);
+            return link != null
+                    && link.isOfKind("veth")
+                    && link.details().peerNamespaceId().isPresent();
+        }));
+    }
+
+    /** The links on which a qdisc, such as a bandwidth limit, or a packet capture must see every packet. */
+    Set<LinkIndex> observed() throws IOException {
+        Set<LinkIndex> observed = new HashSet<>(queued);
+        try {
+            for (String line : Files.readAllLines(PACKET_SOCKETS)) {
+                List<String> columns = Splitter.on(' ').omitEmptyStrings().splitToList(line);
+                if (columns.size() > INTERFACE_COLUMN
+                        && columns.get(INTERFACE_COLUMN).matches("[1-9][0-9]*")) {
+                    observed.add(new LinkIndex(Integer.parseInt(columns.get(INTERFACE_COLUMN))));
+                }
+            }
+        } catch (NoSuchFileException e) {
+            return observed; // The kernel has no packet sockets.
+        }
+        return observed;
+    }
+
+    /** The Ethernet links through which the host reaches these peers. */
+    Set<Link> cards(Set<InetAddress> peers) throws NetlinkException {
+        Set<Link> cards = new HashSet<>();
+        for (InetAddress peer : peers) {
+            Optional<LinkIndex> link = routes.get(peer);
+            if (link == null) {
+                link = route.routes().routeTo(peer).map(RoutePath::link);
+                routes.put(peer, link);
+            }
+            link.map(links::get).filter(card -> !card.mac().isZero()).ifPresent(cards::add);
+        }
+        return cards;
+    }
+}

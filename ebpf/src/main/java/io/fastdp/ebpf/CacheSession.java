@@ -1,0 +1,128 @@
+package io.fastdp.ebpf;
+
+import com.google.common.collect.Sets;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.ebpf.CachePrograms.Program;
+import io.fastdp.firewall.table.ManagedTable;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.bpf.BpfProgram;
+import io.fastdp.netlink.bpf.Tcx.Direction;
+import io.fastdp.netlink.bpf.Tcx.Hook;
+import io.fastdp.netlink.route.Link;
+import io.fastdp.netlink.route.LinkIndex;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps one loaded set of programs attached to the right links, and renews their lease. The lease is renewed only
+ * after everything else has succeeded. Not thread-safe.
+ */
+final class CacheSession {
+    static final Duration TICK = Duration.ofMillis(250);
+
+    private static final Logger LOG = LoggerFactory.getLogger(CacheSession.class);
+
+    private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
+    /** Each attachment blocks all changes of links for some milliseconds, so many are spread over several ticks. */
+    private static final Duration ATTACH_TIME = Duration.ofMillis(100);
+
+    private final CachePrograms programs;
+    private final ContainerMap map;
+    private final CacheLinks links;
+    private final ManagedTable table;
+    private final CacheHooks hooks = new CacheHooks();
+    private final Deque<LinkIndex> unchecked = new ArrayDeque<>();
+
+    private Set<LinkIndex> ports = Set.of();
+    private Set<LinkIndex> veths = Set.of();
+    private Set<LinkIndex> cards = Set.of();
+    private CacheTraffic traffic = CacheTraffic.NONE;
+    private long nextRenewal = System.nanoTime();
+    private long nextAudit = nextRenewal;
+
+    CacheSession(CachePrograms programs, ContainerMap map, CacheLinks links, ManagedTable table) {
+        this.programs = programs;
+        this.map = map;
+        this.links = links;
+        this.table = table;
+    }
+
+    /** @param peers the addresses of the peers to which packets go in cleartext */
+    CacheStatus tick(List<Attachment> containers, Set<InetAddress> peers, boolean qdiscsChanged) throws IOException {
+        long now = System.nanoTime();
+        boolean audits = now - nextAudit >= 0;
+        Set<LinkIndex> portsNow = containers.stream().map(Attachment::hostIndex).collect(Collectors.toSet());
+        if (audits || qdiscsChanged || !ports.containsAll(portsNow)) {
+            links.reload();
+        }
+        ports = portsNow;
+        if (audits) {
+            nextAudit = now + AUDIT_INTERVAL.toNanos();
+            audit();
+        }
+        Set<Link> cardsNow = links.cards(peers);
+        want(links.veths(ports), cardsNow.stream().map(Link::index).collect(Collectors.toSet()));
+        Set<LinkIndex> eligible = Set.copyOf(Sets.difference(veths, links.observed()));
+        map.setEligible(eligible);
+        long deadline = System.nanoTime() + ATTACH_TIME.toNanos();
+        while (!unchecked.isEmpty() && System.nanoTime() - deadline < 0) {
+            reconcile(unchecked.remove());
+        }
+        if (now - nextRenewal >= 0) {
+            nextRenewal = now + RENEWAL_INTERVAL.toNanos();
+            TrackedEntries.relaxChecks();
+            programs.renewLease();
+            traffic = programs.traffic();
+        }
+        return new CacheStatus(
+                CacheStatus.State.ON,
+                Optional.empty(),
+                eligible.size(),
+                ports.size() - eligible.size(),
+                cardsNow.stream().map(Link::name).sorted().toList(),
+                traffic);
+    }
+
+    private void audit() throws NetlinkException {
+        if (table.repair()) {
+            LOG.info("Restored the nftables rules of the eBPF cache, which another program had changed");
+        }
+        links.forgetRoutes();
+        if (unchecked.isEmpty()) {
+            unchecked.addAll(links.all());
+        }
+    }
+
+    private void want(Set<LinkIndex> vethsNow, Set<LinkIndex> cardsNow) {
+        Sets.symmetricDifference(veths, vethsNow).forEach(unchecked::addFirst);
+        Sets.difference(cardsNow, cards).forEach(unchecked::addFirst);
+        veths = vethsNow;
+        cards = cardsNow;
+    }
+
+    private void reconcile(LinkIndex link) throws NetlinkException {
+        for (Hook hook : CacheHooks.of(link)) {
+            hooks.reconcile(hook, programOf(hook));
+        }
+    }
+
+    private Optional<BpfProgram> programOf(Hook hook) {
+        boolean ingress = hook.direction() == Direction.INGRESS;
+        if (veths.contains(hook.link())) {
+            return Optional.of(programs.get(ingress ? Program.FROM_POD : Program.TO_POD));
+        }
+        return cards.contains(hook.link())
+                ? Optional.of(programs.get(ingress ? Program.FROM_NET : Program.TO_NET))
+                : Optional.empty();
+    }
+}

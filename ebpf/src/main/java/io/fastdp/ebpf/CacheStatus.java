@@ -1,0 +1,46 @@
+package io.fastdp.ebpf;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A snapshot of the connection cache on a node that has it turned on. Immutable.
+ *
+ * @param error the kernel's error, in the state {@link State#KERNEL_ERROR}
+ * @param containers the containers whose connections may be cached
+ * @param excluded the containers that are left out, because their port has a qdisc, is being captured, or is no veth
+ * @param cards the names of the network cards that have the programs
+ */
+public record CacheStatus(
+        State state, Optional<String> error, int containers, int excluded, List<String> cards, CacheTraffic traffic) {
+
+    /** Whether the cache works, or why it does not. */
+    public enum State {
+        ON,
+        STARTING,
+        NO_TCX,
+        NO_LINUX_BRIDGE,
+        NO_BRIDGE_NETFILTER,
+        KERNEL_ERROR
+    }
+
+    /** The state in words, for the status page and the log. */
+    public String summary() {
+        return switch (state) {
+            case ON ->
+                "on for " + containers + (containers == 1 ? " container" : " containers")
+                        + (cards.isEmpty() ? ", within this node" : ", over " + String.join(" and ", cards))
+                        + (excluded == 0 ? "" : "; " + excluded + " excluded");
+            case STARTING -> "starting";
+            case NO_TCX -> "off, because it needs Linux 6.6 or later";
+            case NO_LINUX_BRIDGE -> "off, because it needs a Linux bridge; remove --no-bridged-fastdp";
+            case NO_BRIDGE_NETFILTER ->
+                "off, because it needs br_netfilter; run 'modprobe br_netfilter' and set net.bridge.bridge-nf-call-iptables=1";
+            case KERNEL_ERROR -> "off, because of an error: " + error.orElse("unknown");
+        };
+    }
+
+    static CacheStatus off(State state, Optional<String> error) {
+        return new CacheStatus(state, error, 0, 0, List.of(), CacheTraffic.NONE);
+    }
+}

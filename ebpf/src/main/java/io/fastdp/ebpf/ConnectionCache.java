@@ -1,0 +1,244 @@
+package io.fastdp.ebpf;
+
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.Backoff;
+import io.fastdp.controller.attach.AttachedContainers;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.ebpf.CachePrograms.Program;
+import io.fastdp.ebpf.CacheStatus.State;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.firewall.table.ManagedTable;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.Sysctl;
+import io.fastdp.netlink.nft.NftFamily;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.QdiscEvents;
+import io.fastdp.netlink.route.RouteNetlink;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the connection cache on one node, on the thread {@code fastdp-ebpf}. After any error, packets take the ordinary
+ * path, and the thread starts over with a backoff. While the cache is off, the thread removes what an earlier agent has
+ * left, and goes on extending conntrack's entries. Thread-safe.
+ */
+public final class ConnectionCache implements AttachedContainers.Listener, Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionCache.class);
+
+    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
+
+    private final NetlinkKernel kernel;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    private volatile CacheStatus status = CacheStatus.off(State.STARTING, Optional.empty());
+    private volatile List<Attachment> containers = List.of();
+    /** Guarded by {@code this}; null while no programs are turned on. */
+    private @Nullable Loaded loaded;
+
+    private long nextExtension = System.nanoTime();
+
+    private record Loaded(CachePrograms programs, ContainerMap map) {}
+
+    /**
+     * What the cache needs to know about the agent.
+     *
+     * @param bridge the name of the Linux bridge; empty if the containers are ports of an openvswitch datapath
+     * @param directRange the address range, if the node has direct routing
+     * @param peers the addresses of the peers to which packets go in cleartext; must not block
+     */
+    public record Network(
+            Optional<String> bridge, int vxlanPort, Optional<IpPrefix> directRange, Supplier<Set<InetAddress>> peers) {}
+
+    public ConnectionCache(NetlinkKernel kernel) {
+        this.kernel = kernel;
+    }
+
+    /** Starts the thread, with the cache on. */
+    public void start(Network network) {
+        Threads.start("fastdp-ebpf", () -> run(Optional.of(network)));
+    }
+
+    /** Starts the thread, with the cache off. */
+    public void retire() {
+        Threads.start("fastdp-ebpf", () -> run(Optional.empty()));
+    }
+
+    /** Returns the latest snapshot, without blocking. */
+    public CacheStatus status() {
+        return status;
+    }
+
+    /** Voids all entries. Call this after every change of the kernel that may refuse or redirect cached packets. */
+    public synchronized void clear() {
+        change(on -> on.programs().clear());
+    }
+
+    @Override
+    public synchronized void listed(List<Attachment> all) {
+        containers = all;
+        change(on -> on.map().setContainers(all));
+    }
+
+    private interface Change {
+        void apply(Loaded on) throws NetlinkException;
+    }
+
+    /** Programs that have missed a change are turned off, and the thread loads new ones. */
+    private void change(Change change) {
+        try {
+            if (loaded != null) {
+                change.apply(loaded);
+            }
+        } catch (NetlinkException e) {
+            LOG.warn("Unable to update the eBPF cache; restarting it: {}", e.getMessage());
+            turnOff();
+        }
+    }
+
+    private synchronized void turnOff() {
+        try {
+            if (loaded != null) {
+                CachePrograms.turnOff(loaded.programs().get(Program.CLEAR));
+            }
+        } catch (NetlinkException e) {
+            LOG.warn("Unable to turn the eBPF cache off at once; it ends with its lease: {}", e.getMessage());
+        }
+        loaded = null;
+    }
+
+    private void run(Optional<Network> network) {
+        try {
+            int failures = 0;
+            boolean isClean = false;
+            do {
+                if (network.isPresent() && attempt(network.get())) {
+                    failures = 0;
+                    isClean = false;
+                } else if (!isClean && closed.getCount() > 0) {
+                    isClean = removeLeftovers();
+                }
+                extendEntriesIfDue();
+            } while (!closed.await(RETRY.delay(failures++).toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Runs the cache until it must stop. Returns whether it has worked at all. */
+    private boolean attempt(Network network) {
+        CacheStatus before = status;
+        CacheStatus after;
+        try {
+            Optional<State> obstacle = obstacle(network);
+            if (obstacle.isEmpty()) {
+                runSession(network);
+            }
+            after = CacheStatus.off(obstacle.orElse(State.STARTING), Optional.empty());
+        } catch (IOException | RuntimeException e) {
+            String error = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
+            after = CacheStatus.off(State.KERNEL_ERROR, Optional.of(error));
+            LOG.debug("The eBPF cache has failed", e);
+        }
+        boolean hasWorked = status.state() == State.ON;
+        if (after.state() != State.STARTING && (hasWorked || !after.equals(before))) {
+            LOG.warn("The eBPF cache is {}", after.summary());
+        }
+        status = after;
+        return hasWorked;
+    }
+
+    private static Optional<State> obstacle(Network network) throws IOException {
+        if (network.bridge().isEmpty()) {
+            return Optional.of(State.NO_LINUX_BRIDGE);
+        }
+        if (!new CacheHooks().isSupported()) {
+            return Optional.of(State.NO_TCX);
+        }
+        return hasBridgeNetfilter() ? Optional.empty() : Optional.of(State.NO_BRIDGE_NETFILTER);
+    }
+
+    private static boolean hasBridgeNetfilter() throws IOException {
+        return Sysctl.read(IpVersion.IPV4.bridgeNetfilterSysctl())
+                .filter("1"::equals)
+                .isPresent();
+    }
+
+    private void runSession(Network network) throws IOException {
+        try (CachePrograms programs = CachePrograms.load();
+                QdiscEvents qdiscs = QdiscEvents.open(kernel);
+                RouteNetlink route = RouteNetlink.open(kernel);
+                ManagedTable table = new ManagedTable(kernel, AgentTable.EBPF, NftFamily.INET)) {
+            table.reconcile(MarkRules.of(network.bridge().orElseThrow())); // Its rules make the kernel load conntrack.
+            TrackedEntries.relaxChecks();
+            ContainerMap map = new ContainerMap(programs);
+            CacheSession session = new CacheSession(programs, map, new CacheLinks(route), table);
+            try {
+                turnOn(new Loaded(programs, map), network);
+                boolean qdiscsChanged = false;
+                while (isOn() && hasBridgeNetfilter()) {
+                    status = session.tick(containers, network.peers().get(), qdiscsChanged);
+                    extendEntriesIfDue();
+                    qdiscsChanged = qdiscs.await(CacheSession.TICK);
+                }
+            } finally {
+                turnOff();
+            }
+        }
+    }
+
+    private synchronized void turnOn(Loaded programs, Network network) throws NetlinkException {
+        loaded = programs;
+        programs.map().setContainers(containers);
+        programs.programs().turnOn(network.vxlanPort(), network.directRange());
+        LOG.info("The eBPF cache is on");
+    }
+
+    private synchronized boolean isOn() {
+        return loaded != null && closed.getCount() > 0;
+    }
+
+    private boolean removeLeftovers() {
+        try {
+            CacheRemoval.detach(kernel, () -> closed.getCount() == 0);
+            AgentTable.EBPF.remove(kernel);
+            return true;
+        } catch (IOException e) {
+            LOG.warn("Unable to remove the programs and rules of the eBPF cache; retrying: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    private void extendEntriesIfDue() {
+        long now = System.nanoTime();
+        if (now - nextExtension >= 0) {
+            nextExtension = now + TrackedEntries.INTERVAL.toNanos();
+            try {
+                if (TrackedEntries.areChecksRelaxed()) {
+                    TrackedEntries.extend(kernel);
+                }
+            } catch (IOException e) {
+                LOG.warn("Unable to extend the conntrack entries of cached connections; retrying: {}", e.getMessage());
+            }
+        }
+    }
+
+    /** Turns the programs off. They stay attached, because detaching them from many links would delay a restart. */
+    @Override
+    public void close() {
+        closed.countDown();
+        turnOff();
+    }
+}

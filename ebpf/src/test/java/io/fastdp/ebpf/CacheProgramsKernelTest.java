@@ -1,0 +1,391 @@
+package io.fastdp.ebpf;
+
+import static io.fastdp.ebpf.CachePrograms.Program.FROM_NET;
+import static io.fastdp.ebpf.CachePrograms.Program.FROM_POD;
+import static io.fastdp.ebpf.CachePrograms.Program.TO_NET;
+import static io.fastdp.ebpf.CachePrograms.Program.TO_POD;
+import static io.fastdp.ebpf.MarkRules.ESTABLISHED;
+import static io.fastdp.ebpf.MarkRules.TRANSLATED;
+import static io.fastdp.netlink.TestNamespace.address;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.ebpf.CachePrograms.Container;
+import io.fastdp.ebpf.CachePrograms.Program;
+import io.fastdp.ebpf.TestFrame.TunnelEnd;
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkCalls;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.TestNamespace;
+import io.fastdp.netlink.bpf.BpfProgram;
+import io.fastdp.netlink.bpf.BpfProgram.Context;
+import io.fastdp.netlink.bpf.BpfProgram.Outcome;
+import io.fastdp.netlink.bpf.Tcx;
+import io.fastdp.netlink.packet.InternetChecksum;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.LinkIndex;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Runs the real programs in the running kernel, with {@code BPF_PROG_TEST_RUN}. */
+class CacheProgramsKernelTest {
+    private static final int ORDINARY = -1;
+    private static final int REDIRECT = 7;
+    private static final int PORT = 11;
+    private static final int OTHER_PORT = 12;
+    private static final int CARD = 13;
+    private static final int TUNNEL_BYTES = 50;
+    private static final Duration LIFETIME = Duration.ofSeconds(1);
+
+    private static final MacAddress POD_MAC = MacAddress.parse("02:00:00:00:0a:01");
+    private static final MacAddress OTHER_MAC = MacAddress.parse("02:00:00:00:0a:02");
+    private static final MacAddress REMOTE_MAC = MacAddress.parse("02:00:00:00:0a:03");
+    private static final MacAddress BRIDGE_MAC = MacAddress.parse("02:00:00:00:0b:01");
+    private static final TunnelEnd HERE = new TunnelEnd(MacAddress.parse("02:00:00:00:0c:01"), address("192.0.2.1"), 5);
+    private static final TunnelEnd THERE =
+            new TunnelEnd(MacAddress.parse("02:00:00:00:0c:02"), address("192.0.2.2"), 9);
+
+    private TestNamespace host;
+    private CachePrograms programs;
+
+    private interface Steps {
+        void run() throws IOException;
+    }
+
+    @BeforeEach
+    void load() throws IOException {
+        host = TestNamespace.create();
+        KernelAccess.require(new Tcx().isSupported(), "needs tcx of Linux 6.6");
+        host.run(
+                "sh",
+                "-ec",
+                "ip link add pod index 11 type veth peer name other index 12; ip link add card index 13 address "
+                        + HERE.mac() + " type veth");
+        programs = CachePrograms.load();
+        programs.turnOn(TestFrame.VXLAN_PORT, Optional.of(IpPrefix.parse("10.32.0.0/12")));
+        for (IpVersion version : IpVersion.values()) {
+            programs.put(end(version, "10.32.0.7").getAddress(), new Container(new LinkIndex(PORT), POD_MAC));
+            programs.put(end(version, "10.32.0.8").getAddress(), new Container(new LinkIndex(OTHER_PORT), OTHER_MAC));
+        }
+    }
+
+    @AfterEach
+    void unload() {
+        if (programs != null) {
+            programs.close();
+        }
+        if (host != null) {
+            host.close();
+        }
+    }
+
+    private static InetSocketAddress end(IpVersion version, String ipv4) {
+        return new InetSocketAddress(
+                address(version == IpVersion.IPV4 ? ipv4 : "fd00::" + ipv4), 4000 + ipv4.hashCode() % 1000);
+    }
+
+    private static TestFrame outgoing(IpVersion version) {
+        return new TestFrame(
+                REMOTE_MAC, POD_MAC, end(version, "10.32.0.7"), end(version, "10.40.0.7"), TestFrame.ACK, 100);
+    }
+
+    /** Runs steps in the namespace. They are repeated if the machine has stalled for so long that entries expired. */
+    private void scenario(Steps steps) throws IOException {
+        host.call(() -> {
+            while (true) {
+                programs.clear();
+                Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(30));
+                long start = System.nanoTime();
+                programs.renewLease();
+                try {
+                    steps.run();
+                    return true;
+                } catch (AssertionError e) {
+                    if (System.nanoTime() - start < LIFETIME.toNanos() / 2) {
+                        throw e;
+                    }
+                }
+            }
+        });
+    }
+
+    private Outcome run(Program program, int link, byte[] frame) throws NetlinkException {
+        return programs.get(program).run(frame, new Context(link, 0, 0, 0));
+    }
+
+    private void learn(Program program, Context context, byte[] frame) throws NetlinkException {
+        assertOrdinary(programs.get(program).run(frame, context), frame);
+    }
+
+    private void learnTunnel(TestFrame frame, int mark) throws NetlinkException {
+        learn(TO_NET, new Context(CARD, 0, mark, 0), frame.inTunnel(HERE, THERE));
+        learn(TO_POD, new Context(PORT, CARD, mark, 0), frame.reversed().bytes());
+    }
+
+    private static void assertOrdinary(Outcome outcome, byte[] frame) {
+        assertThat(outcome.action()).isEqualTo(ORDINARY);
+        assertThat(outcome.frame()).isEqualTo(frame);
+    }
+
+    private void assertOrdinary(Program program, int link, byte[] frame) throws NetlinkException {
+        assertOrdinary(run(program, link, frame), frame);
+    }
+
+    private static void assertRedirected(Outcome outcome, byte[] expected) {
+        assertThat(outcome.action()).isEqualTo(REDIRECT);
+        assertThat(outcome.frame()).isEqualTo(expected);
+    }
+
+    /** The IPv4 header around an IPv6 packet has a random id, and so a checksum of its own. */
+    private static void assertEncapsulated(Outcome outcome, TestFrame inner) {
+        byte[] expected = inner.inTunnel(HERE, THERE);
+        if (IpVersion.of(inner.to().getAddress()) == IpVersion.IPV6) {
+            System.arraycopy(outcome.frame(), 18, expected, 18, 2);
+            System.arraycopy(outcome.frame(), 24, expected, 24, 2);
+            assertThat(InternetChecksum.of(0, expected, 14, 20)).isZero();
+        }
+        assertRedirected(outcome, expected);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void repeatsWhatTheTunnelDid(IpVersion version) throws IOException {
+        TestFrame out = outgoing(version);
+        scenario(() -> {
+            assertOrdinary(FROM_POD, PORT, out.bytes());
+            learnTunnel(out, ESTABLISHED);
+
+            assertEncapsulated(run(FROM_POD, PORT, out.withPayload(8).bytes()), out.withPayload(8));
+            assertRedirected(
+                    run(FROM_NET, CARD, out.reversed().inTunnel(THERE, HERE)),
+                    out.reversed().bytes());
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void repeatsWhatDirectRoutingDid(IpVersion version) throws IOException {
+        TestFrame out = outgoing(version);
+        TestFrame onWire = out.withMacs(THERE.mac(), HERE.mac());
+        scenario(() -> {
+            learn(TO_NET, new Context(CARD, PORT, ESTABLISHED, 0), onWire.bytes());
+            learn(
+                    TO_POD,
+                    new Context(PORT, CARD, ESTABLISHED, 0),
+                    out.reversed().bytes());
+
+            assertRedirected(run(FROM_POD, PORT, out.bytes()), onWire.bytes());
+            assertRedirected(
+                    run(FROM_NET, CARD, onWire.reversed().bytes()),
+                    out.reversed().bytes());
+            assertOrdinary(
+                    FROM_NET,
+                    CARD,
+                    out.reversed().withMacs(HERE.mac(), OTHER_MAC).bytes());
+            assertOrdinary(FROM_NET, CARD, out.reversed().inTunnel(THERE, HERE));
+        });
+        assertThat(programs.traffic().on(new CacheTraffic.DirectPath(THERE.mac(), version == IpVersion.IPV6)))
+                .isEqualTo(programs.traffic().of(CacheTraffic.Way.TO_DIRECT))
+                .isNotEqualTo(CacheTraffic.Count.ZERO);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void repeatsTheTranslationOfAService(IpVersion version) throws IOException {
+        TestFrame toBackend = outgoing(version);
+        TestFrame toService =
+                toBackend.withDestination(end(version, "10.96.0.1")).withMacs(BRIDGE_MAC, POD_MAC);
+        TestFrame reply = toService.reversed().withMacs(POD_MAC, REMOTE_MAC);
+        scenario(() -> {
+            // The programs match the two ends of the ordinary path on one CPU, and this thread may move.
+            for (int attempt = 0; attempt < 10; attempt++) {
+                run(FROM_POD, PORT, toService.bytes());
+                learn(TO_NET, new Context(CARD, 0, ESTABLISHED | TRANSLATED, 0), toBackend.inTunnel(HERE, THERE));
+            }
+            learn(TO_POD, new Context(PORT, CARD, ESTABLISHED | TRANSLATED, 0), reply.bytes());
+
+            assertEncapsulated(run(FROM_POD, PORT, toService.bytes()), toBackend);
+            assertRedirected(run(FROM_NET, CARD, toBackend.reversed().inTunnel(THERE, HERE)), reply.bytes());
+            assertOrdinary(FROM_POD, PORT, toBackend.bytes());
+        });
+    }
+
+    @Test
+    void deliversBetweenLocalContainers() throws IOException {
+        TestFrame local = outgoing(IpVersion.IPV4)
+                .withDestination(end(IpVersion.IPV4, "10.32.0.8"))
+                .withMacs(OTHER_MAC, POD_MAC);
+        scenario(() -> {
+            learn(TO_POD, new Context(OTHER_PORT, PORT, ESTABLISHED, 0), local.bytes());
+
+            assertRedirected(run(FROM_POD, PORT, local.bytes()), local.bytes());
+            assertOrdinary(FROM_POD, OTHER_PORT, local.reversed().bytes());
+        });
+    }
+
+    @Test
+    void packetThatDiffersFromTheLearntOneTakesTheOrdinaryPath() throws IOException {
+        TestFrame out = outgoing(IpVersion.IPV4);
+        TestFrame back = out.reversed();
+        scenario(() -> {
+            learnTunnel(out, ESTABLISHED);
+
+            assertOrdinary(FROM_POD, OTHER_PORT, out.bytes());
+            assertOrdinary(FROM_POD, PORT, out.withMacs(REMOTE_MAC, OTHER_MAC).bytes());
+            assertOrdinary(FROM_POD, PORT, out.withMacs(OTHER_MAC, POD_MAC).bytes());
+            assertOrdinary(FROM_POD, PORT, out.withPayload(102).bytes());
+            assertOrdinary(FROM_POD, OTHER_PORT, back.bytes());
+            assertOrdinary(FROM_NET, CARD, back.inTunnel(new TunnelEnd(THERE.mac(), address("192.0.2.3"), 9), HERE));
+            assertOrdinary(FROM_NET, CARD, back.inTunnel(new TunnelEnd(THERE.mac(), THERE.address(), 8), HERE));
+            assertOrdinary(
+                    FROM_NET, CARD, back.withMacs(HERE.mac(), THERE.mac()).bytes());
+            assertThat(run(FROM_POD, PORT, out.bytes()).action()).isEqualTo(REDIRECT);
+        });
+    }
+
+    @Test
+    void learnsNeitherFromUnmarkedPacketsNorFromThoseThatOnlyArrive() throws IOException {
+        TestFrame out = outgoing(IpVersion.IPV4);
+        scenario(() -> {
+            learnTunnel(out, 0);
+            learn(
+                    TO_POD,
+                    new Context(PORT, CARD, ESTABLISHED, 0),
+                    out.reversed().bytes());
+
+            assertOrdinary(FROM_POD, PORT, out.bytes());
+            assertOrdinary(FROM_NET, CARD, out.reversed().inTunnel(THERE, HERE));
+        });
+    }
+
+    @Test
+    void finSynAndRstEndBothDirections() throws IOException {
+        TestFrame out = outgoing(IpVersion.IPV4);
+        for (int flag : List.of(1, 2, 4)) {
+            scenario(() -> {
+                learnTunnel(out, ESTABLISHED);
+
+                assertOrdinary(
+                        FROM_POD, PORT, out.withFlags(TestFrame.ACK | flag).bytes());
+
+                assertOrdinary(FROM_POD, PORT, out.bytes());
+                assertOrdinary(FROM_NET, CARD, out.reversed().inTunnel(THERE, HERE));
+            });
+        }
+    }
+
+    @Test
+    void entryEndsWithClearingWithItsSecondAndWithTurningOff() throws IOException {
+        TestFrame out = outgoing(IpVersion.IPV4);
+        List<Steps> ends = List.of(
+                programs::clear,
+                () -> Uninterruptibles.sleepUninterruptibly(LIFETIME.plusMillis(30)),
+                () -> CachePrograms.turnOff(programs.get(TO_NET)));
+        for (Steps end : ends) {
+            scenario(() -> {
+                learnTunnel(out, ESTABLISHED);
+                assertThat(run(FROM_POD, PORT, out.bytes()).action()).isEqualTo(REDIRECT);
+            });
+
+            end.run();
+
+            assertOrdinary(host.call(() -> run(FROM_POD, PORT, out.bytes())), out.bytes());
+        }
+    }
+
+    @Test
+    void learnsNothingWithoutALease() throws IOException {
+        TestFrame out = outgoing(IpVersion.IPV4);
+        Outcome outcome = host.call(() -> {
+            learnTunnel(out, ESTABLISHED);
+            return run(FROM_POD, PORT, out.bytes());
+        });
+
+        assertOrdinary(outcome, out.bytes());
+    }
+
+    /** A damaged packet either takes the ordinary path unchanged, or still has the learnt addresses and ports. */
+    @ParameterizedTest
+    @EnumSource
+    void malformedPacketsAreNeverDroppedOrMisdirected(IpVersion version) throws IOException {
+        TestFrame out = outgoing(version);
+        Random random = new Random(61);
+        for (int round = 0; round < 100; round++) {
+            scenario(() -> {
+                for (int i = 0; i < 50; i++) {
+                    learnTunnel(out, ESTABLISHED);
+                    runDamaged(FROM_POD, PORT, out.bytes(), out, random);
+                    runDamaged(FROM_NET, CARD, out.reversed().inTunnel(THERE, HERE), out.reversed(), random);
+                    runDamaged(TO_NET, CARD, out.inTunnel(HERE, THERE), out, random);
+                    runDamaged(TO_POD, PORT, out.reversed().bytes(), out, random);
+                }
+            });
+        }
+        assertThat(programs.traffic().of(CacheTraffic.Way.TO_TUNNEL).packets()).isBetween(100L, 4900L);
+    }
+
+    private void runDamaged(Program program, int link, byte[] intact, TestFrame flow, Random random)
+            throws NetlinkException {
+        byte[] frame =
+                Arrays.copyOf(intact, random.nextInt(4) == 0 ? random.nextInt(14, intact.length) : intact.length);
+        for (int i = random.nextInt(3); i >= 0; i--) {
+            frame[random.nextInt(Math.min(frame.length, intact.length - flow.payload()))] = (byte) random.nextInt();
+        }
+        Context context = new Context(link, 0, program == TO_NET || program == TO_POD ? ESTABLISHED : 0, 0);
+        Optional<Outcome> outcome =
+                NetlinkCalls.ifPresent(() -> programs.get(program).run(frame, context), Errno.EINVAL);
+        if (outcome.isPresent() && outcome.get().action() == REDIRECT) {
+            assertThat(program).isIn(FROM_POD, FROM_NET);
+            byte[] sent = outcome.get().frame();
+            assertThat(sent).hasSize(program == FROM_POD ? frame.length + TUNNEL_BYTES : intact.length - TUNNEL_BYTES);
+            assertThat(identity(sent, program == FROM_POD ? TUNNEL_BYTES : 0, flow))
+                    .isEqualTo(identity(flow.bytes(), 0, flow));
+        } else {
+            outcome.ifPresent(each -> assertOrdinary(each, frame));
+        }
+    }
+
+    /** The addresses and ports in the frame at an offset. */
+    private static byte[] identity(byte[] packet, int offset, TestFrame flow) {
+        IpVersion version = IpVersion.of(flow.to().getAddress());
+        int source = offset + 14 + version.sourceOffset();
+        return Arrays.copyOfRange(packet, source, source + 2 * version.addressLength() + 4);
+    }
+
+    @Test
+    void nextAgentReplacesItsPredecessorsProgramsAndLeavesOthers() throws IOException {
+        Tcx.Hook hook = new Tcx.Hook(new LinkIndex(PORT), Tcx.Direction.INGRESS);
+        byte[] returnZero = {(byte) 0xb7, 0, 0, 0, 0, 0, 0, 0, (byte) 0x95, 0, 0, 0, 0, 0, 0, 0};
+        try (CachePrograms next = CachePrograms.load();
+                BpfProgram foreign = BpfProgram.load("foreign", returnZero)) {
+            host.call(() -> {
+                Tcx tcx = new Tcx();
+                CacheHooks hooks = new CacheHooks();
+                hooks.reconcile(hook, Optional.of(programs.get(FROM_POD)));
+                tcx.attach(hook, foreign);
+
+                assertThat(hooks.reconcile(hook, Optional.of(next.get(FROM_POD))))
+                        .isTrue();
+                assertThat(hooks.reconcile(hook, Optional.of(next.get(FROM_POD))))
+                        .isFalse();
+                assertThat(tcx.programs(hook))
+                        .containsExactly(next.get(FROM_POD).id(), foreign.id());
+                assertThat(CacheRemoval.detach(host.kernel(), () -> false)).isTrue();
+                return assertThat(tcx.programs(hook)).containsExactly(foreign.id());
+            });
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package io.fastdp.tests.e2e.ebpf;
+
+import static io.fastdp.tests.e2e.ebpf.CacheProbe.FLAG;
+import static io.fastdp.tests.e2e.ebpf.CacheProbe.awaitCached;
+import static io.fastdp.tests.e2e.ebpf.CacheProbe.awaitStatus;
+import static io.fastdp.tests.lab.direct.DirectCluster.OFF;
+import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
+import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.CommandResult;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.direct.DirectCluster;
+import io.fastdp.tests.lab.direct.SwitchFilter;
+import io.fastdp.tests.lab.traffic.CapturedPacket;
+import io.fastdp.tests.lab.traffic.PacketCapture;
+import io.fastdp.tests.lab.traffic.TcpStream;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** With {@code --ebpf}, established connections take the cache, and survive all that happens to it. */
+@AnyKernel
+class ConnectionCacheIT {
+    /** The host drops invalid packets, as kube-proxy makes it do. */
+    private static DirectCluster start(String... flags) {
+        CacheProbe.requireTcx();
+        return DirectCluster.start(
+                Lab.open(),
+                2,
+                node -> {
+                    CacheProbe.enableBridgeNetfilter(node);
+                    node.run(
+                                    "nft",
+                                    "table inet host { chain forward { type filter hook forward priority 0; ct state invalid drop; }; }")
+                            .orFail();
+                },
+                flags);
+    }
+
+    private static TcpStream stream(DirectCluster cluster) {
+        cluster.pod(1).awaitPing(cluster.pod(2), cluster::describe);
+        return TcpStream.open(cluster.lab(), cluster.pod(1), cluster.pod(2));
+    }
+
+    @Test
+    void connectionsAreCachedOrTheStatusSaysWhyNot() {
+        try (DirectCluster cluster = DirectCluster.start(
+                Lab.open(), 2, CacheProbe::enableBridgeNetfilter, FLAG, OFF, "--ipalloc-range6=" + Lab.IPV6_RANGE)) {
+            try (TcpStream stream = stream(cluster)) {
+                if (!CacheProbe.kernelHasTcx()) {
+                    awaitStatus(cluster.agent(1), "eBPF: off, because it needs Linux 6.6 or later");
+                    stream.awaitProgress(cluster::describe);
+                    return;
+                }
+                awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
+            }
+            TestPod here = cluster.pod(1).withDerivedIpv6(Lab.IPV6_RANGE);
+            try (TcpStream ipv6 =
+                            TcpStream.open(cluster.lab(), here, cluster.pod(2).withDerivedIpv6(Lab.IPV6_RANGE));
+                    TcpStream local =
+                            TcpStream.open(cluster.lab(), cluster.node(1).pod("near"), cluster.pod(1))) {
+                awaitCached(local, cluster.agent(1), "local");
+                awaitCached(ipv6, cluster.agent(1), "to_tunnel", "from_tunnel");
+            }
+            awaitStatus(cluster.agent(1), "eBPF: on for 2 containers, over eth0");
+
+            cluster.agent(1).kill();
+            cluster.agent(2).kill();
+            for (Node node : cluster.lab().nodes()) {
+                assertThat(CacheProbe.programs(node, "eth0")).isEqualTo(2);
+                String state =
+                        "--db-prefix=" + cluster.lab().directory(node.name()).resolve("weave");
+                CommandResult removal = node.equals(cluster.node(1))
+                        ? node.fastdp("hand-back", "--name=" + node.peerName(), state)
+                        : node.fastdp("reset", "--force", state);
+                assertThat(removal.orFail().output()).contains("eBPF programs");
+                assertThat(CacheProbe.programs(node, "eth0")).isZero();
+                assertThat(node.run("nft", "list", "tables").output()).doesNotContain("fastdp-ebpf");
+            }
+        }
+    }
+
+    @Test
+    @Thorough
+    void connectionSurvivesRestartsAndTheRemovalOfTheFlag() {
+        try (DirectCluster cluster = start(FLAG, OFF);
+                TcpStream stream = stream(cluster)) {
+            awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
+            for (Agent.End end : List.of(Agent.End.TERM, Agent.End.KILL)) {
+                cluster.node(1).awaitSaved(cluster.node(2), cluster.pod(2));
+                end.of(cluster.agent(1));
+                Await.pause(Duration.ofSeconds(5));
+                stream.awaitProgress(cluster::describe);
+                cluster.relaunch(1, FLAG, OFF);
+                awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
+                assertThat(CacheProbe.programs(cluster.node(1), "eth0")).isEqualTo(2);
+            }
+
+            cluster.agent(1).kill();
+            cluster.relaunch(1, FLAG + "=false", OFF);
+
+            Await.until(
+                    "the removal of the programs",
+                    Lab.COMMAND_LIMIT,
+                    cluster::describe,
+                    () -> CacheProbe.programs(cluster.node(1), "eth0") == 0
+                            && !cluster.node(1)
+                                    .run("nft", "list", "tables")
+                                    .output()
+                                    .contains("fastdp-ebpf"));
+            stream.awaitProgress(cluster::describe);
+            assertThat(cluster.node(1)
+                            .run("sysctl", "-n", "net.netfilter.nf_conntrack_tcp_be_liberal")
+                            .output()
+                            .strip())
+                    .isEqualTo("1");
+        }
+    }
+
+    @Test
+    @Thorough
+    void connectionFollowsChangesOfPathAndIsCountedAsDirect() {
+        try (DirectCluster cluster = start(FLAG);
+                TcpStream stream = stream(cluster)) {
+            awaitCached(stream, cluster.agent(1), "to_direct", "from_direct");
+            double cached = CacheProbe.packets(cluster.agent(1), "to_direct");
+            assertThat(cluster.agent(1).metric("fastdp_direct_sent_packets_total"))
+                    .isGreaterThanOrEqualTo(cached);
+
+            try (SwitchFilter filter = SwitchFilter.dropIpv4(cluster.node(1), cluster.node(2))) {
+                cluster.await(TUNNEL, stream, cluster.pod(1), cluster.pod(2));
+                awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
+                assertThat(filter.dropped()).isPositive();
+            }
+
+            cluster.await(DIRECT, stream, cluster.pod(1), cluster.pod(2));
+            awaitCached(stream, cluster.agent(1), "to_direct", "from_direct");
+        }
+    }
+
+    @Test
+    @Thorough
+    void connectionThatBecomesEncryptedLeavesTheCache() {
+        try (DirectCluster cluster = start(FLAG, OFF);
+                TcpStream stream = stream(cluster)) {
+            awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
+            String password = "--password=a-long-enough-password";
+            cluster.agent(1).kill();
+            cluster.agent(2).kill();
+
+            cluster.relaunchAll(FLAG, OFF, password);
+
+            try (PacketCapture wire = PacketCapture.onSwitch(cluster.lab());
+                    TcpStream local =
+                            TcpStream.open(cluster.lab(), cluster.node(1).pod("near"), cluster.pod(1))) {
+                awaitCached(local, cluster.agent(1), "local");
+                stream.awaitProgress(cluster::describe);
+                assertThat(wire.packets()).isNotEmpty().noneMatch(CapturedPacket::inVxlan);
+            }
+            assertThat(CacheProbe.packets(cluster.agent(1), "to_tunnel")).isZero();
+        }
+    }
+
+    @Test
+    @Thorough
+    void bandwidthLimitsCapturesAndHostRulesSeeTheirPackets() {
+        try (DirectCluster cluster = start(FLAG, OFF);
+                TcpStream stream = stream(cluster)) {
+            Node node = cluster.node(1);
+            Agent agent = cluster.agent(1);
+            String port = node.links().stream()
+                    .filter(name -> name.startsWith("vethwepl"))
+                    .findFirst()
+                    .orElseThrow();
+            awaitCached(stream, agent, "to_tunnel", "from_tunnel");
+
+            node.run(("tc qdisc add dev " + port + " root tbf rate 100mbit burst 100k limit 1m").split(" "))
+                    .orFail();
+            assertUncached(stream, agent);
+            node.run("tc", "qdisc", "delete", "dev", port, "root").orFail();
+            awaitCached(stream, agent, "to_tunnel", "from_tunnel");
+
+            RunningCommand capture = node.start(
+                    "capture",
+                    Environment.program().toString(),
+                    "capture",
+                    "-w",
+                    cluster.lab().directory("capture").resolve("pod.pcapng").toString(),
+                    cluster.pod(1).address());
+            try (capture) {
+                assertUncached(stream, agent);
+            }
+            awaitCached(stream, agent, "to_tunnel", "from_tunnel");
+
+            node.run("nft", "add rule inet host forward meta l4proto tcp drop").orFail();
+            Await.pause(Duration.ofMillis(1100));
+            List<CapturedPacket> later =
+                    PacketCapture.onSwitch(cluster.lab(), () -> Await.pause(Duration.ofSeconds(2)));
+            assertThat(later).noneMatch(packet -> packet.isFrom(cluster.pod(1).address()) && packet.isTcp());
+        }
+    }
+
+    private static void assertUncached(TcpStream stream, Agent agent) {
+        awaitStatus(agent, "eBPF: on for 0 containers, over eth0; 1 excluded");
+        Await.until("a stream that passes the cache by", Lab.COMMAND_LIMIT, agent::log, () -> {
+            double before = CacheProbe.packets(agent, "to_tunnel") + CacheProbe.packets(agent, "from_tunnel");
+            Await.pause(Duration.ofSeconds(2));
+            stream.awaitProgress(agent::log);
+            return CacheProbe.packets(agent, "to_tunnel") + CacheProbe.packets(agent, "from_tunnel") == before;
+        });
+    }
+
+    @Test
+    @Thorough
+    void doctorSuggestsTheFlagToABusyNodeAndExplainsWhyItIsOff() {
+        try (DirectCluster cluster = start(FLAG + "=false", OFF)) {
+            Node node = cluster.node(1);
+            assertThat(node.fastdp("doctor").output()).doesNotContain(FLAG);
+            cluster.pod(1).awaitTcp(cluster.pod(2), cluster::describe);
+            RunningCommand flood = cluster.pod(1).startIperf(cluster.pod(2), 100, "-u", "-l64", "-b20M");
+            try (flood) {
+                Await.until(
+                        "the doctor's note",
+                        Lab.COMMAND_LIMIT,
+                        () -> node.fastdp("doctor").output(),
+                        () -> node.fastdp("doctor").output().contains("start the agent with --ebpf (EBPF=1)"));
+            }
+
+            cluster.agent(1).stop();
+            node.run("sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=0").orFail();
+            cluster.relaunch(1, FLAG, OFF);
+
+            awaitStatus(cluster.agent(1), "eBPF: off, because it needs br_netfilter");
+            assertThat(node.fastdp("doctor").output())
+                    .contains("note: the eBPF cache is off, because it needs br_netfilter");
+            CacheProbe.enableBridgeNetfilter(node);
+            awaitStatus(cluster.agent(1), "eBPF: on for 1 container");
+        }
+    }
+}
