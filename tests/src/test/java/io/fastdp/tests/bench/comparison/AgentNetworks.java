@@ -1,10 +1,12 @@
 package io.fastdp.tests.bench.comparison;
 
+import com.google.common.collect.ObjectArrays;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +18,8 @@ import java.util.List;
  */
 final class AgentNetworks {
 
+    static final String EBPF = "--ebpf";
+
     private static final String CNI_ADD = """
             echo '{"cniVersion": "1.0.0", "name": "weave", "type": "weave-net", "hairpinMode": true}' |
                 CNI_COMMAND=ADD CNI_CONTAINERID=%s CNI_NETNS=%s CNI_IFNAME=eth0 CNI_PATH=/usr/lib/cni \
@@ -26,7 +30,7 @@ final class AgentNetworks {
 
     /** Forwards with VXLAN devices. */
     static Ends kernel(Node one, Node two, String... flags) {
-        return connect(launch(List.of(one, two), "--no-openvswitch", flags), one, two);
+        return connect(launch(Environment.program(), List.of(one, two), "--no-openvswitch", flags), one, two);
     }
 
     private static Ends connect(List<Agent> agents, Node one, Node two) {
@@ -44,32 +48,62 @@ final class AgentNetworks {
     }
 
     /** Returns when the pods' own packets are routed in both directions, which is later than the agents' probes. */
-    static Ends direct(Node one, Node two) {
-        List<Agent> agents = launch(List.of(one, two), "--no-openvswitch", "--direct-routing");
+    static Ends direct(Node one, Node two, String... flags) {
+        return awaitDirect(
+                launch(
+                        Environment.program(),
+                        List.of(one, two),
+                        "--no-openvswitch",
+                        ObjectArrays.concat("--direct-routing", flags)),
+                one,
+                two);
+    }
+
+    /** The tunnel of the release whose speed the current one must match. */
+    static Ends releasedTunnel(Node one, Node two) {
+        return connect(launch(Releases.earlierProgram(), List.of(one, two), "--no-openvswitch"), one, two);
+    }
+
+    /** The same for direct routing. */
+    static Ends releasedDirect(Node one, Node two) {
+        return awaitDirect(
+                launch(Releases.previousProgram(), List.of(one, two), "--no-openvswitch", "--direct-routing"),
+                one,
+                two);
+    }
+
+    private static Ends awaitDirect(List<Agent> agents, Node one, Node two) {
         Ends pods = connect(agents, one, two);
         Await.until(
                 "direct routing between " + one + " and " + two,
                 Lab.COMMAND_LIMIT,
                 () -> one.fastdp("status", "connections").output()
                         + two.fastdp("status", "connections").output(),
-                () -> pods.client().run("ping", "-n", "-c1", "-W1", pods.server().address()).succeeded()
+                () -> pods.client()
+                                .run("ping", "-n", "-c1", "-W1", pods.server().address())
+                                .succeeded()
                         && agents.stream().allMatch(agent -> agent.metric("fastdp_direct_received_packets_total") > 0));
         return pods;
     }
 
     static Ends sleeve(Node one, Node two, String... flags) {
-        launch(List.of(one, two), "--no-fastdp", flags).forEach(agent -> agent.awaitEstablished("sleeve", 1));
+        launch(Environment.program(), List.of(one, two), "--no-fastdp", flags)
+                .forEach(agent -> agent.awaitEstablished("sleeve", 1));
         return new Ends(addPod(one), addPod(two));
     }
 
-    private static List<Agent> launch(List<Node> nodes, String dataPath, String... flags) {
+    private static List<Agent> launch(Path program, List<Node> nodes, String dataPath, String... flags) {
         List<Agent> agents = new ArrayList<>();
         for (Node node : nodes) {
             List<String> all = new ArrayList<>(List.of(dataPath, "--host-rules=auto", "--cni-socket=" + socket(node)));
             all.addAll(List.of(flags));
-            agents.add(node.launch(nodes, all.toArray(String[]::new)));
+            agents.add(Agent.launch(program, node, nodes, all.toArray(String[]::new)));
         }
         agents.forEach(Agent::awaitReady);
+        if (List.of(flags).contains(EBPF)) {
+            agents.forEach(agent -> Await.until(
+                    "the eBPF cache", Lab.COMMAND_LIMIT, agent::log, () -> agent.metric("fastdp_ebpf_active") == 1));
+        }
         return agents;
     }
 

@@ -5,6 +5,16 @@ import java.util.EnumSet;
 
 /** The paths that are compared, in the chart's order. */
 enum Candidate {
+    EBPF_DIRECT("fastdp, direct routing, eBPF", Style.PRODUCT, Network.CACHED_DIRECT),
+    EBPF_DIRECT_ISOLATED(
+            "fastdp, direct routing, eBPF, pods that a policy selects", Style.PRODUCT, Network.CACHED_DIRECT_ISOLATED),
+    EBPF_DIRECT_SERVICE("fastdp, direct routing, eBPF, through a Service", Style.PRODUCT, Network.CACHED_DIRECT),
+    EBPF_VXLAN("fastdp, VXLAN devices, eBPF", Style.PRODUCT, Network.CACHED_TUNNEL),
+    EBPF_VXLAN_ISOLATED(
+            "fastdp, VXLAN devices, eBPF, pods that a policy selects", Style.PRODUCT, Network.CACHED_TUNNEL_ISOLATED),
+    EBPF_VXLAN_SERVICE("fastdp, VXLAN devices, eBPF, through a Service", Style.PRODUCT, Network.CACHED_TUNNEL),
+    RELEASED_DIRECT("release 290da586, direct routing", Style.OTHER, Network.RELEASED_DIRECT),
+    RELEASED_VXLAN("release 88542840, VXLAN devices", Style.OTHER, Network.RELEASED_TUNNEL),
     DIRECT("fastdp, direct routing", Style.PRODUCT, Network.DIRECT_ROUTING),
     VXLAN("fastdp, VXLAN devices", Style.PRODUCT, Network.VXLAN_DEVICES),
     UNGUARDED("fastdp, VXLAN devices, without the source guard", Style.PRODUCT, Network.UNGUARDED),
@@ -18,7 +28,8 @@ enum Candidate {
     ROUTES("hand-built routes (like flannel host-gw)", Style.OTHER, Network.STATIC_ROUTES),
     NODES("node to node, without agents", Style.LIMIT, Network.NONE),
     VXLAN_NODES("node to node, with agents", Style.LIMIT, Network.VXLAN_DEVICES),
-    DIRECT_NODES("node to node, with agents and direct routing", Style.LIMIT, Network.DIRECT_ROUTING);
+    DIRECT_NODES("node to node, with agents and direct routing", Style.LIMIT, Network.DIRECT_ROUTING),
+    EBPF_NODES("node to node, with agents and eBPF", Style.LIMIT, Network.CACHED_TUNNEL);
 
     private final String label;
     private final Style style;
@@ -44,10 +55,17 @@ enum Candidate {
 
     /** The other candidates matter only in a {@link Ratio}. */
     boolean isInChart() {
-        return this == NODES
-                || (!isBetweenNodes()
-                        && !EnumSet.of(TUNNEL_COPY, UNGUARDED, ISOLATED, UNSELECTED)
-                                .contains(this));
+        return EnumSet.of(EBPF_DIRECT, EBPF_VXLAN, DIRECT, VXLAN, SLEEVE, ENCRYPTED_SLEEVE, TUNNEL, ROUTES, NODES)
+                .contains(this);
+    }
+
+    boolean usesService() {
+        return this == EBPF_DIRECT_SERVICE || this == EBPF_VXLAN_SERVICE;
+    }
+
+    /** Earlier releases reveal regressions. They run only on request, and stay out of the manual. */
+    boolean isRelease() {
+        return this == RELEASED_DIRECT || this == RELEASED_VXLAN;
     }
 
     /** Whether the traffic is the nodes' own, and not that of their pods. */

@@ -30,7 +30,7 @@ final class KubernetesNodes {
             printf %s "$0" | "iptables-$backend-restore" --wait --noflush
             """;
 
-    private record Pair(Ends nodes, Ends pods) {}
+    private record Pair(Node first, Ends nodes, Ends pods) {}
 
     private final Lab lab;
     private final List<Node> nodes = new ArrayList<>();
@@ -47,14 +47,14 @@ final class KubernetesNodes {
         Pair pair = pairs.computeIfAbsent(candidate.network(), network -> {
             Node one = addNode();
             Node two = addNode();
-            return new Pair(Ends.ofNodes(one, two), network.build(one, two));
+            return new Pair(one, Ends.ofNodes(one, two), network.build(one, two));
         });
         Ends ends = candidate.isBetweenNodes() ? pair.nodes() : pair.pods();
         // The machine's default may be BBR, whose pacing sets the rate of a short stream. Every kernel offers Reno.
         for (TestPod end : List.of(ends.client(), ends.server())) {
             end.run("sysctl", "-qw", "net.ipv4.tcp_congestion_control=reno").orFail();
         }
-        return ends;
+        return candidate.usesService() ? ends.behindService(pair.first()) : ends;
     }
 
     void setTunnelOffload(boolean enabled) {

@@ -10,7 +10,9 @@ enum Measure {
     TCP_OFFLOAD("TCP on one CPU with tunnel offload", "Gbit/s", true, true, Traffic::blockGigabits),
     TCP_PLAIN("TCP on one CPU without tunnel offload", "Gbit/s", true, false, Traffic::blockGigabits),
     UDP("Small UDP packets", "kpps", true, true, Traffic::kilopacketsPerSecond),
-    ROUND_TRIP("TCP round-trip time", "µs", false, true, Traffic::roundTripMicros);
+    ROUND_TRIP("TCP round-trip time", "µs", false, true, Traffic::roundTripMicros),
+    /** It comes last, because it leaves many entries in conntrack. */
+    ONE_REQUEST("Connection of one request", "µs", false, true, Traffic::oneRequestMicros);
 
     /** Takes one sample. */
     interface Probe {
@@ -55,7 +57,7 @@ enum Measure {
 
     /** The rates on one CPU serve to compare paths, and are not what an application would reach. */
     boolean isInChart() {
-        return this != TCP_OFFLOAD && this != TCP_PLAIN;
+        return this != TCP_OFFLOAD && this != TCP_PLAIN && this != ONE_REQUEST;
     }
 
     double sample(Traffic traffic, Ends ends) throws IOException {

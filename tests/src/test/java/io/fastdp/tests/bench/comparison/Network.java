@@ -1,5 +1,7 @@
 package io.fastdp.tests.bench.comparison;
 
+import static io.fastdp.tests.bench.comparison.AgentNetworks.EBPF;
+
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.SharedPair;
 import java.util.function.BiFunction;
@@ -9,9 +11,15 @@ import java.util.function.BiFunction;
 enum Network {
     VXLAN_DEVICES(AgentNetworks::kernel),
     UNGUARDED((one, two) -> AgentNetworks.kernel(one, two, "--source-guard=false")),
-    ISOLATED_PODS(PolicyNetworks::isolated),
-    UNSELECTED_PODS(PolicyNetworks::unselected),
+    ISOLATED_PODS((one, two) -> PolicyNetworks.isolated(one, two, AgentNetworks.kernel(one, two))),
+    UNSELECTED_PODS((one, two) -> PolicyNetworks.unselected(one, two, AgentNetworks.kernel(one, two))),
     DIRECT_ROUTING(AgentNetworks::direct),
+    CACHED_TUNNEL((one, two) -> AgentNetworks.kernel(one, two, EBPF)),
+    CACHED_DIRECT((one, two) -> AgentNetworks.direct(one, two, EBPF)),
+    CACHED_TUNNEL_ISOLATED((one, two) -> PolicyNetworks.isolated(one, two, AgentNetworks.kernel(one, two, EBPF))),
+    CACHED_DIRECT_ISOLATED((one, two) -> PolicyNetworks.isolated(one, two, AgentNetworks.direct(one, two, EBPF))),
+    RELEASED_TUNNEL(AgentNetworks::releasedTunnel),
+    RELEASED_DIRECT(AgentNetworks::releasedDirect),
     SLEEVE(AgentNetworks::sleeve),
     ENCRYPTED_SLEEVE((one, two) -> AgentNetworks.sleeve(one, two, SharedPair.PASSWORD)),
     STATIC_VXLAN(StaticNetworks::vxlan),

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Builds fastdp's network with VXLAN devices, and enforces a network policy in it. The agent's policy compiler runs in
+ * Enforces a network policy in one of fastdp's networks. The agent's policy compiler runs in
  * the benchmark, so that no API server is needed.
  */
 final class PolicyNetworks {
@@ -45,17 +45,16 @@ final class PolicyNetworks {
     private PolicyNetworks() {}
 
     /** The policy selects both pods. */
-    static Ends isolated(Node one, Node two) {
-        return build(one, two, APP);
+    static Ends isolated(Node one, Node two, Ends pods) {
+        return build(one, two, pods, APP);
     }
 
     /** The policy selects neither pod. */
-    static Ends unselected(Node one, Node two) {
-        return build(one, two, "other");
+    static Ends unselected(Node one, Node two, Ends pods) {
+        return build(one, two, pods, "other");
     }
 
-    private static Ends build(Node one, Node two, String selectedApp) {
-        Ends pods = AgentNetworks.kernel(one, two);
+    private static Ends build(Node one, Node two, Ends pods, String selectedApp) {
         for (Node node : List.of(one, two)) {
             PolicyState state = new PolicyState(CompilerSettings.of(node.name()));
             state.changed(Kind.NAMESPACE, KubernetesNode.object("{'metadata': {'name': 'shop'}}"));

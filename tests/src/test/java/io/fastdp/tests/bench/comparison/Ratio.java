@@ -25,6 +25,42 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
             new Ratio(Candidate.ISOLATED, Candidate.VXLAN, Map.of()),
             new Ratio(Candidate.UNSELECTED, Candidate.VXLAN, Map.of()),
             DIRECT,
+            new Ratio(
+                    Candidate.EBPF_VXLAN,
+                    Candidate.NODES,
+                    Map.of(
+                            Measure.ROUND_TRIP,
+                            Goal.atMost(110),
+                            Measure.UDP,
+                            Goal.atLeast(90),
+                            Measure.TCP_OFFLOAD,
+                            Goal.atLeast(87))),
+            new Ratio(Candidate.EBPF_VXLAN_ISOLATED, Candidate.NODES, Map.of()),
+            new Ratio(Candidate.EBPF_VXLAN_SERVICE, Candidate.NODES, Map.of()),
+            new Ratio(
+                    Candidate.EBPF_DIRECT,
+                    Candidate.NODES,
+                    Map.of(
+                            Measure.ROUND_TRIP,
+                            Goal.atMost(105),
+                            Measure.UDP,
+                            Goal.atLeast(93),
+                            Measure.TCP_OFFLOAD,
+                            Goal.atLeast(93),
+                            Measure.TCP_PLAIN,
+                            Goal.atLeast(93))),
+            new Ratio(Candidate.EBPF_DIRECT_ISOLATED, Candidate.NODES, Map.of()),
+            new Ratio(Candidate.EBPF_DIRECT_SERVICE, Candidate.NODES, Map.of()),
+            new Ratio(Candidate.EBPF_VXLAN, Candidate.VXLAN, Map.of(Measure.ONE_REQUEST, Goal.atMost(108))),
+            new Ratio(Candidate.EBPF_NODES, Candidate.VXLAN_NODES, Map.of(Measure.UDP, Goal.atLeast(95))),
+            new Ratio(
+                    Candidate.VXLAN,
+                    Candidate.RELEASED_VXLAN,
+                    goals(Goal.atLeast(100), Measure.ROUND_TRIP, Goal.atMost(100))),
+            new Ratio(
+                    Candidate.DIRECT,
+                    Candidate.RELEASED_DIRECT,
+                    goals(Goal.atLeast(100), Measure.ROUND_TRIP, Goal.atMost(100))),
             new Ratio(Candidate.VXLAN_NODES, Candidate.NODES, Map.of(Measure.UDP, Goal.atLeast(98))),
             new Ratio(Candidate.DIRECT_NODES, Candidate.NODES, Map.of()),
             new Ratio(Candidate.TUNNEL_COPY, Candidate.TUNNEL, Map.of()));

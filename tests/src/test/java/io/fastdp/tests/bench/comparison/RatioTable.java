@@ -1,5 +1,6 @@
 package io.fastdp.tests.bench.comparison;
 
+import com.google.common.collect.Sets;
 import io.fastdp.tests.bench.Figures.Interval;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +15,8 @@ final class RatioTable {
         StringBuilder table = new StringBuilder("\n| path | relative to |");
         results.keySet().forEach(measure -> table.append(" %s |".formatted(measure.label())));
         table.append("\n|---|---|").append("--:|".repeat(results.size()));
-        for (Ratio ratio : Ratio.among(results.values().iterator().next().keySet())) {
+        for (Ratio ratio :
+                Ratio.among(Sets.filter(results.values().iterator().next().keySet(), each -> !each.isRelease()))) {
             table.append("\n| %s | %s |"
                     .formatted(ratio.candidate().label(), ratio.reference().label()));
             results.forEach((measure, samples) -> table.append(cell(ratio.percent(samples))));

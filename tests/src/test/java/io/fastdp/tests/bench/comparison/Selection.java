@@ -14,13 +14,17 @@ record Selection(List<Candidate> candidates, List<Measure> measures, OptionalInt
 
     /**
      * Parses a list such as {@code vxlan,tunnel,udp,50}: names of candidates and measures, and a number of rounds. If it
-     * names no candidate, all are selected, and likewise for measures. The names are those of the constants, in lower
+     * names no candidate, all are selected, and likewise for measures. Earlier releases are among all only with the word {@code releases}. The names are those of the constants, in lower
      * case and with hyphens.
      */
     static Selection parse(String text) {
         List<String> words = new ArrayList<>(List.of(text.split("[,\\s]+", -1)));
         words.removeIf(String::isEmpty);
-        List<Candidate> candidates = take(Candidate.values(), words);
+        boolean withReleases =
+                words.remove("releases") || names(Candidate.values()).stream().anyMatch(words::contains);
+        List<Candidate> candidates = take(Candidate.values(), words).stream()
+                .filter(each -> withReleases || !each.isRelease())
+                .toList();
         List<Measure> measures = take(Measure.values(), words);
         OptionalInt rounds = OptionalInt.empty();
         for (String word : words) {
@@ -39,7 +43,7 @@ record Selection(List<Candidate> candidates, List<Measure> measures, OptionalInt
     }
 
     boolean isComplete() {
-        return candidates.size() == Candidate.values().length && measures.size() == Measure.values().length;
+        return candidates.containsAll(parse("").candidates()) && measures.size() == Measure.values().length;
     }
 
     /** Returns the constants that the words name, or all of them, and removes their names from the words. */

@@ -10,10 +10,11 @@ import org.junit.jupiter.api.Test;
 class SelectionTest {
 
     @Test
-    void emptyTextSelectsEverything() {
+    void emptyTextSelectsEverythingButEarlierReleases() {
         Selection selection = Selection.parse("");
 
-        assertThat(selection.candidates()).containsExactly(Candidate.values());
+        assertThat(selection.candidates()).noneMatch(Candidate::isRelease).hasSize(Candidate.values().length - 2);
+        assertThat(Selection.parse("releases").candidates()).containsExactly(Candidate.values());
         assertThat(selection.measures()).containsExactly(Measure.values());
         assertThat(selection.isComplete()).isTrue();
     }

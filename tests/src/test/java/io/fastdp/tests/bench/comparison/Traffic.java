@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.FileChannel;
+import java.nio.channels.NetworkChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -142,6 +143,25 @@ final class Traffic implements AutoCloseable {
         }
     }
 
+    /** Returns the median time to open a connection, to pass a one-byte request and its reply, and to close it. */
+    double oneRequestMicros(Ends ends) throws IOException {
+        try (ServerSocketChannel listener = listen(ends)) {
+            InetSocketAddress address = dialled(ends, listener);
+            // The thread that enters the namespace inherits the sender's CPU.
+            return sender.call(() -> inside(
+                    ends.client(),
+                    () -> medianOfRepeated(() -> {
+                        long start = System.nanoTime();
+                        try (SocketChannel client = SocketChannel.open(address);
+                                SocketChannel server = listener.accept()) {
+                            passByte(client, server);
+                            passByte(server, client);
+                        }
+                        return (System.nanoTime() - start) / 1e3;
+                    })));
+        }
+    }
+
     /**
      * Sends bursts of small UDP datagrams, and returns the median rate at which they arrive, in thousands per second. One
      * thread serves both ends, so the rate reflects the work of both nodes for each packet.
@@ -149,7 +169,7 @@ final class Traffic implements AutoCloseable {
     double kilopacketsPerSecond(Ends ends) throws IOException {
         try (DatagramChannel client = bindDatagrams(ends.client());
                 DatagramChannel server = bindDatagrams(ends.server())) {
-            client.connect(server.getLocalAddress()).configureBlocking(false);
+            client.connect(dialled(ends, server)).configureBlocking(false);
             server.connect(client.getLocalAddress()).configureBlocking(false);
             return sender.call(() -> {
                 // After a reply, connection tracking regards the flow as established.
@@ -220,7 +240,11 @@ final class Traffic implements AutoCloseable {
     }
 
     private static SocketChannel connect(Ends ends, ServerSocketChannel listener) throws IOException {
-        return inside(ends.client(), () -> SocketChannel.open(listener.getLocalAddress()));
+        return inside(ends.client(), () -> SocketChannel.open(dialled(ends, listener)));
+    }
+
+    private static InetSocketAddress dialled(Ends ends, NetworkChannel server) throws IOException {
+        return new InetSocketAddress(ends.dialled(), ((InetSocketAddress) server.getLocalAddress()).getPort());
     }
 
     private static DatagramChannel bindDatagrams(TestPod pod) throws IOException {
