@@ -16,6 +16,7 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** With {@code --ebpf}, established connections take the cache, and survive all that happens to it. */
 @AnyKernel
+@Smoke
 class ConnectionCacheIT {
     /** The host drops invalid packets, as kube-proxy makes it do. */
     private static DirectCluster start(String... flags) {
