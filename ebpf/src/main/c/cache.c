@@ -11,6 +11,9 @@
 // How long a packet that passed the rules before their change may take to reach an egress program.
 #define IN_FLIGHT (SECOND / 100)
 
+// Every path carries a frame of this size, also in a tunnel (RFC 791 demands 576 bytes).
+#define SMALL_FRAME 512
+
 #define OVERHEAD ((int)sizeof(struct tunnel))
 #define VXLAN_FLAGS BE32(0x08000000)
 #define IPV4_WITHOUT_OPTIONS 0x45
@@ -20,7 +23,8 @@
 #define ECN_CAPABLE 2
 #define TCP_HEADER 20
 #define TCP_CHECKSUM 16
-#define TCP_FIN_SYN_RST 0x07
+#define TCP_FIN_RST 0x05
+#define TCP_SYN 0x02
 #define TCP_ACK 0x10
 
 #define ORDINARY TC_ACT_UNSPEC
@@ -30,7 +34,7 @@
 struct packet {
     struct flow flow;
     struct ethernet ethernet;
-    __u8 ecn;
+    __u8 ecn, tcp_flags;
     __be16 id;
     __be32 sequence, acknowledgement;
 };
@@ -64,19 +68,6 @@ INLINE int is_plain_ipv4(const struct ethernet *ethernet, const struct iphdr *ip
            !(ip->frag_off & FRAGMENT_BITS);
 }
 
-// Lets conntrack see the packets that follow the start or the end of a connection, in both directions.
-INLINE void forget(const struct flow *flow) {
-    struct flow back;
-    struct hop *hop = map_lookup_elem(&flows, flow);
-    if (hop) {
-        reverse(&back, &hop->leaves);
-        map_delete_elem(&flows, flow);
-    } else {
-        reverse(&back, flow);
-    }
-    if (map_lookup_elem(&flows, &back)) map_delete_elem(&flows, &back);
-}
-
 INLINE int parse_transport(struct __sk_buff *skb, int offset, __u32 length, struct packet *packet) {
     struct udphdr *ports = at(skb, offset, sizeof *ports);
     if (!ports || length < sizeof *ports || offset + length > skb->len) return 0;
@@ -87,12 +78,11 @@ INLINE int parse_transport(struct __sk_buff *skb, int offset, __u32 length, stru
     if (packet->flow.protocol != IPPROTO_TCP || !tcp || length < TCP_HEADER) return 0;
     packet->sequence = ((__be32 *)tcp)[1];
     packet->acknowledgement = ((__be32 *)tcp)[2];
-    if (!(tcp[13] & TCP_FIN_SYN_RST)) return tcp[13] & TCP_ACK && tcp[12] >> 4 >= TCP_HEADER / 4;
-    forget(&packet->flow);
-    return 0;
+    packet->tcp_flags = tcp[13];
+    return tcp[12] >> 4 >= TCP_HEADER / 4;
 }
 
-// Reads the frame at an offset, and returns whether its packet may be cached.
+// Reads the frame at an offset, and returns whether it is of a kind that may be cached.
 INLINE int parse(struct __sk_buff *skb, int offset, struct packet *packet) {
     struct ethernet *ethernet = at(skb, offset, ETH_HLEN + sizeof(struct iphdr));
     if (!ethernet || skb->vlan_present || skb->len - offset > 0xffff - OVERHEAD) return 0;
@@ -135,8 +125,23 @@ INLINE int is_direct(const struct settings *now, __be32 last_word) {
 
 // Repeating
 
+// Lets conntrack see the packets that follow the start or the end of a connection. If only the opposite flow has a hop,
+// its own SYN or FIN deletes it.
+INLINE void forget(const struct flow *flow) {
+    struct hop *hop = map_lookup_elem(&flows, flow);
+    if (!hop) return;
+    struct flow back;
+    reverse(&back, &hop->leaves);
+    map_delete_elem(&flows, flow);
+    map_delete_elem(&flows, &back);
+}
+
 // Copies the hop of a packet, and returns whether the ordinary path has lately carried such a packet.
 INLINE int look_up(struct __sk_buff *skb, int offset, const struct packet *packet, struct hop *hop) {
+    if (packet->flow.protocol == IPPROTO_TCP && (packet->tcp_flags & (TCP_ACK | TCP_SYN | TCP_FIN_RST)) != TCP_ACK) {
+        if (packet->tcp_flags & (TCP_SYN | TCP_FIN_RST)) forget(&packet->flow);
+        return 0;
+    }
     struct settings *now = only_value(&settings);
     struct hop *found = map_lookup_elem(&flows, &packet->flow);
     if (!now || !found) return 0;
@@ -282,12 +287,14 @@ INLINE int begin(struct __sk_buff *skb, int offset, struct packet *packet, struc
     __u32 epoch = now->epoch;
     __u64 time = ktime_get_coarse_ns();
     if (!epoch || time < may_learn->from || time >= may_learn->until || !parse(skb, offset, packet)) return 0;
+    // The server's SYN counts, so that even the first request of a connection is cached.
+    if (packet->flow.protocol == IPPROTO_TCP && (packet->tcp_flags & (TCP_ACK | TCP_FIN_RST)) != TCP_ACK) return 0;
     __builtin_memset(hop, 0, sizeof *hop);
     hop->arrives = hop->leaves = packet->flow;
     hop->until = time + LIFETIME;
     hop->epoch = epoch;
     hop->out = skb->ifindex;
-    hop->longest = skb->gso_size ? 0 : skb->len - offset;
+    hop->longest = skb->gso_size || skb->len - offset < SMALL_FRAME ? SMALL_FRAME : skb->len - offset;
     hop->longest_segment = skb->gso_size;
     hop->translated = (skb->mark & TRANSLATED) != 0;
     hop->sender = packet->ethernet.from;

@@ -39,7 +39,7 @@ final class MarkRules {
 
     private static final int TCP = 6;
     private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
-    private static final int RST = 4;
+    private static final int FIN_OR_RST = 1 | 4;
     private static final String MARK = "mark-established";
 
     private MarkRules() {}
@@ -52,7 +52,7 @@ final class MarkRules {
                 .anyBit(CONNECTION_STATUS, u32(TrackedConnection.SOURCE_NAT | INSPECTED), false)
                 .goTo(MARK);
         List<NftRule> marks = List.of(
-                tcp().anyBit(TCP_FLAGS, u8(RST), true)
+                tcp().anyBit(TCP_FLAGS, u8(FIN_OR_RST), true)
                         .markConnection(CONNECTION, false)
                         .accept(),
                 tcp().markConnection(CONNECTION, true).goOn(),

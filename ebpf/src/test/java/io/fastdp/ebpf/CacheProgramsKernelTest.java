@@ -48,6 +48,9 @@ class CacheProgramsKernelTest {
     private static final int OTHER_PORT = 12;
     private static final int CARD = 13;
     private static final int TUNNEL_BYTES = 50;
+    private static final int FIN = 1;
+    private static final int SYN = 2;
+    private static final int RST = 4;
     private static final Duration LIFETIME = Duration.ofSeconds(1);
 
     private static final MacAddress POD_MAC = MacAddress.parse("02:00:00:00:0a:01");
@@ -246,13 +249,48 @@ class CacheProgramsKernelTest {
             assertOrdinary(FROM_POD, OTHER_PORT, out.bytes());
             assertOrdinary(FROM_POD, PORT, out.withMacs(REMOTE_MAC, OTHER_MAC).bytes());
             assertOrdinary(FROM_POD, PORT, out.withMacs(OTHER_MAC, POD_MAC).bytes());
-            assertOrdinary(FROM_POD, PORT, out.withPayload(102).bytes());
             assertOrdinary(FROM_POD, OTHER_PORT, back.bytes());
             assertOrdinary(FROM_NET, CARD, back.inTunnel(new TunnelEnd(THERE.mac(), address("192.0.2.3"), 9), HERE));
             assertOrdinary(FROM_NET, CARD, back.inTunnel(new TunnelEnd(THERE.mac(), THERE.address(), 8), HERE));
             assertOrdinary(
                     FROM_NET, CARD, back.withMacs(HERE.mac(), THERE.mac()).bytes());
             assertThat(run(FROM_POD, PORT, out.bytes()).action()).isEqualTo(REDIRECT);
+        });
+    }
+
+    @Test
+    void frameMayBeSmallOrAsLargeAsOneThatTheOrdinaryPathHasCarried() throws IOException {
+        TestFrame small = outgoing(IpVersion.IPV4).withPayload(512 - 54);
+        TestFrame large = small.withPayload(1000);
+        scenario(() -> {
+            learnTunnel(small.withPayload(0), ESTABLISHED);
+            assertEncapsulated(run(FROM_POD, PORT, small.bytes()), small);
+            assertOrdinary(
+                    FROM_POD, PORT, small.withPayload(small.payload() + 2).bytes());
+
+            learnTunnel(large, ESTABLISHED);
+            assertEncapsulated(run(FROM_POD, PORT, large.bytes()), large);
+            assertOrdinary(FROM_POD, PORT, large.withPayload(1002).bytes());
+        });
+    }
+
+    @Test
+    void learnsFromTheServersSynButFromNoOtherSynAndFromNoEnd() throws IOException {
+        TestFrame out = outgoing(IpVersion.IPV4);
+        scenario(() -> {
+            for (int flags : List.of(SYN, TestFrame.ACK | FIN, TestFrame.ACK | RST)) {
+                learnTunnel(out.withFlags(flags), ESTABLISHED);
+                assertOrdinary(FROM_POD, PORT, out.bytes());
+            }
+
+            learn(
+                    TO_NET,
+                    new Context(CARD, 0, ESTABLISHED, 0),
+                    out.withFlags(TestFrame.ACK | SYN).inTunnel(HERE, THERE));
+
+            assertEncapsulated(run(FROM_POD, PORT, out.bytes()), out);
+            // Conntrack must see the end of the handshake.
+            assertOrdinary(FROM_NET, CARD, out.reversed().inTunnel(THERE, HERE));
         });
     }
 
@@ -274,7 +312,7 @@ class CacheProgramsKernelTest {
     @Test
     void finSynAndRstEndBothDirections() throws IOException {
         TestFrame out = outgoing(IpVersion.IPV4);
-        for (int flag : List.of(1, 2, 4)) {
+        for (int flag : List.of(FIN, SYN, RST)) {
             scenario(() -> {
                 learnTunnel(out, ESTABLISHED);
 
