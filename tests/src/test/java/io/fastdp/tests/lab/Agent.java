@@ -66,7 +66,8 @@ public final class Agent {
         if (Environment.routesDirectly()) {
             command.add("--direct-routing");
         }
-        if (Environment.cachesConnections()) {
+        // Earlier releases do not know the flag.
+        if (Environment.cachesConnections() && program.equals(Environment.program())) {
             command.add("--ebpf");
         }
         command.addAll(List.of(more));

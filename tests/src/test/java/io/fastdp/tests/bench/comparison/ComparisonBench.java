@@ -18,9 +18,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Compares fastdp's data paths with hand-built equivalents of flannel's, and saves a chart and a table. */
-// To add a data path, add constants to Network and Candidate. To add a kind of measurement, add one to Measure. Ratio
-// lists
-// the rows of the table and their goals.
+// To add a data path, add constants to Network and Candidate. To add a kind of measurement, add one to Measure.
+// Ratio lists the rows of the table and their goals.
 @AnyKernel
 class ComparisonBench {
 

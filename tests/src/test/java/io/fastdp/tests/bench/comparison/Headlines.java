@@ -18,11 +18,15 @@ final class Headlines {
                   flannel's. On network cards without tunnel offload, it reaches %.0f %%.
                 * With direct routing, it reaches %.0f %% of the throughput of hand-built routes like those of flannel's `host-gw`. The
                   round-trip time is %.0f %% of theirs.
+                * With direct routing and the eBPF cache, it reaches %.0f %% of the throughput between the nodes themselves. The
+                  round-trip time is %.0f %% of theirs.
 
                 """,
                 Ratio.TUNNEL.percent(results.get(Measure.STREAM_OFFLOAD)).median(),
                 Ratio.TUNNEL.percent(results.get(Measure.STREAM_PLAIN)).median(),
                 Ratio.DIRECT.percent(results.get(Measure.STREAM_OFFLOAD)).median(),
-                Ratio.DIRECT.percent(results.get(Measure.ROUND_TRIP)).median());
+                Ratio.DIRECT.percent(results.get(Measure.ROUND_TRIP)).median(),
+                Ratio.CACHED_DIRECT.percent(results.get(Measure.STREAM_OFFLOAD)).median(),
+                Ratio.CACHED_DIRECT.percent(results.get(Measure.ROUND_TRIP)).median());
     }
 }

@@ -14,6 +14,18 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
             new Ratio(Candidate.VXLAN, Candidate.TUNNEL, goals(Goal.atLeast(97), Measure.UDP, Goal.atLeast(97)));
     static final Ratio DIRECT = new Ratio(
             Candidate.DIRECT, Candidate.ROUTES, goals(Goal.atLeast(95), Measure.ROUND_TRIP, Goal.atMost(105)));
+    static final Ratio CACHED_DIRECT = new Ratio(
+            Candidate.EBPF_DIRECT,
+            Candidate.NODES,
+            Map.of(
+                    Measure.ROUND_TRIP,
+                    Goal.atMost(105),
+                    Measure.UDP,
+                    Goal.atLeast(93),
+                    Measure.TCP_OFFLOAD,
+                    Goal.atLeast(93),
+                    Measure.TCP_PLAIN,
+                    Goal.atLeast(93)));
 
     private static final List<Ratio> ALL = List.of(
             TUNNEL,
@@ -37,18 +49,7 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
                             Goal.atLeast(87))),
             new Ratio(Candidate.EBPF_VXLAN_ISOLATED, Candidate.NODES, Map.of()),
             new Ratio(Candidate.EBPF_VXLAN_SERVICE, Candidate.NODES, Map.of()),
-            new Ratio(
-                    Candidate.EBPF_DIRECT,
-                    Candidate.NODES,
-                    Map.of(
-                            Measure.ROUND_TRIP,
-                            Goal.atMost(105),
-                            Measure.UDP,
-                            Goal.atLeast(93),
-                            Measure.TCP_OFFLOAD,
-                            Goal.atLeast(93),
-                            Measure.TCP_PLAIN,
-                            Goal.atLeast(93))),
+            CACHED_DIRECT,
             new Ratio(Candidate.EBPF_DIRECT_ISOLATED, Candidate.NODES, Map.of()),
             new Ratio(Candidate.EBPF_DIRECT_SERVICE, Candidate.NODES, Map.of()),
             new Ratio(Candidate.EBPF_VXLAN, Candidate.VXLAN, Map.of(Measure.ONE_REQUEST, Goal.atMost(108))),
