@@ -8,7 +8,6 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.direct.DirectRouting;
 import io.fastdp.direct.DirectRoutingHost;
 import io.fastdp.direct.DirectRoutingStatus;
-import io.fastdp.direct.kernel.TrafficCounts;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.ebpf.CacheTraffic;
 import io.fastdp.ebpf.CacheTraffic.Way;
@@ -18,6 +17,7 @@ import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.PacketCount;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.Inet4Address;
 import java.time.Duration;
@@ -79,7 +79,7 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     /** Returns empty without the flag. */
     Optional<DirectRoutingStatus> status() {
         CacheTraffic cached = cache.traffic();
-        return running.map(it -> it.status().plus(count(cached.of(Way.TO_DIRECT)), count(cached.of(Way.FROM_DIRECT))));
+        return running.map(it -> it.status().plus(cached.of(Way.TO_DIRECT), cached.of(Way.FROM_DIRECT)));
     }
 
     @Override
@@ -88,12 +88,8 @@ final class DirectRoutingAssembly implements DirectRoutingHost {
     }
 
     @Override
-    public TrafficCounts.Count sentByCache(MacAddress peer, boolean ipv6) {
-        return count(cache.traffic().on(new CacheTraffic.DirectPath(peer, ipv6)));
-    }
-
-    private static TrafficCounts.Count count(CacheTraffic.Count cached) {
-        return new TrafficCounts.Count(cached.packets(), cached.bytes());
+    public PacketCount sentByCache(MacAddress peer, boolean ipv6) {
+        return cache.traffic().on(new CacheTraffic.DirectPath(peer, ipv6));
     }
 
     @Override

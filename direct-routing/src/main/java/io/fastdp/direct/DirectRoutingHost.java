@@ -1,9 +1,9 @@
 package io.fastdp.direct;
 
 import io.fastdp.controller.forwarding.ForwardingState;
-import io.fastdp.direct.kernel.TrafficCounts;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.PacketCount;
 import java.net.Inet4Address;
 import java.util.Optional;
 
@@ -25,5 +25,5 @@ public interface DirectRoutingHost {
     void clearCache();
 
     /** The traffic that the eBPF cache has sent to a peer's network card, past the counters of direct routing. */
-    TrafficCounts.Count sentByCache(MacAddress peer, boolean ipv6);
+    PacketCount sentByCache(MacAddress peer, boolean ipv6);
 }

@@ -1,8 +1,8 @@
 package io.fastdp.direct;
 
-import io.fastdp.direct.kernel.TrafficCounts.Count;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.PacketCount;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Optional;
@@ -29,14 +29,14 @@ public record DirectRoutingStatus(
         int routes,
         long fallbacks,
         long refusedPackets,
-        Count sent,
-        Count received) {
+        PacketCount sent,
+        PacketCount received) {
     public DirectRoutingStatus {
         paths = List.copyOf(paths);
     }
 
     /** Returns a copy that also counts traffic that has bypassed the counters of direct routing. */
-    public DirectRoutingStatus plus(Count moreSent, Count moreReceived) {
+    public DirectRoutingStatus plus(PacketCount moreSent, PacketCount moreReceived) {
         return new DirectRoutingStatus(
                 unavailable,
                 error,

@@ -11,6 +11,7 @@ import io.fastdp.direct.path.DirectPaths;
 import io.fastdp.direct.path.PathId;
 import io.fastdp.direct.path.Probe;
 import io.fastdp.direct.path.TunnelReason;
+import io.fastdp.netlink.PacketCount;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -67,8 +68,8 @@ final class DirectSession {
     /** The counters that outlast a session. */
     static final class Totals {
         private long fallbacks;
-        private TrafficCounts.Count sent = TrafficCounts.Count.ZERO;
-        private TrafficCounts.Count received = TrafficCounts.Count.ZERO;
+        private PacketCount sent = PacketCount.ZERO;
+        private PacketCount received = PacketCount.ZERO;
         private long refused;
         private Optional<TrafficCounts> latest = Optional.empty();
 
@@ -191,7 +192,7 @@ final class DirectSession {
         traffic = kernel.traffic();
         totals.addArrivals(traffic);
         traffic.sent().forEach((path, count) -> {
-            TrafficCounts.Count added = count.since(before.sentOn(path));
+            PacketCount added = count.since(before.sentOn(path));
             if (added.packets() > 0) {
                 totals.sent = totals.sent.plus(added);
                 paths.used(path, now);
@@ -227,10 +228,9 @@ final class DirectSession {
         }
     }
 
-    private TrafficCounts.Count sentOn(PathId path) {
+    private PacketCount sentOn(PathId path) {
         Agreement peer = agreed.get(path);
-        return traffic.sentOn(path)
-                .plus(peer == null ? TrafficCounts.Count.ZERO : host.sentByCache(peer.mac(), path.ipv6()));
+        return traffic.sentOn(path).plus(peer == null ? PacketCount.ZERO : host.sentByCache(peer.mac(), path.ipv6()));
     }
 
     DirectRoutingStatus status() {

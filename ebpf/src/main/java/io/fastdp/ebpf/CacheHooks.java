@@ -7,7 +7,9 @@ import io.fastdp.netlink.bpf.Tcx.Direction;
 import io.fastdp.netlink.bpf.Tcx.Hook;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,35 +48,38 @@ final class CacheHooks {
 
     /** Leaves a hook with this program of the cache, or with none. Returns whether that has changed anything. */
     boolean reconcile(Hook hook, Optional<BpfProgram> wanted) throws NetlinkException {
-        List<Integer> before = tcx.programs(hook);
-        List<Integer> others = new ArrayList<>(before);
-        boolean[] missing = {
-            wanted.filter(program -> !others.remove((Integer) program.id())).isPresent()
-        };
-        visitOwn(others, old -> {
-            if (missing[0]) {
-                tcx.replace(hook, old, wanted.orElseThrow());
-                missing[0] = false;
-            } else {
+        List<Integer> others = new ArrayList<>(tcx.programs(hook));
+        Deque<BpfProgram> missing = new ArrayDeque<>();
+        if (wanted.isPresent() && !others.remove((Integer) wanted.get().id())) {
+            missing.add(wanted.get());
+        }
+        int outdated = visitOwn(others, old -> {
+            if (missing.isEmpty()) {
                 tcx.detach(hook, old);
+            } else {
+                tcx.replace(hook, old, missing.remove());
             }
         });
-        if (missing[0]) {
-            tcx.attach(hook, wanted.orElseThrow());
+        for (BpfProgram program : missing) {
+            tcx.attach(hook, program);
         }
-        return !tcx.programs(hook).equals(before);
+        return outdated + missing.size() > 0;
     }
 
-    private static void visitOwn(List<Integer> ids, Visitor visitor) throws NetlinkException {
+    /** Returns how many of the programs are the cache's. */
+    private static int visitOwn(List<Integer> ids, Visitor visitor) throws NetlinkException {
+        int own = 0;
         for (int id : ids) {
             Optional<BpfProgram> found = BpfProgram.open(id);
             if (found.isPresent()) {
                 try (BpfProgram program = found.get()) {
                     if (program.name().startsWith(CachePrograms.PREFIX)) {
                         visitor.visit(program);
+                        own++;
                     }
                 }
             }
         }
+        return own;
     }
 }

@@ -1,10 +1,10 @@
 package io.fastdp.ebpf;
 
-import io.fastdp.ebpf.CacheTraffic.Count;
 import io.fastdp.ebpf.CacheTraffic.DirectPath;
 import io.fastdp.ebpf.CacheTraffic.Way;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.PacketCount;
 import io.fastdp.netlink.bpf.BpfMap;
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.route.IpPrefix;
@@ -143,13 +143,13 @@ final class CachePrograms implements Closeable {
     }
 
     CacheTraffic traffic() throws NetlinkException {
-        Map<Way, Count> totals = new EnumMap<>(Way.class);
+        Map<Way, PacketCount> totals = new EnumMap<>(Way.class);
         for (Way way : Way.values()) {
             map("totals")
                     .get(struct(Integer.BYTES).putInt(way.number).array())
                     .ifPresent(counts -> totals.put(way, sum(counts)));
         }
-        Map<DirectPath, Count> direct = new HashMap<>();
+        Map<DirectPath, PacketCount> direct = new HashMap<>();
         BpfMap paths = map("sent_directly");
         for (byte[] key : paths.keys()) {
             ByteBuffer fields = ByteBuffer.wrap(key);
@@ -159,14 +159,14 @@ final class CachePrograms implements Closeable {
         return new CacheTraffic(totals, direct);
     }
 
-    private static Count sum(ByteBuffer perCpu) {
+    private static PacketCount sum(ByteBuffer perCpu) {
         long packets = 0;
         long bytes = 0;
         while (perCpu.hasRemaining()) {
             packets += perCpu.getLong();
             bytes += perCpu.getLong();
         }
-        return new Count(packets, bytes);
+        return new PacketCount(packets, bytes);
     }
 
     /** Attached programs stay in the kernel. */

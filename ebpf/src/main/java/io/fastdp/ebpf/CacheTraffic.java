@@ -1,6 +1,7 @@
 package io.fastdp.ebpf;
 
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.PacketCount;
 import java.util.Map;
 
 /**
@@ -8,7 +9,7 @@ import java.util.Map;
  *
  * @param direct the part of {@link Way#TO_DIRECT} that has gone to each peer
  */
-public record CacheTraffic(Map<Way, Count> totals, Map<DirectPath, Count> direct) {
+public record CacheTraffic(Map<Way, PacketCount> totals, Map<DirectPath, PacketCount> direct) {
     public static final CacheTraffic NONE = new CacheTraffic(Map.of(), Map.of());
 
     /** Where a cached packet goes. */
@@ -27,19 +28,14 @@ public record CacheTraffic(Map<Way, Count> totals, Map<DirectPath, Count> direct
         }
     }
 
-    /** A number of packets, in which an offloaded TCP segment counts once, and their bytes from the IP header on. */
-    public record Count(long packets, long bytes) {
-        public static final Count ZERO = new Count(0, 0);
-    }
-
     /** A peer, by the MAC address of its network card, and an IP version. */
     public record DirectPath(MacAddress peer, boolean ipv6) {}
 
-    public Count of(Way way) {
-        return totals.getOrDefault(way, Count.ZERO);
+    public PacketCount of(Way way) {
+        return totals.getOrDefault(way, PacketCount.ZERO);
     }
 
-    public Count on(DirectPath path) {
-        return direct.getOrDefault(path, Count.ZERO);
+    public PacketCount on(DirectPath path) {
+        return direct.getOrDefault(path, PacketCount.ZERO);
     }
 }

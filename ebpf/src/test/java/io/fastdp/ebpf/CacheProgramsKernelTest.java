@@ -19,6 +19,7 @@ import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.PacketCount;
 import io.fastdp.netlink.TestNamespace;
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.BpfProgram.Context;
@@ -202,7 +203,7 @@ class CacheProgramsKernelTest {
         });
         assertThat(programs.traffic().on(new CacheTraffic.DirectPath(THERE.mac(), version == IpVersion.IPV6)))
                 .isEqualTo(programs.traffic().of(CacheTraffic.Way.TO_DIRECT))
-                .isNotEqualTo(CacheTraffic.Count.ZERO);
+                .isNotEqualTo(PacketCount.ZERO);
     }
 
     @ParameterizedTest

@@ -7,11 +7,11 @@ import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.DirectRoutingStatus.Path;
-import io.fastdp.direct.kernel.TrafficCounts.Count;
 import io.fastdp.direct.path.TunnelReason;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.PacketCount;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Map;
@@ -40,15 +40,23 @@ final class DirectStatuses {
                         3,
                         2,
                         5,
-                        new Count(10, 15_000),
-                        new Count(7, 9000)))
+                        new PacketCount(10, 15_000),
+                        new PacketCount(7, 9000)))
                 .build();
     }
 
     static AgentStatus unavailable(TunnelReason reason, Optional<String> error) {
         return new StatusBuilder(withoutFlag())
                 .with(new DirectRoutingStatus(
-                        Optional.of(reason), error, Optional.empty(), List.of(), 0, 0, 0, Count.ZERO, Count.ZERO))
+                        Optional.of(reason),
+                        error,
+                        Optional.empty(),
+                        List.of(),
+                        0,
+                        0,
+                        0,
+                        PacketCount.ZERO,
+                        PacketCount.ZERO))
                 .build();
     }
 

@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.flooding;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.flooding.FloodTally.Edge;
@@ -58,7 +60,7 @@ public final class FloodSampler {
             long bytes;
             long missed;
             Duration elapsed;
-            try (PacketTap tap = PacketTap.open(program.done(), FloodTally.ETHERNET_HEADER, RECEIVE_BYTES);
+            try (PacketTap tap = PacketTap.open(program.done(), ETHERNET_HEADER, RECEIVE_BYTES);
                     PacketPoll poll = PacketPoll.open(tap)) {
                 long start = System.nanoTime();
                 long before = edgeBytes(bridge);

@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.flooding;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+
 import io.fastdp.multicast.group.Group;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.MacAddress;
@@ -11,7 +13,6 @@ import java.util.function.Predicate;
 
 /** Adds up the multicast frames of one sample, and derives the {@link FloodedTraffic} from them. Not thread-safe. */
 final class FloodTally {
-    static final int ETHERNET_HEADER = 14;
 
     private static final int ETHER_TYPE = 12;
 

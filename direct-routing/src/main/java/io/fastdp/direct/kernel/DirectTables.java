@@ -11,6 +11,7 @@ import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.PacketCount;
 import io.fastdp.netlink.nft.NftChange;
 import io.fastdp.netlink.nft.NftCounter;
 import io.fastdp.netlink.nft.NftElement;
@@ -93,17 +94,17 @@ final class DirectTables {
     }
 
     TrafficCounts traffic() throws NetlinkException {
-        Map<PathId, TrafficCounts.Count> sent = new HashMap<>();
-        TrafficCounts.Count received = TrafficCounts.Count.ZERO;
+        Map<PathId, PacketCount> sent = new HashMap<>();
+        PacketCount received = PacketCount.ZERO;
         long refused = 0;
         for (TableName table : onBridge.isPresent() ? List.of(DEVICES, BRIDGE) : List.of(DEVICES)) {
             for (NftCounter counter : nft.counters(table)) {
-                TrafficCounts.Count count = new TrafficCounts.Count(counter.packets(), counter.octets());
+                PacketCount count = new PacketCount(counter.packets(), counter.octets());
                 PathId path = counters.get(counter.name());
                 if (path != null) {
                     sent.put(
                             path,
-                            new TrafficCounts.Count(
+                            new PacketCount(
                                     count.packets(),
                                     count.bytes()
                                             - count.packets() * node.exitHook().headerBytes()));

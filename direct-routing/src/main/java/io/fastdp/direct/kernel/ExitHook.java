@@ -1,5 +1,7 @@
 package io.fastdp.direct.kernel;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.firewall.table.AgentTable;
@@ -40,7 +42,7 @@ enum ExitHook {
 
     /** The bytes before the IP header that a counter at this hook includes. */
     int headerBytes() {
-        return this == EGRESS ? ProbePort.ETHERNET_HEADER : 0;
+        return this == EGRESS ? ETHERNET_HEADER : 0;
     }
 
     /** Lists the devices that need this hook now. */

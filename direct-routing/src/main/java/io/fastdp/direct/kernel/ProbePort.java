@@ -1,5 +1,7 @@
 package io.fastdp.direct.kernel;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.device.UndoLog;
@@ -42,8 +44,6 @@ public final class ProbePort implements Closeable {
             BridgePortOption.UNICAST_FLOOD, false,
             BridgePortOption.MULTICAST_FLOOD, false,
             BridgePortOption.BROADCAST_FLOOD, false);
-
-    static final int ETHERNET_HEADER = 14;
 
     /** Room for one full-size probe and one reply from each of 500 peers. */
     private static final int RECEIVE_BYTES = 2 << 20;

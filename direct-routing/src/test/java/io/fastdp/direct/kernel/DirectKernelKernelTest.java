@@ -1,5 +1,6 @@
 package io.fastdp.direct.kernel;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
@@ -15,6 +16,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.PacketCount;
 import io.fastdp.netlink.TestNamespace;
 import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.packet.FrameBatch;
@@ -176,8 +178,7 @@ class DirectKernelKernelTest {
             ByteBuffer in = batch.memory().bytes().slice(batch.offset(0), batch.length(0));
             MacAddress to = MacAddress.read(in);
             MacAddress from = MacAddress.read(in);
-            Probe.decode(in.position(ProbePort.ETHERNET_HEADER))
-                    .ifPresent(packet -> frames.add(new Frame(to, from, packet)));
+            Probe.decode(in.position(ETHERNET_HEADER)).ifPresent(packet -> frames.add(new Frame(to, from, packet)));
         }
         return frames;
     }
@@ -207,8 +208,8 @@ class DirectKernelKernelTest {
 
         assertCarriesBothDirections();
 
-        assertThat(kernel.traffic().sentOn(IPV4_PATH)).isEqualTo(new TrafficCounts.Count(1, SIZE));
-        assertThat(kernel.traffic().received()).isEqualTo(new TrafficCounts.Count(2, 2 * SIZE));
+        assertThat(kernel.traffic().sentOn(IPV4_PATH)).isEqualTo(new PacketCount(1, SIZE));
+        assertThat(kernel.traffic().received()).isEqualTo(new PacketCount(2, 2 * SIZE));
         assertThat(kernel.traffic().refused()).isZero();
     }
 
@@ -355,7 +356,7 @@ class DirectKernelKernelTest {
         for (int i = 0; i < 1000; i++) {
             MacAddress source = MacAddress.of(random.nextLong() >>> Short.SIZE);
             IpVersion version = IpVersion.of(i % 2 == 0);
-            ByteBuffer header = ByteBuffer.allocate(ProbePort.ETHERNET_HEADER);
+            ByteBuffer header = ByteBuffer.allocate(ETHERNET_HEADER);
             ReceiveRules.filler(source, version).writeTo(header);
             source.writeTo(header);
             header.putShort((short) version.etherType());

@@ -1,5 +1,7 @@
 package io.fastdp.controller.forwarding;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+
 import io.fastdp.controller.forwarding.learning.FrameKind;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.FlowKey;
@@ -16,7 +18,6 @@ import java.util.Optional;
  * peer's test of the VXLAN path), which a flow sends to the agent on purpose. Immutable.
  */
 public final class MissedFrame {
-    private static final int ETHERNET_HEADER = 14;
 
     private final VportNumber inPort;
     private final boolean delivered;

@@ -1,5 +1,7 @@
 package io.fastdp.sleeve.forwarder;
 
+import static io.fastdp.sleeve.wire.PacketFormat.ETHERNET_HEADER;
+
 import java.nio.ByteBuffer;
 
 /**
@@ -25,7 +27,6 @@ public final class TunnelTags {
 
     private static final int NUMBER = 0x0fff;
     private static final int ADDRESSES = 12;
-    private static final int ETHERNET_HEADER = 14;
 
     private TunnelTags() {}
 

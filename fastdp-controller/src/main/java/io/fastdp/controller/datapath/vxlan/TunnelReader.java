@@ -1,5 +1,7 @@
 package io.fastdp.controller.datapath.vxlan;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.datapath.vxlan.TunnelSockets.Frames;
 import io.fastdp.controller.forwarding.AgentEvent;
@@ -38,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TunnelReader implements AutoCloseable {
     private static final int BATCH = 8;
-    private static final int ETHERNET_HEADER = 14;
     private static final int MAX_FRAME = 1 << 16;
     private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(TunnelReader.class);

@@ -1,5 +1,7 @@
 package io.fastdp.controller.forwarding.path;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
+
 import java.nio.ByteBuffer;
 
 /**
@@ -8,7 +10,6 @@ import java.nio.ByteBuffer;
  * also verifies the path MTU.
  */
 public final class HeartbeatFrame {
-    private static final int ETHERNET_HEADER = 14;
     private static final int SHORTEST = ETHERNET_HEADER + 8 + 2;
 
     private HeartbeatFrame() {}

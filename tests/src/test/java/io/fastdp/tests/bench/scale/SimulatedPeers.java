@@ -1,5 +1,6 @@
 package io.fastdp.tests.bench.scale;
 
+import static io.fastdp.netlink.EtherTypes.ETHERNET_HEADER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.concurrent.Threads;
@@ -87,7 +88,6 @@ final class SimulatedPeers implements AutoCloseable {
     private static final int HEARTBEAT_SENT = 2;
     private static final int HEARTBEATS_HEARD = 3;
 
-    private static final int ETHERNET_HEADER = 14;
     private static final int VXLAN_PORT = MeshConfig.DEFAULT_PORT + 1;
     private static final int VXLAN_HEADER = 8;
     private static final int HAS_VNI = 0x0800_0000;
