@@ -34,6 +34,7 @@ public final class UdpSocket extends PacketSocket {
     private static final int IPV6_V6ONLY = 26;
     private static final int IP_PMTUDISC_DONT = 0;
     private static final int IP_PMTUDISC_DO = 2;
+    private static final int SO_NO_CHECK = 11;
     private static final int SO_MEMINFO = 55;
     private static final int MEMINFO_BYTES = 9 * Integer.BYTES;
     private static final int MEMINFO_DROPS = 8 * Integer.BYTES;
@@ -254,6 +255,12 @@ public final class UdpSocket extends PacketSocket {
         } finally {
             leave();
         }
+    }
+
+    /** Sends IPv4 datagrams without a UDP checksum. The kernel then refuses to coalesce them. */
+    public void omitChecksums() throws NetlinkException {
+        set("set SO_NO_CHECK", LibC.SOL_SOCKET, SO_NO_CHECK, 1);
+        joins = false;
     }
 
     /** Joins a multicast group on a link, until the socket is closed. */

@@ -1,6 +1,6 @@
 package io.fastdp.netlink.route;
 
-/** The kind of network interface to create (bridge, dummy, veth or VXLAN), with its specific properties. */
+/** The kind of network interface to create (bridge, dummy, veth, VXLAN or WireGuard), with its specific properties. */
 public sealed interface LinkKind {
     /** The name that the kernel knows the kind by ({@code IFLA_INFO_KIND}). */
     String kernelName();
@@ -18,6 +18,14 @@ public sealed interface LinkKind {
         @Override
         public String kernelName() {
             return "dummy";
+        }
+    }
+
+    /** A WireGuard device, without a key or peers. */
+    record WireGuard() implements LinkKind {
+        @Override
+        public String kernelName() {
+            return "wireguard";
         }
     }
 

@@ -38,6 +38,10 @@ public record LinkSpec(
         return of(name, new LinkKind.Dummy());
     }
 
+    public static LinkSpec wireGuard(String name) {
+        return of(name, new LinkKind.WireGuard());
+    }
+
     public static LinkSpec vxlan(String name, int udpPort) {
         return of(name, new LinkKind.Vxlan(udpPort));
     }

@@ -16,6 +16,7 @@ final class RouteCodec {
     private static final int RTMSG = 12;
     private static final int RTN_UNICAST = 1;
     private static final int RTN_LOCAL = 2;
+    private static final int RTN_UNREACHABLE = 7;
     /** {@code rtnh_len}, {@code rtnh_flags}, {@code rtnh_hops} and {@code rtnh_ifindex}. */
     private static final int RTNH_IFINDEX = 4;
 
@@ -27,12 +28,12 @@ final class RouteCodec {
     private RouteCodec() {}
 
     static AttributeWriter write(Route route) {
-        return body(route, route.protocol(), route.scope(), 0);
+        return body(route, route.protocol(), route.scope(), RTN_UNICAST, 0);
     }
 
     /** A route whose gateway the kernel takes to be on the route's link, without a route that says so. */
     static AttributeWriter writeOnLink(Route route) {
-        return body(route, route.protocol(), route.scope(), RTNH_F_ONLINK);
+        return body(route, route.protocol(), route.scope(), RTN_UNICAST, RTNH_F_ONLINK);
     }
 
     /** A route with one {@code rtnexthop} without a gateway for each link. */
@@ -46,10 +47,23 @@ final class RouteCodec {
 
     /** Deletes the route whatever its protocol and scope: the other properties identify it. */
     static AttributeWriter delete(Route route) {
-        return body(route, 0, Route.Scope.NOWHERE, 0);
+        return body(route, 0, Route.Scope.NOWHERE, RTN_UNICAST, 0);
     }
 
-    private static AttributeWriter body(Route route, int protocol, Route.Scope scope, int flags) {
+    static AttributeWriter unreachable(IpPrefix destination, int table, int metric) {
+        Route route = new Route(
+                destination,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                table,
+                Route.STATIC,
+                Route.Scope.UNIVERSE,
+                OptionalInt.empty());
+        return body(route, route.protocol(), route.scope(), RTN_UNREACHABLE, 0).u32(RTA_PRIORITY, metric);
+    }
+
+    private static AttributeWriter body(Route route, int protocol, Route.Scope scope, int type, int flags) {
         IpPrefix to = route.destination();
         AttributeWriter body = new AttributeWriter()
                 .putU8(AddressCodec.family(to.address()))
@@ -59,7 +73,7 @@ final class RouteCodec {
                 .putU8(route.table() > MAX_TABLE_BYTE ? RT_TABLE_COMPAT : route.table())
                 .putU8(protocol)
                 .putU8(scope.number())
-                .putU8(RTN_UNICAST)
+                .putU8(type)
                 .putU32(flags);
         if (to.length() > 0) {
             body.ip(RTA_DST, to.network());
@@ -77,31 +91,35 @@ final class RouteCodec {
     }
 
     /** A {@code fib_rule_hdr} with the action {@code FR_ACT_TO_TBL}. */
-    static AttributeWriter sourceRule(int priority, IpPrefix from, int table) {
+    private static AttributeWriter rule(int family, int destinationLength, int sourceLength) {
         return new AttributeWriter()
-                .putU8(AddressCodec.family(from.address()))
-                .putU8(0)
-                .putU8(from.length())
+                .putU8(family)
+                .putU8(destinationLength)
+                .putU8(sourceLength)
                 .putU8(0)
                 .putU16(0)
                 .putU8(0)
                 .putU8(RoutingRule.Action.TABLE.number())
-                .putU32(0)
+                .putU32(0);
+    }
+
+    static AttributeWriter sourceRule(int priority, IpPrefix from, int table) {
+        return rule(AddressCodec.family(from.address()), 0, from.length())
                 .ip(Rtnetlink.FRA_SRC, from.network())
                 .u32(Rtnetlink.FRA_PRIORITY, priority)
                 .u32(Rtnetlink.FRA_TABLE, table);
     }
 
+    static AttributeWriter destinationRule(DestinationRule rule) {
+        return rule(AddressCodec.family(rule.to().address()), rule.to().length(), 0)
+                .ip(Rtnetlink.FRA_DST, rule.to().network())
+                .string(Rtnetlink.FRA_IIFNAME, "lo")
+                .u32(Rtnetlink.FRA_PRIORITY, rule.priority())
+                .u32(Rtnetlink.FRA_TABLE, rule.table());
+    }
+
     static AttributeWriter markRule(MarkRule rule) {
-        AttributeWriter body = new AttributeWriter()
-                .putU8(rule.ipv6() ? AF_INET6 : AF_INET)
-                .putU8(0)
-                .putU8(0)
-                .putU8(0)
-                .putU16(0)
-                .putU8(0)
-                .putU8(RoutingRule.Action.TABLE.number())
-                .putU32(0)
+        AttributeWriter body = rule(rule.ipv6() ? AF_INET6 : AF_INET, 0, 0)
                 .u32(Rtnetlink.FRA_PRIORITY, rule.priority())
                 .u32(Rtnetlink.FRA_FWMARK, rule.mark())
                 .u32(Rtnetlink.FRA_FWMASK, rule.mask())

@@ -222,6 +222,39 @@ public final class Routes {
         return socket.executeUnless(Errno.ENOENT, operation, RTM_DELRULE, 0, RouteCodec.markRule(rule));
     }
 
+    /** Adds a rule for this host's own packets; returns false if it exists. */
+    public boolean add(DestinationRule rule) throws NetlinkException {
+        String operation = "add routing rule to " + rule.to();
+        return socket.executeUnless(
+                Errno.EEXIST, operation, RTM_NEWRULE, NLM_F_CREATE | NLM_F_EXCL, RouteCodec.destinationRule(rule));
+    }
+
+    /** Deletes a rule for this host's own packets; returns whether it existed. */
+    public boolean delete(DestinationRule rule) throws NetlinkException {
+        String operation = "delete routing rule to " + rule.to();
+        return socket.executeUnless(Errno.ENOENT, operation, RTM_DELRULE, 0, RouteCodec.destinationRule(rule));
+    }
+
+    /** Adds a route of the type {@code unreachable}; returns false if the table has a route with this metric there. */
+    public boolean addUnreachable(IpPrefix destination, int table, int metric) throws NetlinkException {
+        return socket.executeUnless(
+                Errno.EEXIST,
+                "add unreachable route to " + destination,
+                RTM_NEWROUTE,
+                NLM_F_CREATE | NLM_F_EXCL,
+                RouteCodec.unreachable(destination, table, metric));
+    }
+
+    /** Deletes a route that {@link #addUnreachable} has added; returns whether it existed. */
+    public boolean deleteUnreachable(IpPrefix destination, int table, int metric) throws NetlinkException {
+        return socket.executeUnless(
+                Errno.ESRCH,
+                "delete unreachable route to " + destination,
+                RTM_DELROUTE,
+                0,
+                RouteCodec.unreachable(destination, table, metric));
+    }
+
     /** Deletes a rule that {@link #addSourceRule} has added; returns whether it existed. */
     public boolean deleteSourceRule(int priority, IpPrefix from, int table) throws NetlinkException {
         return socket.executeUnless(
