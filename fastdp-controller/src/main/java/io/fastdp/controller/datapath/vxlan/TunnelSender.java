@@ -36,6 +36,8 @@ final class TunnelSender implements AutoCloseable {
         if (socket == null) {
             socket = UdpSocket.open(local, 0, 0);
             sockets.put(local, socket);
+            // NAT cannot correct a checksum inside ESP. The VXLAN devices send none either.
+            socket.omitChecksums();
         }
         packet.bytes()
                 .putInt(0, HAS_VNI)
