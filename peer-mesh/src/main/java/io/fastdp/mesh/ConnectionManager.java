@@ -9,10 +9,10 @@ import io.fastdp.mesh.connection.Overlay;
 import io.fastdp.mesh.connection.OverlayRefusedException;
 import io.fastdp.mesh.connection.OverlaySetup;
 import io.fastdp.mesh.connection.PeerConnection;
+import io.fastdp.mesh.connection.Subnet;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerSummary;
@@ -65,7 +65,8 @@ final class ConnectionManager implements PeerConnection.Owner {
     private final Map<PeerConnection, Handshake> handshakes = new LinkedHashMap<>();
     private final Map<PeerConnection, MeshLink> introduced = new LinkedHashMap<>();
     private final Map<PeerName, MeshLink> added = new TreeMap<>();
-    private final PeerNameConflicts nameConflicts = new PeerNameConflicts();
+    private final Tunnels tunnels = new Tunnels();
+    private final DuplicateConnections duplicates;
     /** When each unreachable peer was first rejected by the connection limit. */
     private final Map<PeerName, Duration> firstRejected = new HashMap<>();
 
@@ -102,6 +103,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         this.environment = environment;
         this.overlay = overlay;
         this.dependencies = dependencies;
+        this.duplicates = new DuplicateConnections(config.identity().id(), dependencies.outcomes());
     }
 
     /** Connections that ended, those to ourselves not counted; from any thread. */
@@ -138,6 +140,23 @@ final class ConnectionManager implements PeerConnection.Owner {
                 .toList();
     }
 
+    void useTunnels(Subnet range) {
+        tunnels.use(range);
+    }
+
+    /** Describes the connections in tunnels again if their endpoints have changed. */
+    void setTunnels(Collection<MeshTunnel> all) {
+        tunnels.set(all);
+        Set<ConnectionSummary> described =
+                new HashSet<>(dependencies.peers().topology().self().connections());
+        added.values().stream()
+                .filter(MeshLink::isTunnelled)
+                .map(tunnels::describe)
+                .filter(connection -> !described.contains(connection))
+                .toList()
+                .forEach(dependencies.peers()::connectionAdded);
+    }
+
     void stop() {
         stopped = true;
         List.copyOf(introduced.keySet()).forEach(connection -> connection.close(CloseReason.LOCAL, "mesh closed"));
@@ -165,14 +184,17 @@ final class ConnectionManager implements PeerConnection.Owner {
     }
 
     private void open(ByteStream stream, boolean outbound, boolean mayBeUnknown) {
-        boolean trusted = config.security().trustedSubnets().stream()
-                .anyMatch(subnet -> subnet.contains(stream.remote().getAddress()));
+        boolean isTunnelled = tunnels.carry(stream.local(), stream.remote());
+        if (isTunnelled) {
+            stream.shortenTimeout();
+        }
+        Map<String, String> extra = new HashMap<>(config.extraFeatures());
+        extra.put(MeshLink.ADDRESSES, MeshLink.addresses(stream.local(), stream.remote()));
+        boolean trusted = !isTunnelled
+                && config.security().trustedSubnets().stream()
+                        .anyMatch(subnet -> subnet.contains(stream.remote().getAddress()));
         Features ours = Features.of(
-                dependencies.peers().selfSummary(),
-                environment.random().nextLong(),
-                trusted,
-                overlay.feature(),
-                config.extraFeatures());
+                dependencies.peers().selfSummary(), environment.random().nextLong(), trusted, overlay.feature(), extra);
         IntroductionSettings settings = new IntroductionSettings(
                 outbound, config.versions(), config.security().password(), ours, environment.keys());
         PeerConnection connection = new PeerConnection(stream, outbound, scheduler, settings, this);
@@ -189,7 +211,11 @@ final class ConnectionManager implements PeerConnection.Owner {
         MeshLink link = new MeshLink(
                 connection,
                 new MeshLink.Introduction(
-                        config.identity().name(), handshake.ours(), outcome.features(), outcome.version()),
+                        config.identity().name(),
+                        handshake.ours(),
+                        outcome.features(),
+                        outcome.version(),
+                        tunnels.carry(connection.localAddress(), connection.remoteAddress())),
                 scheduler,
                 this::onEstablished);
         introduced.put(connection, link);
@@ -260,7 +286,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         boolean restarted = isRestarted(remote);
         MeshLink existing = added.get(name);
         // The listener of the events so far may have closed the mesh, and this link with it.
-        if ((existing != null && !keepsNew(link, existing)) || stopped) {
+        if ((existing != null && !duplicates.keepsNew(link, existing)) || stopped) {
             return;
         }
         int limit = config.connectionLimit();
@@ -276,10 +302,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         firstRejected.remove(name);
         added.put(name, link);
         link.state(MeshLink.State.ADDED);
-        String address = Addresses.text(connection.remoteAddress());
-        dependencies
-                .peers()
-                .connectionAdded(new ConnectionSummary(name, address, connection.outbound(), false).described());
+        dependencies.peers().connectionAdded(tunnels.describe(link));
         if (link.compares()) {
             dependencies.greet().accept(link);
         }
@@ -314,58 +337,6 @@ final class ConnectionManager implements PeerConnection.Owner {
                 .map(PeerDescription::summary)
                 .filter(known -> !known.uid().isNone() && !known.uid().equals(remote.uid()))
                 .isPresent();
-    }
-
-    /** Decides between two connections to one peer; returns false if the new one was closed. */
-    private boolean keepsNew(MeshLink link, MeshLink existing) {
-        PeerUid connected = existing.theirs().peer().uid();
-        PeerUid incoming = link.theirs().peer().uid();
-        if (!connected.equals(incoming)) {
-            return keepsOtherProcess(
-                    link, existing, nameConflicts.classify(link.remote().name(), connected, incoming));
-        }
-        String text = "Multiple connections to " + link.remote() + " added to "
-                + config.identity().id();
-        int order = Long.compareUnsigned(link.connectionUid(), existing.connectionUid());
-        if (order <= 0) {
-            existing.connection().close(CloseReason.DUPLICATE, text);
-        }
-        if (order >= 0) {
-            link.connection().close(CloseReason.DUPLICATE, text);
-        }
-        return order < 0;
-    }
-
-    private boolean keepsOtherProcess(MeshLink link, MeshLink existing, PeerNameConflicts.Verdict verdict) {
-        switch (verdict) {
-            case RESTARTED -> {
-                // The process at the other end of the old connection is gone; its reset has not reached us yet.
-                existing.connection().close(CloseReason.REMOTE_CLOSED, "peer " + link.remote() + " has restarted");
-                InetSocketAddress before = existing.connection().remoteAddress();
-                if (!before.getAddress()
-                        .equals(link.connection().remoteAddress().getAddress())) {
-                    dependencies.outcomes().moved(before);
-                }
-            }
-            case FIRST_IS_BACK -> {
-                String text = explain(link, existing);
-                log.error("{}", text);
-                existing.connection().close(CloseReason.ERROR, ConnectionFailure.NAME_COLLISION, text);
-                // Otherwise its address would not be dialled again, and the operator would not see the conflict.
-                dependencies.outcomes().moved(existing.connection().remoteAddress());
-            }
-            case SECOND_AGAIN ->
-                link.connection().close(CloseReason.ERROR, ConnectionFailure.NAME_COLLISION, explain(existing, link));
-        }
-        return verdict != PeerNameConflicts.Verdict.SECOND_AGAIN;
-    }
-
-    private static String explain(MeshLink first, MeshLink second) {
-        return PeerNameConflicts.explain(
-                first.remote(),
-                Addresses.text(first.connection().remoteAddress()),
-                second.remote(),
-                Addresses.text(second.connection().remoteAddress()));
     }
 
     private void onEstablished(MeshLink link) {

@@ -58,6 +58,8 @@ final class Dialler implements ConnectionManager.DialOutcomes {
     private final Map<InetSocketAddress, Attempt> connecting = new LinkedHashMap<>();
 
     private final RateLimit changes;
+    private List<ConnectionMaker.Hint> lanHints = List.of();
+    private List<ConnectionMaker.Hint> tunnelHints = List.of();
     private boolean changePending;
     private Duration routesSince = Duration.ZERO;
     private MeshScheduler.@Nullable Timer wakeUp;
@@ -154,6 +156,30 @@ final class Dialler implements ConnectionManager.DialOutcomes {
     void forget(Collection<String> given) {
         unknown.remove(given);
         maker.forget(given);
+        evaluateSoon();
+    }
+
+    void setLanAddresses(List<ConnectionMaker.Hint> addresses) {
+        lanHints = addresses;
+        updateHints();
+    }
+
+    void setTunnels(Collection<MeshTunnel> tunnels) {
+        tunnelHints = tunnels.stream()
+                .filter(MeshTunnel::isDialled)
+                .map(tunnel -> new InetSocketAddress(tunnel.address(), listening))
+                .map(address -> new ConnectionMaker.Hint(address, Optional.empty()))
+                .toList();
+        updateHints();
+    }
+
+    private void updateHints() {
+        List<ConnectionMaker.Hint> all =
+                Stream.concat(lanHints.stream(), tunnelHints.stream()).toList();
+        for (InetSocketAddress added : maker.hint(all, scheduler.uptime())) {
+            // A connect from the time of an earlier hint would wait for the kernel's next SYN.
+            Optional.ofNullable(connecting.get(added)).ifPresent(attempt -> dial(attempt.dial));
+        }
         evaluateSoon();
     }
 

@@ -3,6 +3,7 @@ package io.fastdp.mesh;
 import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.connection.MeshTransport;
 import io.fastdp.mesh.connection.Overlay;
+import io.fastdp.mesh.connection.Subnet;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.Gossiper;
 import io.fastdp.mesh.peer.PeerName;
@@ -171,6 +172,25 @@ public final class Mesh implements AutoCloseable {
                 loop.networkChanged();
             });
         }
+    }
+
+    /**
+     * Declares that the addresses of a range lead through encrypted tunnels; before {@link #start}. A connection between
+     * two such addresses replaces any other to the same peer, is never trusted, and times out sooner.
+     */
+    public void useTunnels(Subnet range) {
+        transport.scheduler().execute(() -> loop.useTunnels(range));
+    }
+
+    /** Replaces the tunnels that the application has; after {@link #start}. They are dialled at this peer's own port. */
+    public void setTunnels(Collection<MeshTunnel> tunnels) {
+        List<MeshTunnel> all = List.copyOf(tunnels);
+        transport.scheduler().execute(() -> loop.setTunnels(all));
+    }
+
+    /** What is known about a NAT router in front of this peer. */
+    public NatView natView() {
+        return loop.natView();
     }
 
     /** The newest view. */

@@ -13,7 +13,9 @@ import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.Features;
 import io.fastdp.mesh.wire.ProtocolMessage;
+import java.net.InetSocketAddress;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * mesh's event loop, except for the methods of {@link OverlayLink}.
  */
 final class MeshLink implements OverlayLink {
+    /** The feature with the two addresses of the connection, as the sender sees them. */
+    static final String ADDRESSES = "Addresses";
+
     private static final Logger log = LoggerFactory.getLogger(MeshLink.class);
 
     private final PeerConnection connection;
@@ -53,8 +58,9 @@ final class MeshLink implements OverlayLink {
      * @param ours the features that we announced
      * @param theirs the features that the remote announced
      * @param version of the protocol
+     * @param isTunnelled whether the connection runs inside a tunnel
      */
-    record Introduction(PeerName self, Features ours, Features theirs, int version) {}
+    record Introduction(PeerName self, Features ours, Features theirs, int version, boolean isTunnelled) {}
 
     MeshLink(
             PeerConnection connection,
@@ -90,6 +96,28 @@ final class MeshLink implements OverlayLink {
     /** Both ends see each other in a trusted subnet. */
     boolean trusted() {
         return introduction.ours().trusted() && theirs().trusted();
+    }
+
+    @Override
+    public boolean isTunnelled() {
+        return introduction.isTunnelled();
+    }
+
+    /** The value of the feature {@link #ADDRESSES}. */
+    static String addresses(InetSocketAddress local, InetSocketAddress remote) {
+        return HexFormat.of().formatHex(local.getAddress().getAddress()) + " "
+                + HexFormat.of().formatHex(remote.getAddress().getAddress());
+    }
+
+    @Override
+    public boolean passesNat() {
+        String theirView = theirs().entries().get(ADDRESSES);
+        return theirView != null && !theirView.equals(addresses(connection.remoteAddress(), connection.localAddress()));
+    }
+
+    /** Whether the remote may see this peer at the address of a NAT router. */
+    boolean mayHideNat() {
+        return passesNat() || isTunnelled() || !theirs().entries().containsKey(ADDRESSES);
     }
 
     /** Whether both ends send only deltas and compare their states. */

@@ -5,6 +5,7 @@ import io.fastdp.mesh.connection.DirectPeer;
 import io.fastdp.mesh.connection.MeshScheduler;
 import io.fastdp.mesh.connection.MeshTransport;
 import io.fastdp.mesh.connection.Overlay;
+import io.fastdp.mesh.connection.Subnet;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
@@ -42,6 +43,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
     private final MeshStatusBuilder board;
     private final CoalescedTask posting;
     private final Dialler dialler;
+    private final LanDiscovery lan;
     private final GossipChannel topologyChannel;
     private final TopologyDeltaGossiper changes;
 
@@ -78,6 +80,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
                 environment,
                 overlay,
                 new ConnectionManager.Dependencies(peers, channels, this::greet, dialler, events, posting::request));
+        this.lan = new LanDiscovery(config, transport, peers, links, channels, dialler::setLanAddresses);
         this.topologyChannel = channels.add(TopologyManager.CHANNEL, peers);
         this.changes = new TopologyDeltaGossiper(peers, this::unicastChange);
         this.changesChannel = MeshConfig.comparesStates(features)
@@ -181,6 +184,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
     /** Begins to dial and to gossip. */
     void begin(int port) {
         dialler.listensOn(port);
+        lan.listensOn(port);
         channels.start();
     }
 
@@ -202,6 +206,21 @@ final class MeshLoop implements MeshTransport.Acceptor {
         }
     }
 
+    void useTunnels(Subnet range) {
+        links.useTunnels(range);
+    }
+
+    void setTunnels(Collection<MeshTunnel> tunnels) {
+        if (!stopped) {
+            links.setTunnels(tunnels);
+            dialler.setTunnels(tunnels);
+        }
+    }
+
+    NatView natView() {
+        return lan.view();
+    }
+
     void networkChanged() {
         dialler.networkChanged();
     }
@@ -212,6 +231,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
         }
         stopped = true;
         dialler.stop();
+        lan.stop();
         channels.stop();
         links.stop();
         peers.stop();
@@ -220,6 +240,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
     private void routesChanged() {
         channels.comparisons().onRoutesChanged();
         dialler.evaluateSoon();
+        lan.onRoutesChanged();
         posting.request();
     }
 

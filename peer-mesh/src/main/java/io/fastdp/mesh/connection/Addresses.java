@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Formats and parses socket addresses as {@code ip:port}, with IPv6 addresses in brackets. */
@@ -41,6 +42,11 @@ public final class Addresses {
         } catch (UnknownHostException e) {
             return false;
         }
+    }
+
+    /** The host of an untrusted {@code ip:port}; empty for any other text. */
+    public static Optional<InetAddress> hostOf(String text) {
+        return Optional.ofNullable(parse(text)).map(InetSocketAddress::getAddress);
     }
 
     /** Parses an untrusted address from a peer's description; null if it is not an IP address with a port. */

@@ -23,6 +23,9 @@ public interface ByteStream {
     /** Bytes queued and not yet taken by the kernel. */
     long queuedBytes();
 
+    /** Makes the stream end after 5 s without an answer from the remote's kernel, instead of 15 s. */
+    default void shortenTimeout() {}
+
     /** Ends the stream at once with a reset. The listener is not called again. */
     void reset();
 

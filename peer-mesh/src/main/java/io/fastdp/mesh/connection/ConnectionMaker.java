@@ -41,6 +41,10 @@ public final class ConnectionMaker {
     private final RandomGenerator random;
     private final Map<String, DirectPeer> direct = new LinkedHashMap<>();
     private final Map<InetSocketAddress, DialTarget> targets = new LinkedHashMap<>();
+    /** The targets that only a hint names. */
+    private final Set<InetSocketAddress> hinted = new HashSet<>();
+
+    private Map<InetSocketAddress, Hint> hints = Map.of();
     private int port;
     private Predicate<InetAddress> hasRoute = address -> true;
 
@@ -60,6 +64,15 @@ public final class ConnectionMaker {
 
     /** A connection to a known peer. */
     public record Live(PeerName remote, InetSocketAddress address, boolean outbound) {}
+
+    /**
+     * An address that may lead to a peer, and that neither the operator nor the topology has given. Its failures are no
+     * faults, so it is never {@link Pending}.
+     *
+     * @param peer the address is not dialled while this peer is connected; absent for the end of a tunnel, whose
+     *     connection replaces any other
+     */
+    public record Hint(InetSocketAddress address, Optional<PeerName> peer) {}
 
     /**
      * An address to dial.
@@ -126,6 +139,18 @@ public final class ConnectionMaker {
         targets.computeIfAbsent(next.socketAddress(port), address -> target.elsewhere(turn == 0 ? target.due() : now));
     }
 
+    /** Replaces the hints, and returns the addresses of the new ones, whose backoff starts over. */
+    public List<InetSocketAddress> hint(Collection<Hint> all, Duration now) {
+        Map<InetSocketAddress, Hint> before = hints;
+        hints = new LinkedHashMap<>();
+        all.forEach(hint -> hints.put(hint.address(), hint));
+        List<InetSocketAddress> added = hints.keySet().stream()
+                .filter(each -> !before.containsKey(each))
+                .toList();
+        added.forEach(address -> with(address, target -> target.resetBackoff(now)));
+        return added;
+    }
+
     /** Makes all waiting targets due, and lets the backoff of all targets start over. */
     public void resetBackoff(Duration now) {
         targets.values().forEach(target -> target.resetBackoff(now));
@@ -161,7 +186,7 @@ public final class ConnectionMaker {
         List<Pending> result = new ArrayList<>();
         targets.forEach((address, target) -> {
             boolean attempting = target.state() == DialTarget.State.ATTEMPTING;
-            if (attempting || target.state() == DialTarget.State.WAITING) {
+            if ((attempting || target.state() == DialTarget.State.WAITING) && !hinted.contains(address)) {
                 Optional<Duration> retryAt = target.isNever() ? Optional.empty() : Optional.of(target.due());
                 // The check whether an own address has moved is not shown, so that its line stays the same.
                 result.add(new Pending(address, attempting && !target.isNever(), target.error(), retryAt));
@@ -250,6 +275,7 @@ public final class ConnectionMaker {
         Snapshot snapshot = Snapshot.of(live);
         addDirect(snapshot, valid);
         addLearnt(known, snapshot, valid);
+        addHinted(snapshot, valid);
         valid.forEach((address, met) -> targets.computeIfAbsent(address, unused -> new DialTarget(now, met)));
         Set<InetSocketAddress> directAddresses = directAddresses();
         suspendOrDrop(now, valid, directAddresses, snapshot);
@@ -286,6 +312,24 @@ public final class ConnectionMaker {
         }
     }
 
+    private void addHinted(Snapshot snapshot, Map<InetSocketAddress, Boolean> valid) {
+        hinted.removeIf(address -> valid.containsKey(address) || !targets.containsKey(address));
+        for (Hint hint : hints.values()) {
+            InetSocketAddress address = hint.address();
+            boolean isConnected = hint.peer()
+                    .map(snapshot.peers()::contains)
+                    .orElseGet(() -> snapshot.inbound().contains(address.getAddress()));
+            if (!isConnected && !snapshot.addresses().contains(address) && valid.putIfAbsent(address, false) == null) {
+                hinted.add(address);
+            }
+        }
+    }
+
+    private boolean isEndOfTunnel(InetSocketAddress address) {
+        Hint hint = hints.get(address);
+        return hint != null && hint.peer().isEmpty();
+    }
+
     private boolean mayReach(InetAddress address, Snapshot snapshot) {
         return snapshot.families().contains(address.getClass()) || hasRoute.test(address);
     }
@@ -318,7 +362,8 @@ public final class ConnectionMaker {
                 continue;
             }
             PeerName leadsTo = target.leadsTo();
-            boolean alreadyConnected = leadsTo != null && snapshot.peers().contains(leadsTo);
+            boolean alreadyConnected =
+                    leadsTo != null && snapshot.peers().contains(leadsTo) && !isEndOfTunnel(entry.getKey());
             Boolean met = valid.get(entry.getKey());
             if (met != null && !alreadyConnected) {
                 target.resume(now, met);
@@ -353,7 +398,7 @@ public final class ConnectionMaker {
             }
             target.attempt(now);
             attempting++;
-            boolean acceptUnknown = directAddresses.contains(entry.getKey());
+            boolean acceptUnknown = directAddresses.contains(entry.getKey()) || hints.containsKey(entry.getKey());
             dials.add(new Dial(entry.getKey(), acceptUnknown, !target.error().isEmpty()));
         }
         return dials;

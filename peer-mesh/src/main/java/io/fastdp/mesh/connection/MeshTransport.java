@@ -4,6 +4,7 @@ import io.fastdp.mesh.peer.ConnectionFailure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 
 /**
  * The mesh's interface to the network: it listens, dials, and provides the event loop on which all callbacks run.
@@ -48,6 +49,11 @@ public interface MeshTransport extends AutoCloseable {
         default void onDialFailed(ConnectionFailure failure, String text) {
             onDialFailed(text);
         }
+    }
+
+    /** The address from which this host would send to another; empty if it is unknown. Sends nothing. */
+    default Optional<InetAddress> sourceFor(InetAddress address) {
+        return Optional.empty();
     }
 
     /** Whether this host has a route to an address. Does not block, and sends nothing. */

@@ -55,6 +55,11 @@ final class NettyStream extends ChannelInboundHandlerAdapter implements ByteStre
     }
 
     @Override
+    public void shortenTimeout() {
+        TcpKeepalive.shorten(channel);
+    }
+
+    @Override
     public void reset() {
         ended = true;
         channel.close();

@@ -29,6 +29,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.UnsupportedAddressTypeException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -143,11 +144,16 @@ public final class NettyTransport implements MeshTransport {
 
     @Override
     public boolean hasRoute(InetAddress address) {
+        return sourceFor(address).isPresent();
+    }
+
+    @Override
+    public Optional<InetAddress> sourceFor(InetAddress address) {
         try (DatagramChannel probe = DatagramChannel.open()) {
             probe.connect(new InetSocketAddress(address, 1));
-            return true;
+            return Optional.of(((InetSocketAddress) probe.getLocalAddress()).getAddress());
         } catch (IOException | UnsupportedAddressTypeException e) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -21,4 +21,14 @@ public interface OverlayLink {
 
     /** No overlay of the connection works any more: the connection is closed. */
     void failed(String reason);
+
+    /** Whether the connection runs inside an encrypted tunnel of the application. */
+    default boolean isTunnelled() {
+        return false;
+    }
+
+    /** Whether the handshake has shown that a router translates either end's address. */
+    default boolean passesNat() {
+        return false;
+    }
 }

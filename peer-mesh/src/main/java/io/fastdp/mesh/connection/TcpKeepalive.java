@@ -25,24 +25,36 @@ final class TcpKeepalive {
      */
     private static final Duration USER_TIMEOUT = Duration.ofSeconds(15);
 
-    private static final int PROBES = (int) USER_TIMEOUT.minus(IDLE).dividedBy(INTERVAL);
+    /** The same two times inside a tunnel, where nothing else shows that the path is broken and a detour is needed. */
+    private static final Duration SHORT_IDLE = Duration.ofSeconds(2);
+
+    private static final Duration SHORT_USER_TIMEOUT = Duration.ofSeconds(5);
 
     private TcpKeepalive() {}
 
     /** Call it when the channel is connected: dialling has a timeout of its own. */
     static void enable(SocketChannel channel) {
+        enable(channel, IDLE, USER_TIMEOUT);
+    }
+
+    static void shorten(SocketChannel channel) {
+        enable(channel, SHORT_IDLE, SHORT_USER_TIMEOUT);
+    }
+
+    private static void enable(SocketChannel channel, Duration idle, Duration userTimeout) {
+        int probes = (int) userTimeout.minus(idle).dividedBy(INTERVAL);
         ChannelConfig config = channel.config();
         config.setOption(ChannelOption.SO_KEEPALIVE, true);
         if (channel instanceof EpollSocketChannel) {
-            config.setOption(EpollChannelOption.TCP_KEEPIDLE, (int) IDLE.toSeconds());
+            config.setOption(EpollChannelOption.TCP_KEEPIDLE, (int) idle.toSeconds());
             config.setOption(EpollChannelOption.TCP_KEEPINTVL, (int) INTERVAL.toSeconds());
-            config.setOption(EpollChannelOption.TCP_KEEPCNT, PROBES);
-            config.setOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) USER_TIMEOUT.toMillis());
+            config.setOption(EpollChannelOption.TCP_KEEPCNT, probes);
+            config.setOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) userTimeout.toMillis());
         } else {
             // NIO has no TCP_USER_TIMEOUT, so with unacknowledged data only the read timeout ends the connection.
-            config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), (int) IDLE.toSeconds());
+            config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), (int) idle.toSeconds());
             config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), (int) INTERVAL.toSeconds());
-            config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), PROBES);
+            config.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), probes);
         }
     }
 }
