@@ -26,6 +26,7 @@
     <module>source-guard</module>
     <module>multicast</module>
     <module>ebpf</module>
+    <module>nat-traversal</module>
     <module>cni</module>
     <module>docker</module>
     <module>diagnostics</module>
@@ -140,6 +141,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>ebpf</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>nat-traversal</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -69,6 +69,10 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>nat-traversal</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>multicast</artifactId>
     </dependency>
     <dependency>

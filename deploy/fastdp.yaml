@@ -170,6 +170,7 @@ spec:
           image: localhost/fastdp:0.5.0
           imagePullPolicy: IfNotPresent
           command: [/opt/fastdp/bin/fastdp, kube-launch]
+          # Nodes behind NAT need WEAVE_PASSWORD and NAT_TRAVERSAL=1, and UDP port 6785 on the nodes that they dial.
           env:
             - name: INIT_CONTAINER
               value: "true"

@@ -83,6 +83,11 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>nat-traversal</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>multicast</artifactId>
       <scope>test</scope>
     </dependency>

@@ -32,6 +32,7 @@ image: ""
 env: {}
 
 # Name of a Secret in kube-system whose key `password` encrypts the traffic between nodes.
+# With it, env.NAT_TRAVERSAL: "1" connects nodes behind NAT through WireGuard, on UDP port 6785.
 passwordSecret: ""
 
 # Further flags of `fastdp launch`. They take precedence over the environment.

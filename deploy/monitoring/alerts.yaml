@@ -35,14 +35,8 @@ groups:
           summary: "UDP is blocked between {{ $labels.instance }} and {{ $value }} other nodes; no pod traffic passes directly"
           description: "allow both UDP ports in both directions in the firewalls between the nodes"
 
-      # An agent that dials its own address permanently has one failed connection. So a single failure counts only
-      # on a node that had none at some time in the last day.
       - alert: FastdpNoConnection
-        expr: |
-          sum without (state, type, encryption) (weave_connections{state=~"failed|retrying"}) > 1
-          or
-          sum without (state, type, encryption) (weave_connections{state=~"failed|retrying"})
-            > min_over_time(sum without (state, type, encryption) (weave_connections{state=~"failed|retrying"})[1d:10m])
+        expr: fastdp_failed_connections > 0
         for: 10m
         labels:
           severity: warning

@@ -19,6 +19,9 @@
 {{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString $env.DIRECT_ROUTING)) "true") }}
 {{- fail "env.DIRECT_ROUTING is on, but the nodes do not route a secondary network: remove it" }}
 {{- end }}
+{{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString $env.NAT_TRAVERSAL)) "true") }}
+{{- fail "env.NAT_TRAVERSAL is on, but a secondary network cannot use it: remove it" }}
+{{- end }}
 
 {{- $presets := fromYaml (.Files.Get "presets.yaml") }}
 {{- with .Values.preset }}

@@ -5,9 +5,11 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'weave_connections{instance="a",state="pending",type="none",encryption=""}', values: '2x60'}
-      - {series: 'weave_connections{instance="a",state="failed",type="unknown",encryption=""}', values: '1x30 2x30'}
+      - {series: 'fastdp_failed_connections{instance="a"}', values: '0x30 1x30'}
       - {series: 'weave_connections{instance="b",state="established",type="fastdp",encryption=""}', values: '5x60'}
-      - {series: 'weave_connections{instance="b",state="failed",type="unknown",encryption=""}', values: '1x60'}
+      - {series: 'weave_connections{instance="b",state="failed",type="unknown",encryption=""}', values: '3x60'}
+      - {series: 'fastdp_failed_connections{instance="b"}', values: '0x60'}
+      - {series: 'fastdp_sleeve_connections{instance="b",reason="nat"}', values: '2x60'}
       - {series: 'fastdp_sleeve_connections{instance="a",reason="silence"}', values: '1x60'}
       - {series: 'fastdp_sleeve_connections{instance="a",reason="no_datapath"}', values: '3x60'}
       - {series: 'fastdp_sleeve_connections{instance="b",reason="silence"}', values: '0x60'}

@@ -109,6 +109,7 @@ final class AgentAssembly {
     private final IpsecSetup encryption;
     private final MulticastAssembly multicast;
     private final CacheAssembly cache;
+    private final NatAssembly nat;
     private final PeerName self;
     private final SecureRandom random = new SecureRandom();
     private final PeerUid uid = PeerUid.of(random.nextLong(1, Long.MAX_VALUE));
@@ -146,6 +147,7 @@ final class AgentAssembly {
         this.encryption = new IpsecSetup(kernel, config.mesh());
         this.multicast = new MulticastAssembly(config.datapath(), kernel);
         this.cache = new CacheAssembly(config, kernel);
+        this.nat = new NatAssembly(config.mesh(), kernel);
         this.parts = parts;
         this.onEnd = onEnd;
         this.self = PeerName.parse(config.identity().name().orElseThrow());
@@ -329,7 +331,8 @@ final class AgentAssembly {
                         firewall,
                         allocator(),
                         config.ipam().ipv6()),
-                () -> new AgentStatus.Features(direct.status(), cache.status(), multicast.status(), guard.status()),
+                () -> new AgentStatus.Features(
+                        direct.status(), cache.status(), multicast.status(), guard.status(), nat.status()),
                 problems,
                 forwarder.sleeve().isPresent());
     }
@@ -432,7 +435,9 @@ final class AgentAssembly {
         parts.add(UnderlayWatch.start(
                 kernel, node.plan(), change -> forwarder.mesh().networkChanged()));
         multicast.start(forwarder, uid, parts);
+        nat.prepare(forwarder, node.route(), parts);
         forwarder.mesh().start();
+        nat.start(forwarder, adopted.ipsec().isPresent());
         forwarder
                 .mesh()
                 .connectWhenKnown(targets)

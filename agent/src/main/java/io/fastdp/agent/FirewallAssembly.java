@@ -97,7 +97,8 @@ final class FirewallAssembly {
                         : OptionalInt.empty(),
                 config.mesh().port(),
                 options.dockerBridge().map(name -> new RuleOptions.DockerBridge(name, addressOf(name))),
-                config.role() == NetworkRole.PRIMARY);
+                config.role() == NetworkRole.PRIMARY,
+                config.mesh().tunnelRange().isPresent());
     }
 
     private static Optional<Inet4Address> addressOf(String device) {

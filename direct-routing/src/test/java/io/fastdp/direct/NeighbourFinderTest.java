@@ -39,6 +39,7 @@ class NeighbourFinderTest {
                 6783,
                 password ? Optional.of(Secret.of("secret")) : Optional.empty(),
                 Arrays.stream(trusted).map(IpPrefix::parse).toList(),
+                Optional.empty(),
                 Duration.ofHours(1),
                 2,
                 new MeshOptions.Targets(List.of(), false, true, 0)));

@@ -51,7 +51,7 @@ final class HostRulesPlanner {
      */
     static HostRules ipv6(RuleOptions options, HostRulesReconciler.Ipv6State facts, boolean joined) {
         List<FilterRule> input = new ArrayList<>();
-        options.docker().ifPresent(docker -> blockMeshPorts(options.meshPort(), input, FilterMatch.in(docker.name())));
+        options.docker().ifPresent(docker -> blockMeshPorts(options, input, FilterMatch.in(docker.name())));
         if (!options.routed()) {
             return bridgedOnly(options, input);
         }
@@ -92,9 +92,11 @@ final class HostRulesPlanner {
         Set<FilterRule> known = new HashSet<>();
         for (boolean policy : new boolean[] {false, true}) {
             HostRules rules = family == IpVersion.IPV4
-                    ? ipv4(options.expecting(policy), new HostRulesReconciler.State(List.of(), List.of(), true))
+                    ? ipv4(
+                            options.expecting(policy).withNatTraversal(),
+                            new HostRulesReconciler.State(List.of(), List.of(), true))
                     : ipv6(
-                            options.expecting(policy),
+                            options.expecting(policy).withNatTraversal(),
                             new HostRulesReconciler.Ipv6State(List.of(), List.of(), true),
                             true);
             known.addAll(rules.input());
@@ -119,27 +121,35 @@ final class HostRulesPlanner {
         if (options.expectPolicy()) {
             rules.add(FilterRule.of(Verdict.jump(HostRules.POLICY_EGRESS), FilterMatch.in(options.bridge())));
         }
-        options.docker().ifPresent(docker -> blockMeshPorts(docker, options.meshPort(), rules));
+        options.docker().ifPresent(docker -> blockMeshPorts(docker, options, rules));
+        if (options.natTraversal()) {
+            // The table of NAT traversal has already dropped all but the packets for the agent's own ports.
+            rules.add(FilterRule.of(Verdict.ACCEPT, FilterMatch.in(RuleOptions.WIREGUARD_DEVICE)));
+        }
         dns.forEach(each -> rules.addAll(each.rules()));
         return rules;
     }
 
-    private static void blockMeshPorts(RuleOptions.DockerBridge docker, int port, List<FilterRule> rules) {
+    private static void blockMeshPorts(RuleOptions.DockerBridge docker, RuleOptions options, List<FilterRule> rules) {
         FilterMatch in = FilterMatch.in(docker.name());
-        docker.address().ifPresent(address -> blockMeshPorts(port, rules, in, FilterMatch.to(IpPrefix.host(address))));
+        docker.address()
+                .ifPresent(address -> blockMeshPorts(options, rules, in, FilterMatch.to(IpPrefix.host(address))));
 
         rules.add(FilterRule.of(Verdict.ACCEPT, in, new FilterMatch.Port(Protocol.UDP, DNS)));
         rules.add(FilterRule.of(Verdict.ACCEPT, in, new FilterMatch.Port(Protocol.TCP, DNS)));
     }
 
     /** Adds rules that drop the matching packets if they are for the ports of the mesh or the overlays. */
-    private static void blockMeshPorts(int port, List<FilterRule> rules, FilterMatch... which) {
-        for (FilterMatch to : List.of(
+    private static void blockMeshPorts(RuleOptions options, List<FilterRule> rules, FilterMatch... which) {
+        int port = options.meshPort();
+        List<FilterMatch> ports = new ArrayList<>(List.of(
                 new FilterMatch.Port(Protocol.TCP, port),
                 new FilterMatch.Port(Protocol.UDP, port),
-                new FilterMatch.Port(Protocol.UDP, port + 1))) {
-            rules.add(FilterRule.of(Verdict.DROP, ObjectArrays.concat(which, to)));
+                new FilterMatch.Port(Protocol.UDP, port + 1)));
+        if (options.natTraversal()) {
+            ports.add(new FilterMatch.Port(Protocol.UDP, port + 2));
         }
+        ports.forEach(to -> rules.add(FilterRule.of(Verdict.DROP, ObjectArrays.concat(which, to))));
     }
 
     private static List<FilterRule> forward(RuleOptions options) {

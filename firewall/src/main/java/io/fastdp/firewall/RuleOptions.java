@@ -16,6 +16,7 @@ import java.util.OptionalInt;
  *     port
  * @param docker Docker's default bridge, whose containers must not reach the ports for traffic between agents
  * @param routed whether the host routes the bridge's packets; false for a secondary network, which is only bridged
+ * @param natTraversal whether the node has the WireGuard device, which uses the UDP port after that of VXLAN
  */
 public record RuleOptions(
         String bridge,
@@ -24,7 +25,9 @@ public record RuleOptions(
         OptionalInt controlPort,
         int meshPort,
         Optional<DockerBridge> docker,
-        boolean routed) {
+        boolean routed,
+        boolean natTraversal) {
+    public static final String WIREGUARD_DEVICE = "vethwe-wg";
 
     /** The options of a network whose packets the host routes. */
     public RuleOptions(
@@ -34,7 +37,7 @@ public record RuleOptions(
             OptionalInt controlPort,
             int meshPort,
             Optional<DockerBridge> docker) {
-        this(bridge, expectPolicy, masqueradeOwned, controlPort, meshPort, docker, true);
+        this(bridge, expectPolicy, masqueradeOwned, controlPort, meshPort, docker, true, false);
     }
 
     /**
@@ -47,7 +50,11 @@ public record RuleOptions(
 
     /** Returns a copy that does or does not expect a policy controller. */
     RuleOptions expecting(boolean policy) {
-        return new RuleOptions(bridge, policy, masqueradeOwned, controlPort, meshPort, docker, routed);
+        return new RuleOptions(bridge, policy, masqueradeOwned, controlPort, meshPort, docker, routed, natTraversal);
+    }
+
+    RuleOptions withNatTraversal() {
+        return new RuleOptions(bridge, expectPolicy, masqueradeOwned, controlPort, meshPort, docker, routed, true);
     }
 
     /** Returns options for recognising existing rules. The mesh port is unset, because only Docker's rules use it. */

@@ -63,6 +63,13 @@ final class MetricsPage {
                 .ifPresent(pod -> page.gauge("fastdp_pod_mtu_bytes", "MTU that new containers get.", pod.mtu()));
         status.features().directRouting().map(DirectRoutingMetrics::of).ifPresent(page.metrics::addAll);
         status.features().ebpf().map(CacheMetrics::of).ifPresent(page.metrics::addAll);
+        page.gauge(
+                "fastdp_failed_connections",
+                "Failed connections, without those that a healthy mesh has.",
+                status.router().connections().stream()
+                        .filter(ConnectionReport::isFault)
+                        .count());
+        page.metrics.addAll(NatFormatter.metrics(status));
         status.features().multicast().map(MulticastMetrics::of).ifPresent(page.metrics::addAll);
         status.features().guard().map(SourceGuardMetrics::of).ifPresent(page.metrics::addAll);
         status.policies().ifPresent(page::policies);

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.ipam.AllocatorStatus;
 import java.util.ArrayList;
@@ -51,9 +52,8 @@ final class ProblemCollector {
 
     private static void unconnected(
             List<ConnectionReport> connections, Function<ConnectionReport, String> error, List<Problem> all) {
-        List<ConnectionReport> failed = connections.stream()
-                .filter(c -> c.isBroken() && !c.isHarmless())
-                .toList();
+        List<ConnectionReport> failed =
+                connections.stream().filter(ConnectionReport::isFault).toList();
         for (ConnectionReport each : Iterables.limit(failed, SHOWN)) {
             String text = "no connection to " + each.address() + ": " + error.apply(each);
             all.add(new Problem(ProblemCode.CONNECTION_FAILED, text).about(each.address()));
@@ -70,6 +70,7 @@ final class ProblemCollector {
         List<ConnectionReport> slow = live.stream()
                 .filter(c -> c.overlay().equals(Optional.of("sleeve")))
                 .filter(c -> c.fallbackText().isPresent())
+                .filter(c -> !c.fallback().equals(Optional.of(FallbackReason.Kind.NAT)))
                 .toList();
         if (!slow.isEmpty()) {
             all.add(new Problem(

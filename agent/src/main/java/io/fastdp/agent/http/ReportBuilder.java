@@ -48,6 +48,7 @@ final class ReportBuilder {
                 host.formerIpv6(),
                 features.directRouting().map(DirectRoutingFormatter::report),
                 features.ebpf().map(ReportBuilder::report),
+                NatFormatter.report(status),
                 features.multicast().map(multicast -> MulticastFormatter.report(multicast, status.router())),
                 features.guard().map(guard -> guard.state().code()),
                 status.names().map(names -> DnsHandler.report(names, tables)),

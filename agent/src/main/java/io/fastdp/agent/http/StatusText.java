@@ -6,6 +6,7 @@ import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
@@ -66,6 +67,7 @@ final class StatusText {
                 .directRouting()
                 .ifPresent(routing -> line(page, "DirectRouting", DirectRoutingFormatter.summary(routing)));
         status.features().ebpf().ifPresent(cache -> line(page, "eBPF", cache.summary()));
+        NatFormatter.report(status).ifPresent(nat -> line(page, "NATTraversal", nat.summary()));
         status.features()
                 .multicast()
                 .ifPresent(multicast -> line(page, "Multicast", MulticastFormatter.summary(multicast)));
@@ -137,6 +139,7 @@ final class StatusText {
         StringBuilder page = new StringBuilder();
         RouterReport router = status.router();
         ConnectionRouting routing = new ConnectionRouting(status);
+        Optional<NatReport> nat = NatFormatter.report(status);
         for (ConnectionReport connection : router.connections()) {
             page.append(arrow(connection.outbound()));
             padded(page, connection.address(), ADDRESS_WIDTH);
@@ -148,14 +151,32 @@ final class StatusText {
                     .attributes()
                     .flatMap(ConnectionReport.Attributes::mtu)
                     .ifPresent(mtu -> page.append("mtu=").append(mtu));
+            connection
+                    .wireGuard()
+                    .ifPresent(endpoint -> page.append(" wireguard=").append(endpoint));
             page.append(DirectRoutingFormatter.attribute(routing, connection));
             connection
                     .fallbackText()
                     .ifPresent(reason -> page.append(" reason=").append(reason));
+            connection
+                    .peer()
+                    .flatMap(peer -> nat.flatMap(report -> report.waitingFor(peer.name())))
+                    .ifPresent(node -> page.append("; no WireGuard tunnel: ").append(node.reason()));
             page.append('\n');
         }
+        nat.ifPresent(report -> report.waiting().forEach(node -> relayed(page, router, node)));
         router.heldPeers().forEach(peer -> held(page, peer));
         return page.toString();
+    }
+
+    private static void relayed(StringBuilder page, RouterReport router, NatReport.Waiting node) {
+        if (node.relay().isPresent() && router.connectionTo(node.name()).isEmpty()) {
+            page.append("-- ");
+            padded(page, "", ADDRESS_WIDTH);
+            padded(page, "relayed", STATE_WIDTH);
+            page.append(peer(node.name(), node.nickName()) + " via "
+                    + node.relay().get() + " reason=" + node.reason() + "\n");
+        }
     }
 
     /** Prints a held peer in the same columns as the failed connection that it explains. */

@@ -63,6 +63,7 @@ final class WebPageData {
         status.features()
                 .multicast()
                 .ifPresent(multicast -> all.with("multicast", MulticastFormatter.webPage(multicast, status.router())));
+        NatFormatter.report(status).ifPresent(nat -> all.with("natTraversal", nat.summary()));
         status.host().ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
         return all;

@@ -4,6 +4,7 @@ import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
@@ -31,6 +32,7 @@ final class WebPageNodeTable {
     private final AgentStatus status;
     private final MetricsHistory history;
     private final ConnectionRouting routing;
+    private final Optional<NatReport> nat;
     private final Map<String, PeerReport> peers;
     private final Map<String, String> routes;
     private final Map<String, HeldPeer> held;
@@ -43,6 +45,7 @@ final class WebPageNodeTable {
         this.status = status;
         this.history = history;
         routing = new ConnectionRouting(status);
+        nat = NatFormatter.report(status);
         RouterReport router = status.router();
         peers = byName(router.peers(), PeerReport::name);
         held = byName(router.heldPeers(), HeldPeer::name);
@@ -105,6 +108,8 @@ final class WebPageNodeTable {
         } else {
             connection(peer.name())
                     .ifPresentOrElse(connection -> neighbour(fields, connection), () -> relayed(fields, peer));
+            nat.flatMap(report -> report.waitingFor(peer.name()))
+                    .ifPresent(node -> fields.with("noTunnel", node.reason()));
         }
         Neighbours to = neighbours(peer.name());
         List<String> missing = missing(peer);
@@ -136,7 +141,8 @@ final class WebPageNodeTable {
     private Optional<ConnectionReport> connection(String peer) {
         String address = neighbourAddresses.get(peer);
         return status.router().connections().stream()
-                .filter(connection -> connection.address().equals(address))
+                .filter(connection ->
+                        connection.wireGuard().orElse(connection.address()).equals(address))
                 .findFirst();
     }
 
@@ -147,6 +153,7 @@ final class WebPageNodeTable {
             attributes.mtu().ifPresent(mtu -> fields.with("mtu", mtu));
             attributes.reason().ifPresent(reason -> fields.with("reason", reason));
         });
+        connection.wireGuard().ifPresent(endpoint -> fields.with("wireguard", endpoint));
         if (routing.isDirect(connection)) {
             fields.with("direct", true);
         }

@@ -13,6 +13,7 @@ import io.fastdp.firewall.RulesStatus;
 import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.multicast.MulticastStatus;
+import io.fastdp.nat.NatStatus;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.List;
@@ -70,7 +71,8 @@ public record AgentStatus(
             Optional<DirectRoutingStatus> directRouting,
             Optional<CacheStatus> ebpf,
             Optional<MulticastStatus> multicast,
-            Optional<GuardStatus> guard) {}
+            Optional<GuardStatus> guard,
+            Optional<NatStatus> nat) {}
 
     /** What is shown before the agent has published anything. */
     public static AgentStatus starting(String version, HostResourceNames parts) {
@@ -81,7 +83,7 @@ public record AgentStatus(
                 RouterReport.EMPTY,
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
                 new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
-                new Features(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
+                new Features(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
                 Optional.empty(),
                 Optional.empty());
     }

@@ -12,6 +12,7 @@ import io.fastdp.mesh.ConnectionDetails;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshStatus;
 import io.fastdp.mesh.peer.PeerId;
+import io.fastdp.mesh.topology.PeerDescription;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,8 +36,9 @@ record ConnectionCollector(NeighbourPaths links, boolean passwordSet, int podMtu
     private static final int OVERLAY_WIDTH = 7;
 
     List<ConnectionReport> connections(Mesh peers) {
+        PeerDescription self = peers.view().topology().self();
         List<ConnectionReport> lines =
-                peers.connections().stream().map(this::connection).toList();
+                peers.connections().stream().map(each -> connection(each, self)).toList();
         Set<String> failed = lines.stream()
                 .filter(ConnectionReport::isDialFailure)
                 .map(ConnectionReport::address)
@@ -56,7 +58,7 @@ record ConnectionCollector(NeighbourPaths links, boolean passwordSet, int podMtu
         }
     }
 
-    private ConnectionReport connection(ConnectionDetails details) {
+    private ConnectionReport connection(ConnectionDetails details, PeerDescription self) {
         MeshStatus.ConnectionStatus connection = details.status();
         Optional<PeerId> remote = connection.remote();
         Optional<NeighbourConnection> neighbour = remote.flatMap(peer ->
@@ -74,18 +76,25 @@ record ConnectionCollector(NeighbourPaths links, boolean passwordSet, int podMtu
                 neighbour.flatMap(links::whyNotFastdp).map(FallbackReason::kind),
                 details.failure(),
                 Optional.empty(),
-                neighbour.flatMap(n -> attributes(n, carrier)));
+                neighbour.flatMap(n -> attributes(n, carrier, self)));
     }
 
-    private Optional<Attributes> attributes(NeighbourConnection neighbour, Carrier carrier) {
+    private Optional<Attributes> attributes(NeighbourConnection neighbour, Carrier carrier, PeerDescription self) {
+        // The topology describes such a connection by the tunnel's endpoint.
+        Optional<String> endpoint = neighbour.isInWireGuard()
+                ? Optional.of(self.connectionTo(neighbour.peer().name())
+                        .map(it -> it.plain().address())
+                        .orElse("tunnel"))
+                : Optional.empty();
         Optional<String> reason = links.whyNotFastdp(neighbour).map(FallbackReason::text);
         if (carrier == Carrier.NONE) {
-            return reason.map(any -> new Attributes(Optional.empty(), Optional.empty(), Optional.empty(), reason));
+            return reason.map(
+                    any -> new Attributes(Optional.empty(), Optional.empty(), Optional.empty(), reason, endpoint));
         }
         int verified = neighbour.size().verified();
         int mtu = carrier == Carrier.SLEEVE ? neighbour.sleeve().mtu() : verified > 0 ? verified : podMtu;
         Optional<Boolean> encrypted = neighbour.isEncrypted() ? Optional.of(true) : Optional.empty();
-        return Optional.of(new Attributes(encrypted, Optional.of(mtu), Optional.of(carrier.text()), reason));
+        return Optional.of(new Attributes(encrypted, Optional.of(mtu), Optional.of(carrier.text()), reason, endpoint));
     }
 
     /** The info text of a live connection, in Weave Net's columns. */

@@ -49,11 +49,12 @@ public record StatusCollector(
                         problems.addAll(Problem.all(ProblemCode.IPV6_PREFIX_MISMATCH, otherPrefixes(state, range))));
         Duration now = router.clock().get();
         state.links().connections().values().stream()
-                .filter(neighbour ->
-                        neighbour.excluded().isEmpty() && neighbour.heartbeats().isUnheard(now))
+                .filter(neighbour -> neighbour.excluded().isEmpty()
+                        && !neighbour.passesNat()
+                        && neighbour.heartbeats().isUnheard(now))
                 .forEach(neighbour -> problems.add(new Problem(
                         ProblemCode.VXLAN_NOT_RECEIVED,
-                        (neighbour.isEncrypted()
+                        (neighbour.encryption().isPresent()
                                         ? "ESP (IP protocol 50)"
                                         : "UDP " + neighbour.link().udpPort() + " (VXLAN)")
                                 + " from " + neighbour.peer() + " does not arrive here",

@@ -95,6 +95,8 @@ function pathCell(node) {
   if (node.direct) more.push('Container traffic is routed directly, without the tunnel');
   if (node.tunnelled) more.push(`No direct routing: ${node.tunnelled}`);
   if (node.reason) more.push(node.reason);
+  if (node.wireguard) more.push(`Through WireGuard to ${node.wireguard}`);
+  if (node.noTunnel) more.push(`No WireGuard tunnel: ${node.noTunnel}`);
   if (node.left !== undefined) more.push(`For ${duration(node.left)} more, in case only its agent is down`);
   if (node.info) more.push(node.info);
   if (node.missingNames) {
@@ -181,7 +183,7 @@ function facts() {
   const section = (title, id, rows) => make('section', { 'aria-labelledby': id }, make('h2', { id }, title),
     make('dl', {}, rows.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]).flat()));
   const { addresses, policies, podMtu, multicast } = data;
-  const state = [addresses, policies, podMtu, multicast, data.rules, data.bridgeType, data.directRouting, data.encryption, data.name];
+  const state = [addresses, policies, podMtu, multicast, data.rules, data.bridgeType, data.directRouting, data.natTraversal, data.encryption, data.name];
   draw('facts', state, () => [
     section('This node', 'this', [
       ['Peer name', data.name],
@@ -189,6 +191,7 @@ function facts() {
       ['Container MTU', podMtu && `${podMtu.mtu} (${podMtu.why})`],
       ['Bridge type', data.bridgeType],
       ['Direct routing', data.directRouting],
+      ['NAT traversal', data.natTraversal],
       ['Host rules', data.rules]]),
     addresses ? section('Addresses', 'addresses', [
       ['State', addresses.summary],

@@ -8,6 +8,7 @@ import io.fastdp.dns.DnsStatus;
 import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.ebpf.CacheTraffic;
 import io.fastdp.guard.GuardStatus;
+import io.fastdp.nat.NatStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,7 @@ class MetricsDocumentTest {
                         .with(MetricsPageTest.policies())
                         .with(new CacheStatus(
                                 CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), CacheTraffic.NONE))
+                        .with(new NatStatus(Optional.empty(), Map.of()))
                         .with(MulticastStatuses.small().features().multicast().orElseThrow())
                         .with(DirectStatuses.with().features().directRouting().orElseThrow())
                         .build(),

@@ -18,6 +18,7 @@ import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.multicast.MulticastStatus;
+import io.fastdp.nat.NatStatus;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class StatusBuilder {
     private Optional<CacheStatus> ebpf;
     private Optional<MulticastStatus> multicast;
     private Optional<GuardStatus> guard;
+    private Optional<NatStatus> nat;
     private Optional<DnsStatus> names;
     private Optional<PolicyStatus> policies;
     private Optional<RouterReport.PodMtu> podMtu;
@@ -59,6 +61,7 @@ public final class StatusBuilder {
         ebpf = base.features().ebpf();
         multicast = base.features().multicast();
         guard = base.features().guard();
+        nat = base.features().nat();
         names = base.names();
         policies = base.policies();
         podMtu = base.router().podMtu();
@@ -110,6 +113,11 @@ public final class StatusBuilder {
 
     public StatusBuilder with(CacheStatus value) {
         ebpf = Optional.of(value);
+        return this;
+    }
+
+    public StatusBuilder with(NatStatus value) {
+        nat = Optional.of(value);
         return this;
     }
 
@@ -213,7 +221,7 @@ public final class StatusBuilder {
                 router,
                 dataPath,
                 new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules),
-                new AgentStatus.Features(directRouting, ebpf, multicast, guard),
+                new AgentStatus.Features(directRouting, ebpf, multicast, guard, nat),
                 names,
                 policies);
     }

@@ -76,7 +76,9 @@ final class ConnectionCheck implements Check {
     }
 
     private static String transport(ConnectionReport connection, int meshPort) {
-        return connection.encrypted() ? "ESP (IP protocol 50)" : "UDP " + (meshPort + 1) + " (VXLAN)";
+        return connection.encrypted() && connection.wireGuard().isEmpty()
+                ? "ESP (IP protocol 50)"
+                : "UDP " + (meshPort + 1) + " (VXLAN)";
     }
 
     private static int port(NodeReadings readings) {
@@ -123,6 +125,7 @@ final class ConnectionCheck implements Check {
                         connection,
                         "the VXLAN MTU to " + connection.remote() + " is too small for IPv6",
                         "raise the MTU between the nodes, then restart one of the two agents"));
+            case NAT -> Optional.empty(); // no fault; see NatAdvice
             case ENCRYPTION -> Optional.empty(); // reported once for all connections
             case NO_DATAPATH, NOT_OFFERED -> Optional.empty(); // the node without a datapath reports it
         });

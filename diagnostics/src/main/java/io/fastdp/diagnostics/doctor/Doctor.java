@@ -155,9 +155,7 @@ public final class Doctor {
                 new Host(Map.of(), grown, 0),
                 () -> new Host(CounterReader.settings(devices), grown, reader.neighbours()));
         AgentSnapshot end = agentReader.end();
-        end.report()
-                .flatMap(report -> CacheAdvice.note(report, wouldCacheHelp(settled, ends, host)))
-                .ifPresent(external::add);
+        end.report().ifPresent(report -> external.addAll(advice(report, wouldCacheHelp(settled, ends, host))));
         CpuLoad cpuLoad = load.end(scan.hasTimedOut());
         return new NodeReadings(
                 end,
@@ -175,6 +173,12 @@ public final class Doctor {
                 cpuLoad,
                 openAddresses,
                 scan.unseen());
+    }
+
+    private static List<Finding> advice(AgentReport report, boolean wouldCacheHelp) {
+        List<Finding> notes = new ArrayList<>(NatAdvice.notes(report));
+        CacheAdvice.note(report, wouldCacheHelp).ifPresent(notes::add);
+        return notes;
     }
 
     private static boolean wouldCacheHelp(Devices devices, List<PodInterfaceSnapshot> pods, Host host) {

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param formerIpv6 networks of other prefixes that containers still use
  * @param directRouting the state of direct routing, if it is on
  * @param ebpf the state of the eBPF cache, if its flag is given
+ * @param natTraversal the state of NAT traversal, if its flag is given
  * @param multicast the state of multicast snooping, if it is on
  * @param sourceGuard the code of the source guard's state; empty on a secondary network
  * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
@@ -39,6 +40,7 @@ public record AgentReport(
         @JsonMember(value = "FormerIPv6", omitEmpty = true) List<IpPrefix> formerIpv6,
         Optional<DirectRoutingReport> directRouting,
         @JsonMember("EBPF") Optional<CacheReport> ebpf,
+        @JsonMember("NATTraversal") Optional<NatReport> natTraversal,
         Optional<MulticastReport> multicast,
         Optional<String> sourceGuard,
         @JsonMember("DNS") Optional<Dns> dns,

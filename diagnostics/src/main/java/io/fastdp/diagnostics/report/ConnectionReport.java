@@ -50,9 +50,17 @@ public record ConnectionReport(
         }
     }
 
-    /** The details of a live connection's overlay. Only the reason is present until an overlay carries frames. */
+    /**
+     * The details of a live connection's overlay. Only the reason and the tunnel are present until an overlay carries frames.
+     *
+     * @param wireguard the peer's {@code host:port} outside the tunnel, if the connection runs inside WireGuard
+     */
     public record Attributes(
-            Optional<Boolean> encrypted, Optional<Integer> mtu, Optional<String> name, Optional<String> reason)
+            Optional<Boolean> encrypted,
+            Optional<Integer> mtu,
+            Optional<String> name,
+            Optional<String> reason,
+            Optional<String> wireguard)
             implements JsonRecord {}
 
     /** Either {@code fastdp} (in the kernel) or {@code sleeve} (in user space); empty until one carries frames. */
@@ -62,6 +70,11 @@ public record ConnectionReport(
 
     public boolean encrypted() {
         return attributes.flatMap(Attributes::encrypted).orElse(false);
+    }
+
+    /** The other end of the WireGuard tunnel in which the connection runs, as {@code host:port}. */
+    public Optional<String> wireGuard() {
+        return attributes.flatMap(Attributes::wireguard);
     }
 
     /** Why frames do not use the fast datapath, for people. */
@@ -98,6 +111,11 @@ public record ConnectionReport(
         return isBroken() && failure.filter(ConnectionFailure::isDialFailure).isPresent();
     }
 
+    /** Whether the last attempt failed, and that is not {@linkplain #isHarmless harmless}. */
+    public boolean isFault() {
+        return isBroken() && !isHarmless();
+    }
+
     /** Whether this failure also occurs in a healthy mesh. */
     public boolean isHarmless() {
         return failedWith(ConnectionFailure.SELF)
@@ -123,7 +141,11 @@ public record ConnectionReport(
         return HostAndPort.fromString(address).getHost();
     }
 
+    /** The other end's address on the underlay; empty for a name, and inside WireGuard. */
     public Optional<InetAddress> ipAddress() {
-        return Optional.of(host()).filter(InetAddresses::isInetAddress).map(InetAddresses::forString);
+        return Optional.of(host())
+                .filter(any -> wireGuard().isEmpty())
+                .filter(InetAddresses::isInetAddress)
+                .map(InetAddresses::forString);
     }
 }

@@ -11,6 +11,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.PolicyExplanation;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -216,7 +217,11 @@ final class AgentQueries {
                 connection.map(it -> it.state() == ConnectionState.ESTABLISHED).orElse(!address.isEmpty()),
                 connection.map(MeshHop::overlay).orElse(PathToPeer.FAST),
                 connection.filter(ConnectionReport::encrypted).isPresent(),
-                hop.map(TraceContext.Hop::device).orElse(""));
+                hop.map(TraceContext.Hop::device).orElse(""),
+                next.flatMap(MeshHop::wireguard),
+                current.flatMap(AgentReport::natTraversal)
+                        .flatMap(nat -> nat.waitingFor(name))
+                        .map(NatReport.Waiting::reason));
         return new Agent(
                 trouble,
                 Optional.of(new Owner(name, nickname)),

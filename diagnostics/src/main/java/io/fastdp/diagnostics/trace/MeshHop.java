@@ -16,9 +16,16 @@ import java.util.Optional;
  * @param nickname that node's name to display
  * @param address that node's address as the sender sees it, which may be that of a NAT router
  * @param overlay {@code fastdp} or {@code sleeve}; each direction of a connection has its own
+ * @param wireguard that node's {@code host:port} outside the tunnel, if the connection runs inside WireGuard
  */
 record MeshHop(
-        String name, String nickname, InetAddress address, boolean established, String overlay, boolean encrypted)
+        String name,
+        String nickname,
+        InetAddress address,
+        boolean established,
+        String overlay,
+        boolean encrypted,
+        Optional<String> wireguard)
         implements JsonRecord {
 
     /** Returns the next hop from the reporting node to a peer, or empty if it has no route. */
@@ -31,7 +38,8 @@ record MeshHop(
                         InetAddresses.forString(connection.host()),
                         connection.state() == ConnectionState.ESTABLISHED,
                         overlay(connection),
-                        connection.encrypted()));
+                        connection.encrypted(),
+                        connection.wireGuard().map(LogMessageFormatter::singleLine)));
     }
 
     static String overlay(ConnectionReport connection) {

@@ -69,7 +69,16 @@ final class OverlayPredictor {
         underlay(
                 connection,
                 true,
-                how(connection.overlay(), connection.encrypted(), connection.peer(), connection.address()));
+                how(
+                                connection.overlay(),
+                                connection.encrypted(),
+                                connection.peer(),
+                                connection.address(),
+                                connection.wireGuard())
+                        + connection
+                                .whyNoTunnel()
+                                .map(why -> "; no tunnel to " + context.agent().ownerName() + ": " + why)
+                                .orElse(""));
         for (Relay relay : context.agent().relays()) {
             if (!byRelay(relay)) {
                 return false;
@@ -113,13 +122,15 @@ final class OverlayPredictor {
                 RELAY,
                 Verdict.PASSES,
                 relay.nickname() + " forwards it over "
-                        + how(hop.overlay(), hop.encrypted(), hop.nickname(), hop.address())));
+                        + how(hop.overlay(), hop.encrypted(), hop.nickname(), hop.address(), hop.wireguard())));
         return true;
     }
 
-    private static String how(String overlay, boolean encrypted, String peer, InetAddress address) {
-        return (overlay.equals(PathToPeer.FAST) ? "VXLAN" : "sleeve") + (encrypted ? ", encrypted," : "") + " to "
-                + peer + " at " + InetAddresses.toAddrString(address);
+    private static String how(
+            String overlay, boolean encrypted, String peer, InetAddress address, Optional<String> wireGuard) {
+        String inside = wireGuard.isPresent() ? " in WireGuard" : encrypted ? ", encrypted," : "";
+        return (overlay.equals(PathToPeer.FAST) ? "VXLAN" : "sleeve") + inside + " to " + peer + " at "
+                + wireGuard.orElse(InetAddresses.toAddrString(address));
     }
 
     private boolean unclear(String name, String what) {
@@ -132,8 +143,12 @@ final class OverlayPredictor {
                 connection.address(),
                 connection.port(),
                 connection.device());
-        Optional<Refusal> rule =
-                context.traffic().blocked(underlay, !connection.isFast(), connection.encrypted(), incoming);
+        Optional<Refusal> rule = context.traffic()
+                .blocked(
+                        underlay,
+                        !connection.isFast(),
+                        connection.encrypted() && !connection.isInWireGuard(),
+                        incoming);
         rule.ifPresent(refusal -> path.add(
                 DecisionSteps.underlayBlocked(refusal, context.traffic().port(underlay, incoming))));
         return rule.isPresent();
@@ -160,7 +175,14 @@ final class OverlayPredictor {
      * device's.
      */
     private void underlay(PathToPeer connection, boolean outgoing, String what) {
-        TraceStep step = TraceStep.at(path.place(connection.device(), outgoing), what);
+        CapturePoint place = path.place(connection.device(), outgoing);
+        if (connection.isInWireGuard()) {
+            // Its packets have no Ethernet header, so the capture does not recognise the probe there.
+            path.add(TraceStep.decision(connection.device(), Verdict.PASSES, what)
+                    .counted(Counter.of(place)));
+            return;
+        }
+        TraceStep step = TraceStep.at(place, what);
         path.add(
                 connection.isFast() && connection.encrypted()
                         ? step.counted(Counter.ipsec(connection.address()))

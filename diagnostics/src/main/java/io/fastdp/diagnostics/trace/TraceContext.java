@@ -237,6 +237,8 @@ record TraceContext(
      * @param own this host's address as that peer sees it
      * @param overlay {@code fastdp} or {@code sleeve}; blank if it is unknown
      * @param device the local device through which the peer is reached
+     * @param wireGuard the peer's {@code host:port} outside the tunnel, if the connection runs inside WireGuard
+     * @param whyNoTunnel why NAT traversal has not connected this node to the destination's, if it is trying
      */
     record PathToPeer(
             String peer,
@@ -246,12 +248,18 @@ record TraceContext(
             boolean established,
             String overlay,
             boolean encrypted,
-            String device) {
+            String device,
+            Optional<String> wireGuard,
+            Optional<String> whyNoTunnel) {
         /** The name of the overlay that uses VXLAN. */
         static final String FAST = "fastdp";
 
         boolean isFast() {
             return overlay.equals(FAST);
+        }
+
+        boolean isInWireGuard() {
+            return device.equals(DeviceNames.WIREGUARD);
         }
     }
 

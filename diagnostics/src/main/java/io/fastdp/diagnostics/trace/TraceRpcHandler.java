@@ -173,7 +173,8 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
                 back.isPresent() ? back.get().address() : request.underlayAddress(),
                 true,
                 isGuess ? "" : request.overlay().orElse(""),
-                back.map(MeshHop::encrypted).orElse(request.encrypted().orElse(false)));
+                back.map(MeshHop::encrypted).orElse(request.encrypted().orElse(false)),
+                back.flatMap(MeshHop::wireguard));
     }
 
     private static PathToPeer path(MeshHop previous, Optional<Hop> uplink) {
@@ -185,6 +186,8 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
                 true,
                 previous.overlay(),
                 previous.encrypted(),
-                uplink.map(Hop::device).orElse(""));
+                uplink.map(Hop::device).orElse(""),
+                previous.wireguard(),
+                Optional.empty());
     }
 }

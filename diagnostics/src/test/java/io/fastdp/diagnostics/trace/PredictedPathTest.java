@@ -140,7 +140,9 @@ class PredictedPathTest {
                                 isConnected,
                                 "fastdp",
                                 false,
-                                "eth0")),
+                                "eth0",
+                                Optional.empty(),
+                                Optional.empty())),
                         relays),
                 policies,
                 direct);
@@ -212,7 +214,8 @@ class PredictedPathTest {
     @Test
     void relayIsAStepWithItsOwnOverlay() {
         dial(FAR);
-        MeshHop onward = new MeshHop("00:00:00:00:00:02", "node02", address("203.0.113.2"), true, "sleeve", false);
+        MeshHop onward = new MeshHop(
+                "00:00:00:00:00:02", "node02", address("203.0.113.2"), true, "sleeve", false, Optional.empty());
         relays = List.of(new Relay("00:00:00:00:00:03", "cloud", Optional.of(onward), Optional.empty()));
 
         assertThat(predicted().steps())

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * @param port TCP control and UDP sleeve port, {@code --port}; VXLAN uses the next one
  * @param password shared secret, {@code --password} or {@code WEAVE_PASSWORD}; absent = no encryption
  * @param trustedSubnets networks whose connections are not encrypted, {@code --trusted-subnets}
+ * @param tunnelRange the addresses inside WireGuard tunnels, {@code --tunnel-range}; absent without {@code
+ *     --nat-traversal}
  * @param rekeyAfter maximum age of a data path key, {@code --rekey-after}
  * @param minProtocolVersion 1 or 2, {@code --min-protocol-version}
  * @param targets the peers to connect to
@@ -23,6 +25,7 @@ public record MeshOptions(
         int port,
         Optional<Secret> password,
         List<IpPrefix> trustedSubnets,
+        Optional<IpPrefix> tunnelRange,
         Duration rekeyAfter,
         int minProtocolVersion,
         Targets targets) {
@@ -38,12 +41,18 @@ public record MeshOptions(
     }
 
     MeshOptions with(Targets others) {
-        return new MeshOptions(host, port, password, trustedSubnets, rekeyAfter, minProtocolVersion, others);
+        return new MeshOptions(
+                host, port, password, trustedSubnets, tunnelRange, rekeyAfter, minProtocolVersion, others);
     }
 
     /** UDP port of the VXLAN vport. */
     public int vxlanPort() {
         return port + 1;
+    }
+
+    /** UDP port of the WireGuard device. */
+    public int wireGuardPort() {
+        return port + 2;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.fastdp.controller.device;
 
 import com.google.common.hash.Hashing;
 import io.fastdp.controller.forwarding.routing.TunnelId;
+import io.fastdp.firewall.RuleOptions;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +41,9 @@ public final class DeviceNames {
 
     /** A bridge that stays down. Its ports are the tunnels of relayed frames, since only ports get path-MTU replies. */
     public static final String RELAYS = "vethwe-relays";
+
+    /** The WireGuard device of NAT traversal. */
+    public static final String WIREGUARD = RuleOptions.WIREGUARD_DEVICE;
 
     private static final String TUNNEL_PREFIX = "vethwe-x";
 

@@ -319,8 +319,7 @@ public final class ForwardingStateMachine {
                 .filter(entry -> entry.nextHop().equals(peer))
                 .filter(entry -> !state.endpoints().departed().contains(entry.name()))
                 .toList();
-        return state.withLinks(rest.keeping(new NeighbourPaths.Kept(
-                        neighbour.link(), neighbour.encryption().isPresent())))
+        return state.withLinks(rest.keeping(new NeighbourPaths.Kept(neighbour.link(), neighbour.encryptsVxlan())))
                 // The node that timed out may be dead, so any detour is preferred.
                 .withHeld(state.held()
                         .hold(

@@ -7,7 +7,6 @@ import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NeighbourConnection.Carrier;
 import io.fastdp.controller.forwarding.path.PathMtuDiscovery;
-import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -105,11 +104,7 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
         PathMtuDiscovery size = neighbour.size();
         if (neighbour.excluded().isEmpty() && neighbour.established() && size.verified() > 0) {
             return Optional.of(new Limit(
-                    size.verified(),
-                    peer,
-                    false,
-                    size.verified() < size.fits(),
-                    () -> fast(neighbour.peer(), neighbour.encryption().isPresent(), size)));
+                    size.verified(), peer, false, size.verified() < size.fits(), () -> fast(neighbour, size)));
         }
         // Sleeve also carries larger frames, in fragments; that is acceptable for a while, so only a permanent limit
         // counts.
@@ -120,8 +115,9 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
                 : Optional.empty();
     }
 
-    private static String fast(PeerId peer, boolean encrypted, PathMtuDiscovery size) {
-        String path = "path to " + peer + " over " + (encrypted ? "VXLAN in ESP" : "VXLAN");
+    private static String fast(NeighbourConnection neighbour, PathMtuDiscovery size) {
+        String inside = neighbour.isInWireGuard() ? " in WireGuard" : neighbour.encryptsVxlan() ? " in ESP" : "";
+        String path = "path to " + neighbour.peer() + " over VXLAN" + inside;
         return size.verified() < size.fits() ? path + "; black hole, route MTU is " + size.fits() : path;
     }
 

@@ -156,7 +156,7 @@ public final class OverlaySwitch implements Overlay {
         VxlanPath link = link(setup);
         long handle = handles.incrementAndGet();
         Optional<FallbackReason> excluded = whyNotFastdp(common, setup);
-        Optional<KeyAgreement> keys = excluded.isPresent()
+        Optional<KeyAgreement> keys = excluded.isPresent() || setup.link().isTunnelled()
                 ? Optional.empty()
                 : setup.sessionKey()
                         .map(key -> new KeyAgreement(key, self, setup.remote().name()));
@@ -185,6 +185,11 @@ public final class OverlaySwitch implements Overlay {
                 handle, setup.connectionUid(), setup.remote(), setup.remoteShortId(), link);
         if (MeshConfig.comparesStates(setup.remoteFeatures())) {
             neighbour = neighbour.toFastdpPeer();
+        }
+        if (setup.link().isTunnelled()) {
+            neighbour = neighbour.through(NeighbourConnection.Transit.WIREGUARD);
+        } else if (setup.link().passesNat()) {
+            neighbour = neighbour.through(NeighbourConnection.Transit.NAT);
         }
         if (keys.isPresent()) {
             neighbour =

@@ -31,6 +31,7 @@ public enum AgentTable {
     SOURCES("fastdp-sources", Scope.DATA_PATH, Protection.AUDIT, BRIDGE, NETDEV),
     MULTICAST("fastdp-multicast", Scope.DATA_PATH, Protection.TEMPORARY_OWNER, INET),
     EBPF("fastdp-ebpf", Scope.DATA_PATH, Protection.AUDIT, INET),
+    WIREGUARD("fastdp-wireguard", Scope.DATA_PATH, Protection.AUDIT, IP),
     HOST_RULES("fastdp", Scope.FIREWALL, Protection.AUDIT, IP, IP6),
     POLICY("fastdp-policy", Scope.FIREWALL, Protection.AUDIT, INET, BRIDGE);
 

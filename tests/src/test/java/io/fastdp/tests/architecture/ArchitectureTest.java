@@ -146,6 +146,7 @@ class ArchitectureTest {
                 "io.fastdp.kubernetes.peers..",
                 "io.fastdp.policy",
                 "io.fastdp.direct.path..",
+                "io.fastdp.nat.tunnel..",
                 "io.fastdp.guard.owner..",
                 "io.fastdp.multicast.group..",
                 "io.fastdp.multicast.membership..",

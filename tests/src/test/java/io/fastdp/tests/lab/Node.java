@@ -311,7 +311,12 @@ public final class Node {
      * second, and only what it has saved survives a kill without loss.
      */
     public void awaitSaved(Node peer, TestPod pod) {
-        List<String> wanted = List.of(peer.address(), pod.mac());
+        awaitSaved(peer.address(), pod);
+    }
+
+    /** The same for the path to an address. */
+    public void awaitSaved(String address, TestPod pod) {
+        List<String> wanted = List.of(address, pod.mac());
         Supplier<String> state =
                 () -> Lab.shell("cat " + lab.directory(name()) + "/*state.json").output();
         Await.until(

@@ -90,6 +90,9 @@ final class NetworkChecks {
         if (!hasOwnVxlanDevice(mesh + 1)) {
             needed.add(ProcNetReader.Port.udp(mesh + 1));
         }
+        if (config.mesh().tunnelRange().isPresent() && !proc.devices().contains(DeviceNames.WIREGUARD)) {
+            needed.add(ProcNetReader.Port.udp(config.mesh().wireGuardPort()));
+        }
         Stream.of(config.listeners().control(), config.listeners().status())
                 .flatMap(Optional::stream)
                 .forEach(address -> {

@@ -6,6 +6,7 @@ import io.fastdp.agent.cli.launch.EnvironmentFileCheck;
 import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchFlag;
+import io.fastdp.agent.cli.launch.LaunchVariable;
 import io.fastdp.agent.cli.launch.LaunchWarnings;
 import io.fastdp.agent.cli.launch.SettingWarning;
 import io.fastdp.agent.cli.terminal.Option;
@@ -103,6 +104,9 @@ record ServiceConfig(EnvironmentFile file) {
         Map<String, String> variables = new HashMap<>(file.variables());
         // The installed password file may not exist yet, may be in another root, or may be unreadable in a dry run.
         variables.remove(PASSWORD_FILE_VARIABLE);
+        if (namesPasswordFile()) {
+            variables.put(LaunchVariable.WEAVE_PASSWORD.name(), "placeholder");
+        }
         return LaunchCommand.check(arguments(newPasswordFile), variables);
     }
 
@@ -132,7 +136,7 @@ record ServiceConfig(EnvironmentFile file) {
     }
 
     /** Whether the environment file names a password file, which {@link #validate} does not read. */
-    boolean namesPasswordFile() {
+    private boolean namesPasswordFile() {
         return !file.get(PASSWORD_FILE_VARIABLE).isEmpty();
     }
 

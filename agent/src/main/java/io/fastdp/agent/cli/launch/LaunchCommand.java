@@ -88,7 +88,7 @@ public final class LaunchCommand {
 
     private static LaunchConfig check(FlagValues values) throws FlagException {
         LaunchConfig config = LaunchConfigReader.read(values, new HostIdentity().hostName());
-        LaunchConfigReader.checkFamilies(values);
+        LaunchConfigReader.checkComplete(values);
         for (String peer : values.peers()) {
             // A real launch only skips an invalid peer.
             Optional<String> fault = Mesh.faultOf(peer);
@@ -111,7 +111,7 @@ public final class LaunchCommand {
     private int launch(FlagValues values) throws FlagException {
         Optional<PasswordFile> passwordFile = readPassword(values);
         LaunchConfig read = LaunchConfigReader.read(values, new HostIdentity().hostName());
-        LaunchConfigReader.checkFamilies(values);
+        LaunchConfigReader.checkComplete(values);
         LaunchConfig config = read.withPeerName(peerName(values));
         LogOutput.standardError().level(config.logLevel());
         Logger log = LoggerFactory.getLogger(LaunchCommand.class);

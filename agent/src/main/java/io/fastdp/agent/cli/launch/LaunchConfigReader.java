@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.launch;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.Ipv6Range;
@@ -13,6 +14,7 @@ import io.fastdp.firewall.FirewallMode;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.route.IpPrefix;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.regex.Pattern;
  */
 public final class LaunchConfigReader {
     private static final int MAX_PORT = 65_534; // VXLAN uses the next port
+    private static final int TUNNEL_PREFIX_LENGTH = 20; // one address for each short id
     private static final int MIN_MTU = 576; // RFC 791: every host must accept this size
     private static final int MAX_MTU = 65_535;
     private static final Duration MIN_REKEY = Duration.ofSeconds(1); // the periodic audit checks key ages
@@ -109,6 +112,7 @@ public final class LaunchConfigReader {
         }
         refuse(LaunchFlag.DIRECT_ROUTING, "the host does not route its packets");
         refuse(LaunchFlag.EBPF, "the host does not track its connections");
+        refuse(LaunchFlag.NAT_TRAVERSAL, "it leaves the host's routing to the primary network");
         refuse(LaunchFlag.EXPECT_NPC, "network policies do not apply to it");
         refuse(LaunchFlag.NO_BRIDGED_FASTDP, "its isolation from the host needs a Linux bridge");
         refuseIf(
@@ -141,10 +145,14 @@ public final class LaunchConfigReader {
     }
 
     /**
-     * Validates the address families. This is a separate step because {@code kube-launch} first asks the cluster for
-     * its IPv6 range.
+     * Validates the flags that depend on values from elsewhere. This is a separate step because {@code kube-launch} reads
+     * the flags before it has the cluster's IPv6 range and the password.
      */
-    static void checkFamilies(FlagValues values) throws FlagException {
+    static void checkComplete(FlagValues values) throws FlagException {
+        if (values.on(LaunchFlag.NAT_TRAVERSAL)
+                && values.text(LaunchFlag.PASSWORD).isEmpty()) {
+            throw FlagException.fatal("--nat-traversal needs a password: give every node the same --password-file");
+        }
         if (values.on(LaunchFlag.IPV6_ONLY)
                 && values.nonBlank(LaunchFlag.IPALLOC_RANGE6).isEmpty()) {
             throw FlagException.fatal("--ipv6-only specified without --ipalloc-range6.");
@@ -180,9 +188,42 @@ public final class LaunchConfigReader {
                         .filter(text -> !text.isEmpty())
                         .map(Secret::of),
                 trustedSubnets(),
+                tunnelRange(),
                 rekeyAfter(),
                 minProtocol,
                 targets());
+    }
+
+    private Optional<IpPrefix> tunnelRange() throws FlagException {
+        if (!values.on(LaunchFlag.NAT_TRAVERSAL)) {
+            return Optional.empty();
+        }
+        if (values.nonBlank(LaunchFlag.HOST).isPresent()) {
+            throw FlagException.fatal(
+                    "--nat-traversal cannot be used with --host, because the agent must also listen inside the tunnels");
+        }
+        bounded(LaunchFlag.PORT, 1, MAX_PORT - 1);
+        Cidr range = cidr(
+                "Unable to parse --tunnel-range: ",
+                values.text(LaunchFlag.TUNNEL_RANGE).strip());
+        IpPrefix prefix = range.prefix();
+        InetAddress first = prefix.address();
+        boolean isSpecial = first.isAnyLocalAddress()
+                || first.isLoopbackAddress()
+                || first.isMulticastAddress()
+                || prefix.contains(InetAddresses.fromInteger(-1));
+        if (!range.isNetwork() || prefix.length() != TUNNEL_PREFIX_LENGTH || isSpecial) {
+            throw FlagException.fatal("--tunnel-range must be a unicast network of the size /20, such as "
+                    + LaunchFlag.TUNNEL_RANGE.defaultValue() + ", not " + range);
+        }
+        if (subnet(LaunchFlag.IPALLOC_RANGE).filter(range::overlaps).isPresent()) {
+            throw FlagException.fatal("--tunnel-range " + range + " overlaps with --ipalloc-range: change one of them");
+        }
+        if (trustedSubnets().stream().anyMatch(each -> each.contains(first) || prefix.contains(each.address()))) {
+            throw FlagException.fatal("--tunnel-range " + range
+                    + " overlaps with --trusted-subnets, so forged packets would be trusted: change one of them");
+        }
+        return Optional.of(prefix);
     }
 
     private Duration rekeyAfter() throws FlagException {

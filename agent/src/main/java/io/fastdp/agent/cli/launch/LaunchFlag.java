@@ -32,6 +32,12 @@ public enum LaunchFlag {
             The maximum number of connections to other nodes; 0 means no limit. The agent exceeds the limit for a node
             that would otherwise be unreachable."""),
     NO_DISCOVERY(Group.CONNECTIONS, "Do not connect to nodes that this agent only learns about from other nodes."),
+    NAT_TRAVERSAL(Group.CONNECTIONS, """
+            Connect through WireGuard to nodes that would be relayed, or reached over sleeve because ESP does not pass.
+            It needs a password, and uses the UDP port after that of VXLAN. Both nodes need this flag."""),
+    TUNNEL_RANGE(Group.CONNECTIONS, Kind.TEXT, "CIDR", "247.67.0.0/20", """
+            The nodes' addresses inside the tunnels of `--nat-traversal`: an otherwise unused /20, the same on all
+            nodes."""),
     RESUME(Group.CONNECTIONS, """
             Connect to the peers that the previous run saved under the same `--db-prefix`. You cannot also give peers
             as arguments."""),

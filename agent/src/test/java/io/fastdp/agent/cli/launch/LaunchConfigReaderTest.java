@@ -237,6 +237,43 @@ class LaunchConfigReaderTest {
                 .hasMessage("environment variable DIRECT_ROUTING is \"auto\": set it to 1 or 0");
     }
 
+    @Test
+    void tunnelRangeExistsOnlyWithNatTraversal() throws FlagException {
+        assertThat(read(Map.of("TUNNEL_RANGE", "100.96.0.0/20")).mesh().tunnelRange())
+                .isEmpty();
+        assertThat(read(Map.of("NAT_TRAVERSAL", "1")).mesh().tunnelRange()).contains(IpPrefix.parse("247.67.0.0/20"));
+        assertThat(read(Map.of("TUNNEL_RANGE", " 100.96.0.0/20\r"), "--nat-traversal")
+                        .mesh()
+                        .tunnelRange())
+                .contains(IpPrefix.parse("100.96.0.0/20"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--tunnel-range=100.96.0.0/24, of the size /20",
+        "--tunnel-range=100.96.0.1/20, must be a unicast network",
+        "--tunnel-range=224.0.0.0/20, must be a unicast network",
+        "--tunnel-range=255.255.240.0/20, must be a unicast network",
+        "--tunnel-range=fd00::/20, --tunnel-range",
+        "--tunnel-range=10.32.16.0/20, overlaps with --ipalloc-range",
+        "--trusted-subnets=0.0.0.0/0, overlaps with --trusted-subnets",
+        "--trusted-subnets=247.67.0.5/32, overlaps with --trusted-subnets",
+        "--host=192.0.2.1, cannot be used with --host",
+        "--port=65534, --port"
+    })
+    void natTraversalRefusesFlagsThatBreakIt(String flag, String error) {
+        assertThatThrownBy(() -> read(Map.of(), "--nat-traversal", flag))
+                .isInstanceOf(FlagException.class)
+                .hasMessageContaining(error);
+    }
+
+    @Test
+    void natTraversalNeedsAPassword() throws FlagException {
+        FlagValues values = FlagParser.parse(List.of("--nat-traversal"));
+
+        assertThatThrownBy(() -> LaunchConfigReader.checkComplete(values)).hasMessageContaining("needs a password");
+    }
+
     private static LaunchConfig read(Map<String, String> environment, String... arguments) throws FlagException {
         FlagValues values = FlagParser.parse(List.of(arguments));
         LaunchVariable.apply(environment, values);

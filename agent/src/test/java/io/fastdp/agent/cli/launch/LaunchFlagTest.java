@@ -51,6 +51,7 @@ class LaunchFlagTest {
             mtu NUMBER "0"
             multicast-snooping SWITCH "false"
             name TEXT ""
+            nat-traversal SWITCH "false"
             nickname TEXT ""
             no-bridged-fastdp SWITCH "false"
             no-default-ipalloc SWITCH "false"
@@ -91,6 +92,7 @@ class LaunchFlagTest {
             tlsverify SWITCH "false"
             token SECRET ""
             trusted-subnets TEXT ""
+            tunnel-range TEXT "247.67.0.0/20"
             version SWITCH "false"
             weave-bridge TEXT "weave"
             without-dns SWITCH "false"
@@ -127,6 +129,8 @@ class LaunchFlagTest {
                         "DIRECT_ROUTING direct-routing",
                         "EBPF ebpf",
                         "MULTICAST_SNOOPING multicast-snooping",
+                        "NAT_TRAVERSAL nat-traversal",
+                        "TUNNEL_RANGE tunnel-range",
                         "SECONDARY_NETWORK secondary",
                         "SOURCE_GUARD source-guard",
                         "DOCKER_HOST docker-api",

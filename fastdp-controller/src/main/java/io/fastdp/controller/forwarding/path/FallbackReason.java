@@ -24,12 +24,18 @@ public record FallbackReason(Kind kind, String text) {
         /** No heartbeat of the peer arrives. */
         SILENCE,
         /** The path does not carry the smallest MTU of IPv6. */
-        TOO_SMALL;
+        TOO_SMALL,
+        /** Heartbeats do not pass, and a router between the nodes translates their addresses. */
+        NAT;
 
         /** The label in the metrics. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
+    }
+
+    static FallbackReason nat(boolean encrypted) {
+        return new FallbackReason(Kind.NAT, "NAT between the nodes does not pass " + (encrypted ? "ESP" : "VXLAN"));
     }
 
     /** The path MTU is below the minimum that IPv6 needs. */

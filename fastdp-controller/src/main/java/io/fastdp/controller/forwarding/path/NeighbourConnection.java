@@ -45,6 +45,7 @@ public record NeighbourConnection(
      * @param runsFastdp whether its handshake showed that it runs fastdp; releases before 88542840 do not show it
      * @param shortId the peer's 12-bit id for VXLAN tunnel ids, if it sent one in the handshake
      * @param home the peer's underlay address at that time; the path may have moved since
+     * @param transit what lies between the two ends
      */
     public record Handshake(
             long connection,
@@ -52,7 +53,18 @@ public record NeighbourConnection(
             PeerId peer,
             boolean runsFastdp,
             Optional<ShortId> shortId,
-            InetAddress home) {}
+            InetAddress home,
+            Transit transit) {}
+
+    /** What lies between the two ends of a connection. */
+    public enum Transit {
+        /** Nothing that is known. */
+        PLAIN,
+        /** A router that translates an end's address. */
+        NAT,
+        /** A WireGuard tunnel, which encrypts the frames in place of ESP. */
+        WIREGUARD
+    }
 
     /** The overlay that carries our frames. */
     public enum Carrier {
@@ -73,7 +85,7 @@ public record NeighbourConnection(
     public static NeighbourConnection prepared(
             long connection, long connectionUid, PeerId peer, Optional<ShortId> shortId, VxlanPath link) {
         return new NeighbourConnection(
-                new Handshake(connection, connectionUid, peer, false, shortId, link.remote()),
+                new Handshake(connection, connectionUid, peer, false, shortId, link.remote(), Transit.PLAIN),
                 link,
                 HeartbeatState.NONE,
                 PathMtuDiscovery.UNKNOWN,
@@ -105,8 +117,28 @@ public record NeighbourConnection(
 
     /** Records that the peer's handshake has a feature that Weave Net lacks. */
     public NeighbourConnection toFastdpPeer() {
-        Handshake next = new Handshake(connection(), connectionUid(), peer(), true, shortId(), handshake.home());
+        Handshake next = new Handshake(
+                connection(), connectionUid(), peer(), true, shortId(), handshake.home(), handshake.transit());
         return new NeighbourConnection(next, link, heartbeats, size, encryption, excluded, sleeve, idle);
+    }
+
+    public NeighbourConnection through(Transit transit) {
+        Handshake next = new Handshake(
+                connection(), connectionUid(), peer(), runsFastdp(), shortId(), handshake.home(), transit);
+        return new NeighbourConnection(next, link, heartbeats, size, encryption, excluded, sleeve, idle);
+    }
+
+    public boolean isInWireGuard() {
+        return handshake.transit() == Transit.WIREGUARD;
+    }
+
+    public boolean passesNat() {
+        return handshake.transit() == Transit.NAT;
+    }
+
+    /** Whether its VXLAN packets must be encrypted, by ESP or by WireGuard. */
+    public boolean encryptsVxlan() {
+        return encryption.isPresent() || isInWireGuard();
     }
 
     /** Adds encryption of frames on the fast datapath. */
@@ -165,7 +197,7 @@ public record NeighbourConnection(
 
     /** Whether its frames are encrypted, whichever overlay carries them. */
     public boolean isEncrypted() {
-        return encryption.isPresent() || sleeve.encrypted();
+        return encryptsVxlan() || sleeve.encrypted();
     }
 
     /**
@@ -188,7 +220,10 @@ public record NeighbourConnection(
     public Optional<FallbackReason> whyNotFastdp() {
         return carrier() == Carrier.FASTDP
                 ? Optional.empty()
-                : excluded.or(() -> Optional.of(heartbeats.fallbackReason()));
+                : excluded.or(() -> Optional.of(
+                        passesNat() && !healthy()
+                                ? FallbackReason.nat(encryption.isPresent())
+                                : heartbeats.fallbackReason()));
     }
 
     /**
@@ -249,7 +284,7 @@ public record NeighbourConnection(
      */
     public boolean mayBeAt(InetAddress from, Duration now) {
         return from.equals(link.remote())
-                || (encryption.isEmpty()
+                || (!encryptsVxlan()
                         && from instanceof Inet6Address == link.isIpv6()
                         && (from.equals(handshake.home()) || !heartbeats.heardWithin(HeartbeatState.SILENCE, now)));
     }

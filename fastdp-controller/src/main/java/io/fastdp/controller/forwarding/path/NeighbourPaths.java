@@ -175,7 +175,7 @@ public final class NeighbourPaths {
     public boolean isEncrypted(PeerName neighbour) {
         Kept path = kept.get(neighbour);
         return first(neighbour, NeighbourConnection::established)
-                .map(established -> established.encryption().isPresent())
+                .map(NeighbourConnection::encryptsVxlan)
                 .orElse(path != null && path.encrypted());
     }
 

@@ -24,7 +24,8 @@ import java.util.stream.Collectors;
  *
  * <p>A policy names only the two hosts and the UDP port, not a specific security association. It is installed before a
  * connection's first frame, and the newest key always satisfies it. So it stays in force across reconnects and key
- * renewals.
+ * renewals. A path in WireGuard has policies but no keys. Only the WireGuard device is exempt from policies, so its
+ * frames cannot take another route.
  *
  * @param policies which packets must be encrypted
  * @param associations the security associations of the connections, with their keys
@@ -68,8 +69,10 @@ public record EncryptionPlan(
             kept.add(new Hosts(each.link().local(), each.link().remote()));
         });
         for (NeighbourConnection neighbour : links.connections().values()) {
-            neighbour.encryption().ifPresent(encryption -> {
+            if (neighbour.encryptsVxlan()) {
                 protect(neighbour.link(), policies);
+            }
+            neighbour.encryption().ifPresent(encryption -> {
                 if (neighbour.excluded().isEmpty()) {
                     associations.putAll(encryption.associations(neighbour.link()));
                 }
@@ -90,7 +93,7 @@ public record EncryptionPlan(
      * since a replayed heartbeat can move it.
      */
     private static boolean negotiatedCleartext(NeighbourConnection neighbour) {
-        return neighbour.encryption().isEmpty()
+        return !neighbour.encryptsVxlan()
                 && neighbour.excluded().isEmpty()
                 && neighbour.link().remote().equals(neighbour.handshake().home());
     }

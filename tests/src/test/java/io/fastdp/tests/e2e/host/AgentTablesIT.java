@@ -54,7 +54,9 @@ class AgentTablesIT {
         SECONDARY,
         KUBERNETES,
         /** Only older kernels or releases have the table. {@code DirectKernelKernelTest} damages the one in use. */
-        NONE
+        NONE,
+        /** The table needs WireGuard. {@code TwoHomesIT} deletes it. */
+        WIREGUARD
     }
 
     private enum Damage {
@@ -71,6 +73,7 @@ class AgentTablesIT {
             case SECONDARY -> Setup.SECONDARY;
             case POLICY -> Setup.KUBERNETES;
             case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
+            case WIREGUARD -> Setup.WIREGUARD;
         };
     }
 

@@ -1,0 +1,184 @@
+package io.fastdp.nat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.fastdp.base.concurrent.Closer;
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.retry.Backoff;
+import io.fastdp.controller.config.MeshOptions;
+import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.mesh.Mesh;
+import io.fastdp.mesh.MeshTunnel;
+import io.fastdp.mesh.connection.Subnet;
+import io.fastdp.mesh.gossip.GossipChannel;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.topology.PeerSummary;
+import io.fastdp.nat.kernel.TunnelLink;
+import io.fastdp.nat.tunnel.Actions;
+import io.fastdp.nat.tunnel.Negotiator;
+import io.fastdp.nat.tunnel.Obstacle;
+import io.fastdp.nat.tunnel.OfferMessage;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.packet.HolePunch;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.wireguard.WireGuardDevice;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs NAT traversal on one node, on the thread {@code fastdp-nat}. The thread keeps the WireGuard device, carries out
+ * what the {@link Negotiator} decides, and tells the mesh which tunnels to connect through. After any error it starts
+ * over with a backoff, and the tunnels that exist go on working. Thread-safe.
+ */
+public final class NatTraversal implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(NatTraversal.class);
+
+    private static final String CHANNEL = "fastdp-tunnel";
+    private static final Duration TICK = Duration.ofMillis(500);
+    private static final Duration TICK_DURING_ATTEMPT = Duration.ofMillis(100);
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
+    private static final Backoff RETRY = new Backoff(Duration.ofMillis(200), Duration.ofMinutes(1));
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final MeshOptions options;
+    private final NetlinkKernel kernel;
+    private final Mesh mesh;
+    private final SurroundingsReader surroundings;
+    private final Negotiator negotiator;
+    private final OfferInbox inbox = new OfferInbox();
+    private final GossipChannel channel;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final long origin = System.nanoTime();
+
+    private volatile @Nullable Thread thread;
+    private volatile NatStatus status = NatStatus.STARTING;
+    private Set<MeshTunnel> published = Set.of();
+
+    /** Registers with the mesh, which must not have started yet. */
+    public NatTraversal(MeshOptions options, NetlinkKernel kernel, Mesh mesh, Supplier<ForwardingState> state) {
+        this.options = options;
+        this.kernel = kernel;
+        this.mesh = mesh;
+        this.surroundings = new SurroundingsReader(options, mesh, state);
+        PeerSummary self = mesh.view().topology().self().summary();
+        this.negotiator = new Negotiator(self.name(), self.uid().value());
+        this.channel = mesh.channel(CHANNEL, inbox);
+        IpPrefix range = options.tunnelRange().orElseThrow();
+        mesh.useTunnels(new Subnet(range.network(), range.length(), range.toString()));
+    }
+
+    /**
+     * Starts the thread, after the mesh has started.
+     *
+     * @param lacking what this node lacks for NAT traversal, for people; then nothing is started
+     */
+    public void start(Optional<String> lacking) {
+        lacking.ifPresentOrElse(this::fail, () -> thread = Threads.start("fastdp-nat", this::run));
+    }
+
+    /** Removes all kernel state of NAT traversal; returns what was removed, for the operator. No agent may use it. */
+    public static List<String> remove(NetlinkKernel kernel) throws NetlinkException {
+        return TunnelLink.remove(kernel);
+    }
+
+    /** Returns the latest snapshot, without blocking. */
+    public NatStatus status() {
+        return status;
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(System.nanoTime() - origin);
+    }
+
+    private void run() {
+        try {
+            int failures = 0;
+            do {
+                try (Closer parts = new Closer()) {
+                    runSession(new TunnelLink(kernel, options, parts));
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("NAT traversal has failed", e);
+                    failures = status.error().isEmpty() ? 0 : failures + 1;
+                    fail(e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
+                }
+            } while (!closed.await(RETRY.delay(failures).toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void fail(String error) {
+        if (!status.error().equals(Optional.of(error))) {
+            LOG.warn("NAT traversal is off: {}", error);
+        }
+        status = NatStatus.failed(error);
+    }
+
+    private void runSession(TunnelLink link) throws IOException, InterruptedException {
+        Duration nextAudit = Duration.ZERO;
+        Map<PeerName, OfferMessage> received = Map.of();
+        while (closed.getCount() > 0) {
+            if (now().compareTo(nextAudit) >= 0) {
+                nextAudit = now().plus(AUDIT_INTERVAL);
+                link.reconcile(surroundings.ownAddress());
+            }
+            WireGuardDevice device = link.read();
+            Actions actions = negotiator.step(surroundings.read(device), received, now());
+            link.changePeers(actions.removed(), actions.put());
+            HolePunch.open(options.wireGuardPort(), actions.punched());
+            publish(device, actions);
+            actions.offers().forEach((peer, message) -> channel.unicast(peer, message.encode()));
+            report(negotiator.obstacles());
+            received = inbox.take(negotiator.isAttempting() ? TICK_DURING_ATTEMPT : TICK);
+        }
+    }
+
+    private void publish(WireGuardDevice device, Actions actions) {
+        Set<MeshTunnel> tunnels = new HashSet<>();
+        for (WireGuardDevice.PeerState peer : device.peers().values()) {
+            for (IpPrefix host : peer.settings().allowed()) {
+                tunnels.add(new MeshTunnel(
+                        host.address(),
+                        peer.settings().endpoint(),
+                        actions.dialled().contains(host.address())));
+            }
+        }
+        if (!tunnels.equals(published)) {
+            published = tunnels;
+            mesh.setTunnels(tunnels);
+        }
+    }
+
+    private void report(Map<PeerName, Obstacle> waiting) {
+        Map<PeerName, Obstacle> before = status.waiting();
+        waiting.forEach((peer, obstacle) -> {
+            if (obstacle != before.get(peer)) {
+                LOG.info("No WireGuard tunnel to {} yet: {}", peer, obstacle.text());
+            }
+        });
+        status = new NatStatus(Optional.empty(), waiting);
+    }
+
+    /** Stops the thread. The device and its tunnels stay, and the next agent adopts them. */
+    @Override
+    public void close() {
+        closed.countDown();
+        Thread running = thread;
+        if (running != null) {
+            running.interrupt();
+            Uninterruptibles.joinUninterruptibly(running, STOP_TIMEOUT);
+        }
+    }
+}

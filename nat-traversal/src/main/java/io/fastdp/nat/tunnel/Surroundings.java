@@ -1,0 +1,27 @@
+package io.fastdp.nat.tunnel;
+
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.netlink.wireguard.WireGuardDevice.PeerState;
+import io.fastdp.netlink.wireguard.WireGuardKey;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * All that the {@link Negotiator} knows about its node at one moment. Immutable.
+ *
+ * @param members the other nodes that gossip reaches
+ * @param outside the neighbours beyond this node's NAT router
+ * @param behindSameRouter the relayed members that share this node's public address
+ * @param mayConnect whether this node connects to members that it only learns about
+ * @param keptPaths the addresses to which frames are sent although no connection leads there
+ * @param kernel the peers of the WireGuard device
+ */
+public record Surroundings(
+        Offer.Settings device,
+        Map<PeerName, Member> members,
+        Set<PeerName> outside,
+        Set<PeerName> behindSameRouter,
+        boolean mayConnect,
+        Set<InetAddress> keptPaths,
+        Map<WireGuardKey, PeerState> kernel) {}
