@@ -10,14 +10,17 @@ import io.fastdp.ipam.address.Spans;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.ipam.space.AddressSpace;
 import io.fastdp.mesh.peer.PeerName;
+import java.net.Inet4Address;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Holds the IP address allocator's three records and keeps them consistent: the ring (the map of which peer owns which
@@ -41,7 +44,11 @@ final class AddressLedger {
 
     private AddressAssignments assignments = new AddressAssignments();
     private List<Cidr> excludedNetworks = List.of();
+    private Optional<Cidr> fixedRange = Optional.empty();
+    private Map<Inet4Address, String> fixedPods = Map.of();
+    /** The excluded networks and the fixed range. */
     private List<Span> excluded = List.of();
+
     private Ring ring;
     private Ring savedRing;
     private Ring reported;
@@ -105,8 +112,31 @@ final class AddressLedger {
     /** Replaces the networks whose addresses are not handed out. */
     void exclude(List<Cidr> networks) {
         excludedNetworks = List.copyOf(networks);
-        excluded = Spans.join(networks.stream().map(Span::of).toList());
+        excluded = Spans.join(Stream.concat(networks.stream(), fixedRange.stream())
+                .map(Span::of)
+                .toList());
         spaceChanged = true;
+    }
+
+    /** Sets the network whose addresses are not allocated, but can be claimed unless one of these pods has them. */
+    void fix(Cidr range, Map<Inet4Address, String> pods) {
+        fixedPods = Map.copyOf(pods);
+        if (!fixedRange.equals(Optional.of(range))) {
+            fixedRange = Optional.of(range);
+            exclude(excludedNetworks);
+        }
+    }
+
+    Optional<Cidr> fixedRange() {
+        return fixedRange;
+    }
+
+    Optional<String> podWith(Inet4Address fixedAddress) {
+        return Optional.ofNullable(fixedPods.get(fixedAddress));
+    }
+
+    boolean hasExclusions() {
+        return !excluded.isEmpty();
     }
 
     /** The excluded networks that share addresses with the span. */

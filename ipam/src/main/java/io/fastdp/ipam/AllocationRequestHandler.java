@@ -90,10 +90,12 @@ final class AllocationRequestHandler {
             return true;
         }
         if (ledger.usable(subnet.hosts()).isEmpty()) {
-            outbox.reply(
-                    wanted.request(),
-                    new Failed("all addresses of " + subnet.cidr() + " are reserved for Services by "
-                            + ledger.exclusionsIn(subnet.hosts()) + "; choose another subnet"));
+            List<Cidr> services = ledger.exclusionsIn(subnet.hosts());
+            String reason = services.isEmpty()
+                    ? "in the fixed range " + ledger.fixedRange().orElseThrow()
+                            + "; name one address, or choose another subnet"
+                    : "reserved for Services by " + services + "; choose another subnet";
+            outbox.reply(wanted.request(), new Failed("all addresses of " + subnet.cidr() + " are " + reason));
             return true;
         }
         if (ledger.ring().isEmpty()) {

@@ -153,6 +153,8 @@ public final class Allocator implements AllocatorLogic {
             takeover.expect(expected.peers());
         } else if (event instanceof NetworksExcluded excluded) {
             ledger.exclude(excluded.networks());
+        } else if (event instanceof AllocatorEvent.FixedRangeChanged fixed) {
+            ledger.fix(fixed.range(), fixed.pods());
         } else if (event instanceof CallerGone gone) {
             requests.cancel(gone.request());
         } else {
@@ -253,7 +255,10 @@ public final class Allocator implements AllocatorLogic {
         boolean sendsState = changed || outbox.sendsState();
         boolean others = sendsState || !(event instanceof Allocate);
         if (others) {
-            changed |= takeChanged(sendsState || event instanceof Tick || event instanceof NetworksExcluded);
+            changed |= takeChanged(sendsState
+                    || event instanceof Tick
+                    || event instanceof NetworksExcluded
+                    || event instanceof AllocatorEvent.FixedRangeChanged);
         }
         List<AllocatorChange> changes = ledger.takeChanges();
         if (others && !metadata().equals(savedMetadata)) {

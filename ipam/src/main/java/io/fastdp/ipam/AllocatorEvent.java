@@ -6,6 +6,7 @@ import io.fastdp.ipam.gossip.AllocationState;
 import io.fastdp.mesh.peer.PeerName;
 import java.net.Inet4Address;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -134,6 +135,13 @@ public sealed interface AllocatorEvent {
      * @param networks all excluded networks; they may overlap, and reach beyond the allocation range
      */
     record NetworksExcluded(List<Cidr> networks) implements AllocatorEvent {}
+
+    /**
+     * Sets the network whose addresses are given out only on a claim. Neither saved nor sent to peers.
+     *
+     * @param pods the addresses that pods have without the allocator, with the pods' names; they cannot be claimed
+     */
+    record FixedRangeChanged(Cidr range, Map<Inet4Address, String> pods) implements AllocatorEvent {}
 
     /**
      * The peers that the mesh can reach.

@@ -69,6 +69,10 @@ final class ClaimRequestHandler {
                     "address " + claim.address() + " is reserved for Services by " + exclusions
                             + "; choose another address");
         }
+        Optional<String> pod = ledger.podWith(claim.address().address());
+        if (pod.isPresent() && isNewUse(waiting, number)) {
+            return fail(waiting, "address " + claim.address() + " is the fixed address of pod " + pod.get());
+        }
         if (ledger.ring().isEmpty()) {
             return withoutRing(waiting, counts);
         }

@@ -183,7 +183,7 @@ final class SpaceExchange {
 
     /** Broadcasts the ring when scarce addresses become free: while there were none, waiting peers did not ask here. */
     void broadcastIfScarce() {
-        long free = ledger.exclusionsIn(ledger.universe()).isEmpty()
+        long free = !ledger.hasExclusions()
                 ? ledger.space().size() - ledger.space().used()
                 : ledger.usableFreeIn(ledger.universe());
         if (free > 0 && free <= SCARCE) {

@@ -16,6 +16,7 @@ import io.fastdp.ipam.gossip.AllocationMessage.SpaceRequest;
 import io.fastdp.ipam.ring.Ring;
 import io.fastdp.ipam.ring.RingEntry;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -24,6 +25,20 @@ import org.junit.jupiter.api.Test;
 /** Tests one allocator with excluded networks. It owns 10.32.0.0/13, and another peer owns 10.40.0.0/13. */
 final class ExcludedNetworksTest extends AllocatorScenario {
     private final Allocator allocator = shared();
+
+    @Test
+    void fixedRangeIsOnlyForClaimsOfAddressesThatNoPodHas() {
+        send(
+                allocator,
+                new AllocatorEvent.FixedRangeChanged(
+                        Cidr.parse("10.32.0.0/24"), Map.of(Cidr.parseAddress("10.32.0.9"), "shop/db")));
+        exclude("10.32.1.0/24");
+
+        assertThat(reply(send(allocator, allocate(1, "a")))).isEqualTo(given("10.32.2.0/12"));
+        assertThat(reply(send(allocator, claim(2, "b", "10.32.0.8/12")))).isEqualTo(DONE);
+        assertThat(reply(send(allocator, claim(3, "c", "10.32.0.9/12"))))
+                .isEqualTo(new Failed("address 10.32.0.9/12 is the fixed address of pod shop/db"));
+    }
 
     @Test
     void allocationSkipsExcludedAddresses() {
