@@ -27,6 +27,7 @@
     <module>multicast</module>
     <module>ebpf</module>
     <module>nat-traversal</module>
+    <module>fixed-addresses</module>
     <module>cni</module>
     <module>docker</module>
     <module>diagnostics</module>
@@ -146,6 +147,11 @@
       <dependency>
         <groupId>io.fastdp</groupId>
         <artifactId>nat-traversal</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fastdp</groupId>
+        <artifactId>fixed-addresses</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

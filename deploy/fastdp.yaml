@@ -35,7 +35,7 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [servicecidrs]
     verbs: [list, watch]
-  # To report errors in a network policy as events, and for `fastdp doctor` to read why a pod has no network.
+  # To report errors in policies and annotations as events, and for `fastdp doctor` to read why a pod has no network.
   - apiGroups: [""]
     resources: [events]
     verbs: [create, list]
@@ -68,6 +68,11 @@ rules:
     resources: [configmaps]
     resourceNames: [weave-net]
     verbs: [get, update]
+  # With FIXED_RANGE, this ConfigMap records which pod has each fixed address.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [fastdp-fixed-addresses]
+    verbs: [get, patch]
   # To detect a rollback to Weave Net, whose weave-npc then enforces network policies. Weave Net's manifest lacks this
   # permission, so an agent that loses only this one also assumes a rollback.
   - apiGroups: [apps]

@@ -1,7 +1,6 @@
 package io.fastdp.agent;
 
 import io.fastdp.agent.http.HttpApi;
-import io.fastdp.agent.policy.PolicyContainers;
 import io.fastdp.agent.policy.PolicyFirewall;
 import io.fastdp.agent.policy.PolicyNetwork;
 import io.fastdp.agent.status.AgentStatus;
@@ -57,8 +56,8 @@ import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateWriter;
 import io.fastdp.diagnostics.events.ForwardingChangeLogger;
 import io.fastdp.diagnostics.rpc.PeerRpc;
-import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
+import io.fastdp.fixed.FixedAddresses;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
@@ -86,7 +85,6 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,6 +121,7 @@ final class AgentAssembly {
     private final ServiceRangeReconciler services = new ServiceRangeReconciler(containers.writeLock(), problems);
     private final AlignedClock clock = AlignedClock.start();
     private Optional<HostIsolation> isolation = Optional.empty();
+    private volatile Optional<FixedAddresses> fixed = Optional.empty();
     private GuardAssembly guard = GuardAssembly.NONE;
     private Optional<HostRulesReconciler> firewall = Optional.empty();
     /** The mesh's thread reads this too. */
@@ -133,7 +132,8 @@ final class AgentAssembly {
             AgentFacade.Backend backend,
             Optional<HostRulesReconciler> firewall,
             ServiceRangeReconciler services,
-            PolicyHost policyHost) {}
+            PolicyHost policyHost,
+            Optional<FixedAddresses> fixed) {}
 
     AgentAssembly(
             LaunchConfig config,
@@ -275,13 +275,13 @@ final class AgentAssembly {
         HostBridge host = host(node, forwarder, attacher, adopted);
         cache.start(forwarder, host.attached(), parts);
         DirectRoutingAssembly direct = directRouting(forwarder);
-        firewall = FirewallAssembly.start(config, self, kernel, host.gateway(), allocator(), services, api)
+        firewall = FirewallAssembly.start(config, self, kernel, host, allocator(), services, api)
                 .map(parts::add);
         firewall.ifPresent(direct::useFirewall);
         AgentFacade.Backend backend = backend(forwarder, host, status(node, forwarder, host, direct), announceLeave);
         start(node, forwarder, host, direct, adopted);
         startMaintenance(node, forwarder, host, ports);
-        return new Started(backend, firewall, services, policyHost(node, forwarder, host));
+        return new Started(backend, firewall, services, policyHost(node, forwarder, host), fixed);
     }
 
     private AgentFacade.Backend backend(
@@ -295,8 +295,19 @@ final class AgentAssembly {
                 AttachExecutor.afterTimeout()));
         PeerRpc rpc = parts.add(PeerRpc.on(mesh, config.mesh(), forwarder.gossip()));
         var attachments = new AttachmentService(config, executor, addresses.map(IpamIntegration::host));
+        fixed = config.ipam()
+                .fixedRange()
+                .map(range -> parts.add(new FixedAddresses(
+                        range,
+                        new FixedAddresses.Node(
+                                mesh,
+                                allocator().orElseThrow(),
+                                attachments,
+                                host.attached(),
+                                services::ranges,
+                                problems))));
         CounterCollector counters = forwarder.counters(kernelCounters, queue, moves);
-        var forRuntimes = new ContainerServices(attachments, executor, names(mesh, forwarder.loop()::state));
+        var forRuntimes = new ContainerServices(attachments, executor, forwarder.names(config, self, parts));
         GatewayReservationReleaser.install(rpc, attachments);
         return new AgentFacade.Backend(mesh, rpc, forRuntimes, status, counters, forwarder.loop()::hang, () -> {
             host.devices().stop();
@@ -309,13 +320,8 @@ final class AgentAssembly {
         BridgeType type = forwarder.dataPath().devices().type();
         return new PolicyHost(
                 kernel,
-                new PolicyContainers(
-                        host.attached(),
-                        then -> forwarder.programmer().run("attached interfaces", () -> {
-                            host.search();
-                            then.run();
-                        })),
-                new PolicyNetwork(type, allocator(), config.ipam().ipv6(), mesh, forwarder.loop()::state, cache::clear),
+                host.forPolicies(forwarder.programmer()),
+                new PolicyNetwork(type, allocator(), config.ipam(), mesh, forwarder.loop()::state, cache::clear),
                 new PolicyFirewall(firewall, () -> node.selector().restartIfWeaveNpcChanged(restart(mesh))),
                 api::serveMetrics);
     }
@@ -332,7 +338,12 @@ final class AgentAssembly {
                         allocator(),
                         config.ipam().ipv6()),
                 () -> new AgentStatus.Features(
-                        direct.status(), cache.status(), multicast.status(), guard.status(), nat.status()),
+                        direct.status(),
+                        cache.status(),
+                        multicast.status(),
+                        guard.status(),
+                        nat.status(),
+                        fixed.map(FixedAddresses::status)),
                 problems,
                 forwarder.sleeve().isPresent());
     }
@@ -466,16 +477,6 @@ final class AgentAssembly {
             parts.add(NeighbourRelay.start(
                     kernel, bridge.bridge(), config.datapath().bridge(), ports, detector));
         }
-    }
-
-    private Optional<DnsService> names(Mesh mesh, Supplier<ForwardingState> state) {
-        return config.names()
-                .map(options -> parts.add(DnsService.start(
-                        options,
-                        self,
-                        mesh,
-                        config.identity().dbPrefix(),
-                        () -> state.get().endpoints())));
     }
 
     /** Returns an action that restarts the agent in this process, keeping its current connection targets. */

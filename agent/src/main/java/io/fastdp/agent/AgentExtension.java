@@ -8,6 +8,7 @@ import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.runtime.RuntimeConfigCheck;
 import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyHost;
 import java.io.Closeable;
@@ -38,6 +39,11 @@ public interface AgentExtension {
      * pod.
      */
     default Optional<PolicyControl> enforce(PolicyHost host) {
+        return Optional.empty();
+    }
+
+    /** The API server that knows the pods whose primary interfaces this agent makes. */
+    default Optional<ApiServerClient> podApi() {
         return Optional.empty();
     }
 

@@ -45,6 +45,10 @@ final class AgentStartup {
             facade.setPolicies(parts.add(policies));
             containers.attachments().admitBy(policies::admit);
         });
+        agent.fixed()
+                .ifPresent(fixed -> fixed.start(
+                        extension.podApi(),
+                        uids -> facade.policies().ifPresent(policies -> policies.setFixedAddresses(uids))));
         facade.setRunning(agent.backend());
         api.startSampling();
         DiagnosticsAssembly.registerRpcHandlers(config, kernel, extension, facade, findings, parts);

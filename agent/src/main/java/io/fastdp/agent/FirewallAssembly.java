@@ -4,7 +4,9 @@ import com.google.common.base.Suppliers;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
+import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NetworkRole;
@@ -18,16 +20,20 @@ import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.firewall.NoMasqLocalRanges;
 import io.fastdp.firewall.RuleOptions;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.Sysctl;
 import java.net.Inet4Address;
 import java.net.SocketException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +56,7 @@ final class FirewallAssembly {
             LaunchConfig config,
             PeerName self,
             NetlinkKernel kernel,
-            HostGateway gateway,
+            HostBridge host,
             Optional<AllocatorService> addresses,
             ServiceRangeReconciler services,
             HttpApi api) {
@@ -59,6 +65,8 @@ final class FirewallAssembly {
         if (options.rules() == FirewallMode.OFF) {
             return Optional.empty();
         }
+        HostGateway gateway = host.gateway();
+        Optional<Cidr> fixed = config.ipam().fixedRange();
         DockerBridges docker = new DockerBridges(config);
         Supplier<List<Cidr>> withoutRing =
                 options.masqueradeLocal() ? List::of : Suppliers.memoize(() -> NoMasqLocalRanges.read(kernel));
@@ -66,6 +74,10 @@ final class FirewallAssembly {
                 .map(AllocatorService::status)
                 .map(status ->
                         status.entries().isEmpty() ? withoutRing.get() : IpamIntegration.ownedRanges(status, self))
+                .map(ranges -> IpamIntegration.withoutFixedRange(ranges, fixed))
+                .map(ranges -> Stream.concat(
+                                ranges.stream(), inFixedRange(host.attached().lastPublished(), fixed).stream())
+                        .toList())
                 .orElse(List.of());
         HostRulesReconciler firewall = HostRulesReconciler.start(
                 kernel,
@@ -79,7 +91,29 @@ final class FirewallAssembly {
                                 && Sysctl.hasIpv6()
                                 && FirewallHook.FORWARD6.seesBridgedPackets()));
         gateway.onChange(firewall::changed);
+        if (fixed.isPresent()) {
+            AtomicReference<List<Cidr>> last = new AtomicReference<>(List.of());
+            host.attached().follow(all -> {
+                List<Cidr> now = inFixedRange(all, fixed);
+                if (!now.equals(last.getAndSet(now))) {
+                    firewall.changed();
+                }
+            });
+        }
         return Optional.of(firewall);
+    }
+
+    /** The containers' addresses in the fixed range. They are local, whichever node owns their part of the ring. */
+    private static List<Cidr> inFixedRange(List<Attachment> containers, Optional<Cidr> fixed) {
+        return fixed.stream()
+                .flatMap(range -> containers.stream()
+                        .flatMap(each -> each.addresses().stream())
+                        .map(Ipv6Range::ipv4Of)
+                        .filter(range::contains))
+                .distinct()
+                .sorted(Comparator.comparingLong(Ipv4::toLong))
+                .map(address -> new Cidr(address, Integer.SIZE))
+                .toList();
     }
 
     private static RuleOptions ruleOptions(LaunchConfig config, HttpApi api) {

@@ -1,7 +1,9 @@
 package io.fastdp.agent;
 
 import io.fastdp.agent.status.CounterCollector;
+import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.addressing.IpamIntegration;
+import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.DataPath;
 import io.fastdp.controller.endpoints.EndpointGossip;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
@@ -13,7 +15,9 @@ import io.fastdp.controller.loop.EndpointMoveCounter;
 import io.fastdp.controller.loop.EventQueue;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.overlay.OverlaySwitch;
+import io.fastdp.dns.DnsService;
 import io.fastdp.mesh.Mesh;
+import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.time.Duration;
@@ -63,5 +67,16 @@ record ForwardingComponents(
 
     CounterCollector counters(ProgrammerCounters kernel, EventQueue queue, EndpointMoveCounter moves) {
         return new CounterCollector(loop::state, kernel, dataPath, sleeve, queue, moves, overlay::renewals);
+    }
+
+    /** Starts the DNS server, if it is on. */
+    Optional<DnsService> names(LaunchConfig config, PeerName self, Closer parts) {
+        return config.names()
+                .map(options -> parts.add(DnsService.start(
+                        options,
+                        self,
+                        mesh,
+                        config.identity().dbPrefix(),
+                        () -> loop.state().endpoints())));
     }
 }

@@ -1,5 +1,6 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.policy.PolicyContainers;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attacher;
@@ -85,5 +86,15 @@ record HostBridge(DeviceReconciler devices, Attacher attacher, AttachedContainer
                 LIST_INTERVAL,
                 "former prefixes",
                 () -> gateway.expire(attacher, state.get().endpoints()));
+    }
+
+    /** The containers as network policies see them. Their scans run on the programmer's thread. */
+    PolicyContainers forPolicies(KernelProgrammer programmer) {
+        return new PolicyContainers(
+                attached,
+                then -> programmer.run("attached interfaces", () -> {
+                    search();
+                    then.run();
+                }));
     }
 }

@@ -163,7 +163,11 @@ final class ContainerOperation {
         RequestedAddress wanted = requestedAddress(allocator);
         Optional<Inet4Address> configured = config.ipam().gateway();
         if (!managesInterface) {
-            return track(attachments.assign(identifier, wanted))
+            return track(attachments.assign(
+                            identifier,
+                            wanted,
+                            request.pod(),
+                            request.variables().getOrDefault("CNI_IFNAME", "")))
                     .handle((address, failure) -> failure == null
                             ? CniResponse.of(
                                     allocationResult(address, configured).toJson(config.version()))
@@ -448,7 +452,7 @@ final class ContainerOperation {
             for (String each : ipamIdentifiers(addresses)) {
                 held.addAll(addresses.lookup(each, Optional.of(address.network())));
             }
-            if (!held.contains(address)) {
+            if (!held.contains(address) && !(request.pod().isPresent() && attachments.isFixed(address.address()))) {
                 throw new CniException(Code.OTHER, address + " is not allocated to container " + identifier);
             }
         }

@@ -25,8 +25,9 @@ import java.util.Optional;
  *   <li>Multicast from an exposed network is not masqueraded.
  *   <li>An address that was exposed with {@code --without-masquerade} (HTTP: {@code skipNAT=true}) adds no NAT rules.
  *   <li>With {@code --no-masq-local}, the default on Kubernetes, packets to the container address ranges that IPAM has
- *       assigned to this node keep their source, so local containers see the client's address. With iptables and IPv4
- *       this needs the {@code ipset} program; without it the flag has no effect.
+ *       assigned to this node keep their source, so local containers see the client's address. Of the fixed range,
+ *       only the addresses of local containers count. With iptables and IPv4 this needs the {@code ipset} program;
+ *       without it the flag has no effect.
  *   <li>IPv6 follows the same rules for the IPv6 address that is derived from each exposed address. {@code --no-masq6}
  *       turns IPv6 masquerading off, for a prefix that is routed.
  *   <li>{@code fastdp attach-bridge} can join another bridge, such as Docker's, to the container network. Frames that

@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import com.google.common.collect.Sets;
 import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
@@ -47,6 +48,8 @@ final class PolicyObjectCache {
     private final Map<InetAddress, List<NamespacedName>> claims = new HashMap<>();
 
     private final Map<NamespacedName, ActivePod> activePods = new HashMap<>();
+    /** The uids of the pods that have each fixed address, according to their nodes. */
+    private Map<InetAddress, Set<String>> fixed = Map.of();
     /** Pods whose owned addresses must be recomputed. */
     private final Set<NamespacedName> dirty = new LinkedHashSet<>();
 
@@ -144,6 +147,28 @@ final class PolicyObjectCache {
                 attach(each);
             }
         }
+    }
+
+    void setFixedAddresses(Map<InetAddress, Set<String>> uids) {
+        for (InetAddress address : Sets.union(fixed.keySet(), uids.keySet())) {
+            if (!Objects.equals(fixed.get(address), uids.get(address))) {
+                dirty.addAll(claims.getOrDefault(address, List.of()));
+            }
+        }
+        fixed = Map.copyOf(uids);
+    }
+
+    /** The pods that list an address, without those that have lost it to another pod although the API server still lists them. */
+    private List<NamespacedName> claimants(InetAddress address) {
+        List<NamespacedName> all = claims.getOrDefault(address, List.of());
+        Set<String> uids = fixed.get(address);
+        return uids == null
+                ? all
+                : all.stream()
+                        .filter(name -> Optional.ofNullable(pods.get(name))
+                                .filter(pod -> uids.contains(pod.uid()))
+                                .isPresent())
+                        .toList();
     }
 
     private boolean isOfAnotherPod(InetAddress address, AttachedContainer holder) {
@@ -246,7 +271,7 @@ final class PolicyObjectCache {
         if (here != null) {
             return podOf(here).map(Pod::name);
         }
-        List<NamespacedName> all = claims.getOrDefault(address, List.of());
+        List<NamespacedName> all = claimants(address);
         for (int i = all.size() - 1; i >= 0; i--) {
             Pod pod = pods.get(all.get(i));
             if (pod != null && !pod.terminating()) {

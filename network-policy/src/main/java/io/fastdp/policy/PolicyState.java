@@ -141,6 +141,12 @@ public final class PolicyState {
         outdated = true;
     }
 
+    /** Replaces the uids of the pods that have each fixed address. No other pod's labels apply to such an address. */
+    public void fixedAddresses(Map<InetAddress, Set<String>> uids) {
+        cluster.setFixedAddresses(uids);
+        outdated = true;
+    }
+
     /** The container at this port of the bridge was detached. */
     public void detach(int link) {
         cluster.detach(link);

@@ -86,6 +86,20 @@ class PolicyStateTest {
     }
 
     @Test
+    void fixedAddressLosesItsLabelsWhenItsNodeAnnouncesAnotherPod() {
+        addShop();
+        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        state.fixedAddresses(Map.of(CLIENT, Set.of("2")));
+        assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
+
+        state.fixedAddresses(Map.of(CLIENT, Set.of("3")));
+        assertThat(refusal(state.compile(), CLIENT, WEB)).isPresent();
+
+        state.changed(Kind.POD, pod("heir", "3", "elsewhere", "{'app': 'client'}", CLIENT));
+        assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
+    }
+
+    @Test
     void containerIsClosedUntilItsPodIsListed() {
         addShop();
         NamespacedName late = new NamespacedName("shop", "late");

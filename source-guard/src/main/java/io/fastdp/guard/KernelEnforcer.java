@@ -97,7 +97,8 @@ final class KernelEnforcer implements Closeable {
         Set<LinkIndex> ports = owners.ports();
         Set<PortAddress> permitted = new HashSet<>();
         ports.forEach(port -> owners.permitted(port).forEach(address -> permitted.add(new PortAddress(port, address))));
-        var content = new GuardTable.Content(ports, permitted, owners.remote().with(self, owners.local()));
+        var content = new GuardTable.Content(
+                ports, permitted, owners.remote().with(self, owners.local()), owners.reservation());
         Map<LinkIndex, String> eligible = Map.copyOf(Maps.filterKeys(ingressPorts, ports::contains));
         Set<Hook> hooks = new HashSet<>();
         eligible.forEach((port, name) -> hooks.add(new Hook.Ingress(

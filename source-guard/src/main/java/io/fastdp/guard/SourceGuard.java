@@ -5,6 +5,7 @@ import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.AddressOwnership;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.BridgeState;
 import io.fastdp.controller.device.BridgeType;
@@ -19,7 +20,9 @@ import io.fastdp.guard.gossip.OwnerGossip;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Owners;
 import io.fastdp.guard.owner.RankedAddresses;
+import io.fastdp.guard.owner.Reservation;
 import io.fastdp.guard.table.PortAddress;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
@@ -74,6 +77,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     private final PeerName self;
     private final NetlinkKernel kernel;
     private final State configured;
+    private final Optional<Ipv6Range> ipv6;
     private final String bootId = BootId.read();
     private final OwnerStore store;
     private final Owners owners;
@@ -122,12 +126,13 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         State whenOn = linuxBridge.isPresent() ? State.ON : State.NO_BRIDGE;
         this.self = self;
         this.kernel = kernel;
+        this.ipv6 = config.ipam().ipv6();
         this.configured = config.datapath().sourceGuard() ? whenOn : State.OFF;
         this.store =
                 new OwnerStore(new StateFile(Path.of(config.identity().dbPrefix() + FILE)), problems, this::snapshot);
         SavedOwners saved = store.load();
         this.owners = new Owners(saved.bootId().equals(bootId) ? saved.ports() : List.of());
-        this.gossip = new OwnerGossip(self, saved.gossip(), InstantSource.system(), this::onGossip);
+        this.gossip = new OwnerGossip(self, saved.gossip(), InstantSource.system(), this::queueRefresh);
         this.enforcer = configured == State.ON ? Optional.of(new KernelEnforcer(kernel, problems)) : Optional.empty();
         this.reporter = new ClaimReporter(problems, runtimeNames);
         this.inventory = new PortInventory(RouteNetlink.open(kernel), linuxBridge, owners, InstantSource.system());
@@ -178,6 +183,15 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     public synchronized void revoke(LinkIndex port, Predicate<InetAddress> which) {
         owners.release(port, address -> !address.isMac() && which.test(address.toIp()));
         apply();
+    }
+
+    @Override
+    public synchronized void reserve(Cidr range, Map<LinkIndex, List<Cidr>> exceptions) {
+        Reservation next = Reservation.of(range, exceptions, ipv6);
+        if (enforcer.isPresent() && !next.equals(owners.reservation())) {
+            owners.setReservation(next);
+            queueRefresh();
+        }
     }
 
     @Override
@@ -235,7 +249,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         apply();
     }
 
-    private void onGossip() {
+    private void queueRefresh() {
         Agent parts = agent;
         if (parts != null && refreshQueued.compareAndSet(false, true)) {
             parts.programmer().run("source guard", () -> {

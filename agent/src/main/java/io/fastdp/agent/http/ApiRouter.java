@@ -57,7 +57,8 @@ final class ApiRouter {
         String path = request.path();
         if (surface.offersControl() && IpamHandler.handles(path)) {
             return agent.addresses()
-                    .map(addresses -> IpamHandler.answer(addresses, request))
+                    .map(addresses ->
+                            IpamHandler.answer(addresses, request, () -> FixedRangeFormatter.pods(agent.status())))
                     .orElseGet(() -> completedFuture(agent.status().ready() ? ApiResponse.notFound() : starting()));
         }
         if (path.equals("/metrics")) {

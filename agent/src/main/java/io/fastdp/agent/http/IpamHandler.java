@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +57,9 @@ final class IpamHandler {
         return handles(request.path());
     }
 
-    static CompletionStage<ApiResponse> answer(AddressControl addresses, ApiRequest request) {
+    /** @param fixed supplies the pods with fixed addresses, for the list */
+    static CompletionStage<ApiResponse> answer(
+            AddressControl addresses, ApiRequest request, Supplier<List<JsonObject>> fixed) {
         if (request.crossOrigin() && !request.reads()) {
             return completedFuture(ApiResponse.refusedToWebPages());
         }
@@ -66,16 +69,17 @@ final class IpamHandler {
                 case "ring" -> request.reads() ? prime(addresses) : wrongMethod();
                 case "peer" -> request.deletes() ? takeOver(addresses, request, parts.get(ID)) : wrongMethod();
                 case "ipinfo" -> request.reads() ? info(addresses, request.path()) : wrongMethod();
-                default -> ip(addresses, request, parts);
+                default -> ip(addresses, request, parts, fixed);
             };
         } catch (IllegalArgumentException e) {
             return completedFuture(ApiResponse.error(400, String.valueOf(e.getMessage())));
         }
     }
 
-    private static CompletionStage<ApiResponse> ip(AddressControl addresses, ApiRequest request, List<String> parts) {
+    private static CompletionStage<ApiResponse> ip(
+            AddressControl addresses, ApiRequest request, List<String> parts, Supplier<List<JsonObject>> fixed) {
         return switch (parts.size()) {
-            case ID -> request.reads() ? list(addresses) : wrongMethod();
+            case ID -> request.reads() ? list(addresses, fixed.get()) : wrongMethod();
             case ADDRESS -> container(addresses, request, parts.get(ID));
             case PREFIX -> request.deletes() ? free(addresses, parts.get(ID), parts.get(ADDRESS)) : wrongMethod();
             default -> subnet(addresses, request, parts.get(ID), parts.get(ADDRESS) + "/" + parts.get(PREFIX));
@@ -149,8 +153,8 @@ final class IpamHandler {
                 answer -> noContent(answer, "Unable to free: "));
     }
 
-    private static CompletionStage<ApiResponse> list(AddressControl addresses) {
-        return submit(addresses, n -> new AllocatorEvent.ListPart(n, ""), reply -> listing(addresses, reply));
+    private static CompletionStage<ApiResponse> list(AddressControl addresses, List<JsonObject> fixed) {
+        return submit(addresses, n -> new AllocatorEvent.ListPart(n, ""), reply -> listing(addresses, reply, fixed));
     }
 
     private static CompletionStage<ApiResponse> prime(AddressControl addresses) {
@@ -205,11 +209,12 @@ final class IpamHandler {
                 : failed(reply, "");
     }
 
-    private static ApiResponse listing(AddressControl addresses, AllocatorReply reply) {
+    private static ApiResponse listing(AddressControl addresses, AllocatorReply reply, List<JsonObject> fixed) {
         if (!(reply instanceof AllocatorReply.Listing listing)) {
             return failed(reply, "");
         }
-        String all = JsonWriter.goCompact(new JsonObject().withListOrNull("owned", owned(listing.owned())));
+        JsonObject start = fixed.isEmpty() ? new JsonObject() : new JsonObject().with("fixed", fixed);
+        String all = JsonWriter.goCompact(start.withListOrNull("owned", owned(listing.owned())));
         return listing.next()
                 .map(next -> new ApiResponse(
                         200, ApiRouter.JSON, withoutSuffix(all, "]}"), Optional.of(() -> more(addresses, next))))

@@ -49,6 +49,7 @@ final class ReportBuilder {
                 features.directRouting().map(DirectRoutingFormatter::report),
                 features.ebpf().map(ReportBuilder::report),
                 NatFormatter.report(status),
+                features.fixed().map(FixedRangeFormatter::report),
                 features.multicast().map(multicast -> MulticastFormatter.report(multicast, status.router())),
                 features.guard().map(guard -> guard.state().code()),
                 status.names().map(names -> DnsHandler.report(names, tables)),

@@ -74,6 +74,7 @@ final class StatusText {
         status.features()
                 .guard()
                 .ifPresent(guard -> line(page, "SourceGuard", guard.state().text()));
+        status.features().fixed().ifPresent(fixed -> line(page, "FixedRange", FixedRangeFormatter.summary(fixed)));
         status.host().rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         services(page, status);
         return page.toString();

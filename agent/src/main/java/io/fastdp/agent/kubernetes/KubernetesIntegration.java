@@ -276,6 +276,11 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         }
 
         @Override
+        public Optional<ApiServerClient> podApi() {
+            return Optional.of(api);
+        }
+
+        @Override
         public CniDirectories cniDirectories() {
             return cni;
         }

@@ -37,6 +37,6 @@ public record PolicyContainers(AttachedContainers attached, Consumer<Runnable> s
                 Sets.union(allocated, container.addresses()),
                 Sets.difference(container.addresses(), allocated),
                 container.pod().map(pod -> new ContainerBridgePort.PodId(pod.namespace(), pod.name(), pod.uid())),
-                container.identifier().isPresent() && container.network().isEmpty());
+                container.isManual());
     }
 }

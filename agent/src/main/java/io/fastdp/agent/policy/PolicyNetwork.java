@@ -1,7 +1,7 @@
 package io.fastdp.agent.policy;
 
 import io.fastdp.controller.addressing.IpamIntegration;
-import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.EndpointTable;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public record PolicyNetwork(
         BridgeType bridge,
         Optional<AllocatorService> addresses,
-        Optional<Ipv6Range> ipv6,
+        LaunchConfig.Ipam options,
         Mesh mesh,
         Supplier<ForwardingState> state,
         Runnable cacheClearer)
@@ -50,7 +50,7 @@ public record PolicyNetwork(
                 .map(host ->
                         IpamIntegration.ownedRanges(host.status(), state.get().self()))
                 .orElse(List.of());
-        return withIpv6(owned);
+        return withIpv6(IpamIntegration.withoutFixedRange(owned, options.fixedRange()));
     }
 
     @Override
@@ -61,7 +61,8 @@ public record PolicyNetwork(
     private List<IpPrefix> withIpv6(List<Cidr> networks) {
         return Stream.concat(
                         networks.stream().map(Cidr::prefix),
-                        ipv6.stream().flatMap(range -> networks.stream().map(range::derive)))
+                        options.ipv6().stream()
+                                .flatMap(range -> networks.stream().map(range::derive)))
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.firewall.RulesStatus;
+import io.fastdp.fixed.FixedStatus;
 import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.multicast.MulticastStatus;
@@ -72,7 +73,8 @@ public record AgentStatus(
             Optional<CacheStatus> ebpf,
             Optional<MulticastStatus> multicast,
             Optional<GuardStatus> guard,
-            Optional<NatStatus> nat) {}
+            Optional<NatStatus> nat,
+            Optional<FixedStatus> fixed) {}
 
     /** What is shown before the agent has published anything. */
     public static AgentStatus starting(String version, HostResourceNames parts) {
@@ -83,7 +85,13 @@ public record AgentStatus(
                 RouterReport.EMPTY,
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
                 new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
-                new Features(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
+                new Features(
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()),
                 Optional.empty(),
                 Optional.empty());
     }

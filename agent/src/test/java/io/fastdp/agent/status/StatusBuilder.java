@@ -14,6 +14,7 @@ import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.firewall.RulesStatus;
+import io.fastdp.fixed.FixedStatus;
 import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
@@ -38,6 +39,7 @@ public final class StatusBuilder {
     private Optional<MulticastStatus> multicast;
     private Optional<GuardStatus> guard;
     private Optional<NatStatus> nat;
+    private final Optional<FixedStatus> fixed;
     private Optional<DnsStatus> names;
     private Optional<PolicyStatus> policies;
     private Optional<RouterReport.PodMtu> podMtu;
@@ -62,6 +64,7 @@ public final class StatusBuilder {
         multicast = base.features().multicast();
         guard = base.features().guard();
         nat = base.features().nat();
+        fixed = base.features().fixed();
         names = base.names();
         policies = base.policies();
         podMtu = base.router().podMtu();
@@ -221,7 +224,7 @@ public final class StatusBuilder {
                 router,
                 dataPath,
                 new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules),
-                new AgentStatus.Features(directRouting, ebpf, multicast, guard, nat),
+                new AgentStatus.Features(directRouting, ebpf, multicast, guard, nat, fixed),
                 names,
                 policies);
     }

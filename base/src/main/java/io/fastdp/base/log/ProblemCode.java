@@ -47,6 +47,8 @@ public enum ProblemCode {
     SERVICE_ADDRESS_IN_USE,
     /** The Service ranges of Kubernetes leave no address for pods, so they are not excluded from allocation. */
     SERVICE_RANGE_COVERS_PODS,
+    /** Other nodes have another fixed range, or none. */
+    FIXED_RANGE_MISMATCH,
     /** A peer uses another IPv6 prefix. */
     IPV6_PREFIX_MISMATCH,
     /** A peer's clock differs from this node's. */

@@ -37,6 +37,8 @@ final class AgentCheck implements Check {
             "unless that is intended, accept the bridge's packets there; see docs/reference/node.md#rules-of-a-secondary-network",
             ProblemCode.ADDRESS_CLAIM_REFUSED,
             "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard",
+            ProblemCode.FIXED_RANGE_MISMATCH,
+            "give all nodes the same --fixed-range (FIXED_RANGE); until then, a fixed address can be given out twice",
             ProblemCode.SOURCE_GUARD_UNAVAILABLE,
             "use a kernel with nftables for bridges (CONFIG_NF_TABLES_BRIDGE), or accept the risk with --source-guard=false");
 

@@ -177,6 +177,7 @@ public final class Doctor {
 
     private static List<Finding> advice(AgentReport report, boolean wouldCacheHelp) {
         List<Finding> notes = new ArrayList<>(NatAdvice.notes(report));
+        FixedRangeAdvice.note(report).ifPresent(notes::add);
         CacheAdvice.note(report, wouldCacheHelp).ifPresent(notes::add);
         return notes;
     }

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param directRouting the state of direct routing, if it is on
  * @param ebpf the state of the eBPF cache, if its flag is given
  * @param natTraversal the state of NAT traversal, if its flag is given
+ * @param fixedRange the fixed range and its users, if there is one
  * @param multicast the state of multicast snooping, if it is on
  * @param sourceGuard the code of the source guard's state; empty on a secondary network
  * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
@@ -41,6 +42,7 @@ public record AgentReport(
         Optional<DirectRoutingReport> directRouting,
         @JsonMember("EBPF") Optional<CacheReport> ebpf,
         @JsonMember("NATTraversal") Optional<NatReport> natTraversal,
+        Optional<FixedRangeReport> fixedRange,
         Optional<MulticastReport> multicast,
         Optional<String> sourceGuard,
         @JsonMember("DNS") Optional<Dns> dns,

@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.report;
 
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
+import io.fastdp.base.json.JsonRecord;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -16,8 +17,12 @@ import java.util.TreeMap;
  * which they were allocated, usually a container id. Immutable.
  *
  * @param byIdentifier the addresses of each identifier; the map is sorted by identifier
+ * @param fixed the pods of all nodes that have fixed addresses
  */
-public record AllocatedAddresses(Map<String, List<Cidr>> byIdentifier) {
+public record AllocatedAddresses(Map<String, List<Cidr>> byIdentifier, List<FixedAddress> fixed) {
+    /** A pod's fixed address, with the pod as {@code namespace/name}. */
+    public record FixedAddress(String addr, String pod, String node) implements JsonRecord {}
+
     /**
      * Parses {@code {"owned":[{"containerid":"…","addrs":["…"]}]}}. The document and its lists may be {@code null}.
      *
@@ -34,10 +39,10 @@ public record AllocatedAddresses(Map<String, List<Cidr>> byIdentifier) {
                 all.computeIfAbsent(entry.get("containerid").string(), id -> new ArrayList<>())
                         .addAll(entry.get("addrs").listOrEmpty(address -> Cidr.parse(address.string())));
             }
+            return new AllocatedAddresses(all, root.get("fixed").asLenientList(FixedAddress.class));
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException("the agent's list of addresses cannot be read: " + e.getMessage(), e);
         }
-        return new AllocatedAddresses(all);
     }
 
     /** The identifier's addresses, in the order of their allocation. */

@@ -11,6 +11,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
+import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.PolicyExplanation;
 import io.fastdp.diagnostics.report.ReportReader;
@@ -25,6 +26,7 @@ import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.util.List;
@@ -32,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Queries the local agent on behalf of {@code fastdp trace}: where other nodes are, how they are reached, and whether
@@ -76,6 +79,19 @@ final class AgentQueries {
     /** The state of direct routing, if it is turned on. */
     Optional<DirectRoutingReport> directRouting() {
         return latest.flatMap(AgentReport::directRouting);
+    }
+
+    /** Returns the pods that have these addresses as their fixed ones. */
+    List<FixedRangeReport.Holder> fixedPods(InetAddress... addresses) {
+        Set<String> wanted = Stream.of(addresses)
+                .filter(each -> each instanceof Inet4Address
+                        || ipv6Range().filter(it -> it.isDerived(each)).isPresent())
+                .map(each -> Ipv6Range.ipv4Of(each).getHostAddress())
+                .collect(Collectors.toSet());
+        return report.flatMap(AgentReport::fixedRange).stream()
+                .flatMap(fixed -> fixed.pods().stream())
+                .filter(each -> wanted.contains(each.address()))
+                .toList();
     }
 
     Optional<Long> policyDrops() {

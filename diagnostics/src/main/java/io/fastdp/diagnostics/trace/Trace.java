@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.trace;
 
+import io.fastdp.diagnostics.report.FixedRangeReport;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.ObservedPath.Observation;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * @param destinationName the name of the requested destination
  * @param span the kernel's counters before and after the probe
  * @param remote the destination node's result, if the packet goes to another node
+ * @param fixed the pods that have the source or the destination as their fixed address
  */
 public record Trace(
         String destinationName,
@@ -28,7 +30,8 @@ public record Trace(
         PredictedPath predicted,
         ObservedPath observed,
         Span span,
-        Optional<RemoteTrace> remote) {
+        Optional<RemoteTrace> remote,
+        List<FixedRangeReport.Holder> fixed) {
 
     /** What happened to the probe. */
     public enum Outcome {

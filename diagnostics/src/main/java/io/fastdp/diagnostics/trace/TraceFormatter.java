@@ -29,6 +29,9 @@ public final class TraceFormatter {
     public String text() {
         StringBuilder text = new StringBuilder(headline()).append('\n');
         toDo().ifPresent(line -> text.append("To do: ").append(line).append('\n'));
+        trace.fixed()
+                .forEach(pod -> text.append(
+                        pod.address() + " is the fixed address of pod " + pod.name() + " on " + pod.node() + ".\n"));
         text.append(line("", "verdict", "there", "back", "packets", ""));
         String before = "";
         for (Row row : trace.rows()) {

@@ -153,7 +153,9 @@ public final class Tracer {
                     predicted,
                     observed,
                     new Span(before, after),
-                    ends ? Optional.empty() : remoteTrace);
+                    ends ? Optional.empty() : remoteTrace,
+                    reader.agent()
+                            .fixedPods(from.address(), known.target().address().getAddress()));
             boolean isOutdated =
                     repeats > 0 && !trace.agrees() && !isSamePath(read, reader.read(question, from, to, chosen));
             return isOutdated ? trace(source, destination, protocol, port, repeats - 1) : trace;

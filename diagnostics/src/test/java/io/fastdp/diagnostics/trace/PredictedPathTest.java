@@ -371,7 +371,13 @@ class PredictedPathTest {
                 Map.of(), Map.of(), context().rules(), context().traffic());
 
         Trace trace = new Trace(
-                "shop/db", context(), predicted(), observed, new StepCounters.Span(none, none), Optional.empty());
+                "shop/db",
+                context(),
+                predicted(),
+                observed,
+                new StepCounters.Span(none, none),
+                Optional.empty(),
+                List.of());
 
         assertThat(new TraceFormatter(trace).text())
                 .contains("To do: this was predicted differently: please report it");

@@ -3,6 +3,7 @@ package io.fastdp.controller.addressing;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.gateway.HostGateway;
@@ -31,6 +32,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -84,6 +87,7 @@ public final class IpamIntegration {
         var loaded = store.loaded();
         var first = new AllocatorEvent.Start(loaded.content().snapshot(), loaded.ringMayBeStale());
         host.start(first);
+        options.fixedRange().ifPresent(range -> host.post(new AllocatorEvent.FixedRangeChanged(range, Map.of())));
         return new IpamIntegration(config, host, first, new WeaveNetPeerDetector(self.name()));
     }
 
@@ -100,8 +104,20 @@ public final class IpamIntegration {
     public void begin(int targets, Collection<IpPrefix> onBridge, Collection<Attachment> containers) {
         host.post(new AllocatorEvent.PeersExpected(1 + targets));
         new UsedAddressReporter(config.datapath().bridge(), range().prefixLength())
-                .claims(onBridge, containers)
+                .claims(
+                        onBridge,
+                        containers.stream().map(this::withoutFixedAddresses).toList())
                 .forEach(host::post);
+    }
+
+    /** A pod's fixed address stays out of the ring, so that it can move while this node is unreachable. */
+    private Attachment withoutFixedAddresses(Attachment container) {
+        return config.ipam()
+                .fixedRange()
+                .filter(any -> container.pod().isPresent())
+                .map(fixed ->
+                        container.restrictedTo(container.mac(), address -> !fixed.contains(Ipv6Range.ipv4Of(address))))
+                .orElse(container);
     }
 
     /** Starts removing bridge addresses that belong to another node, to a former allocation range or to Services. */
@@ -163,5 +179,14 @@ public final class IpamIntegration {
                 .map(AllocatorStatus.Entry::span)
                 .toList();
         return Spans.join(spans).stream().flatMap(span -> span.cidrs().stream()).toList();
+    }
+
+    /** Removes the fixed range from a peer's ranges, because its addresses can be on any node. */
+    public static List<Cidr> withoutFixedRange(List<Cidr> owned, Optional<Cidr> fixed) {
+        return fixed.map(range ->
+                        Spans.subtract(owned.stream().map(Span::of).toList(), List.of(Span.of(range))).stream()
+                                .flatMap(span -> span.cidrs().stream())
+                                .toList())
+                .orElse(owned);
     }
 }

@@ -1,10 +1,12 @@
 package io.fastdp.controller.attach;
 
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -29,6 +31,13 @@ public interface AddressOwnership {
 
     /** Ends a container's ownership of the matching IP addresses. */
     default void revoke(LinkIndex port, Predicate<InetAddress> which) {}
+
+    /**
+     * Keeps containers from claiming the addresses of a network even while those have no owner.
+     *
+     * @param exceptions the parts that the containers behind some ports may claim
+     */
+    default void reserve(Cidr range, Map<LinkIndex, List<Cidr>> exceptions) {}
 
     /** Whether the container behind a port may send from a MAC address. */
     default boolean mayUse(LinkIndex port, MacAddress mac) {

@@ -133,6 +133,11 @@ public record Attachment(
                 pod);
     }
 
+    /** Whether the operator has attached the container, rather than a container runtime. */
+    public boolean isManual() {
+        return identifier.isPresent() && network.isEmpty();
+    }
+
     /** The addresses without prefix lengths. */
     public Set<InetAddress> addresses() {
         return Stream.concat(prefixes.stream().map(IpPrefix::address), remembered.stream())

@@ -48,6 +48,7 @@ public final class AttachmentService {
     /** The latest unfinished attachment of each container, by its identifier. */
     private final Map<String, Transaction<?>> attempts = new ConcurrentHashMap<>();
 
+    private volatile Optional<FixedAddressSource> fixedAddresses = Optional.empty();
     private volatile Admission admission = port -> CompletableFuture.completedFuture(null);
     private volatile Function<Inet4Address, CompletionStage<?>> releaseReservation = CompletableFuture::completedFuture;
 
@@ -139,6 +140,16 @@ public final class AttachmentService {
         return ipv6.map(range -> range.addresses(assigned)).orElse(List.of(assigned.prefix()));
     }
 
+    /** Sets who decides the addresses of pods before the allocator is asked. */
+    public void fixAddressesBy(FixedAddressSource source) {
+        fixedAddresses = Optional.of(source);
+    }
+
+    /** Whether a pod can have this address without the allocator. */
+    public boolean isFixed(Inet4Address address) {
+        return fixedAddresses.filter(source -> source.covers(address)).isPresent();
+    }
+
     /** Sets the admission check that new containers wait for. */
     public void admitBy(Admission next) {
         admission = next;
@@ -153,7 +164,14 @@ public final class AttachmentService {
     public Transaction<Attached> attach(AttachRequest request) {
         Transaction<Attached> transaction = new Transaction<>();
         return transaction.commitAfter(afterRollback(request.identifier(), transaction)
-                .thenCompose(undone -> assign(transaction, request.identifier(), request.addresses()))
+                .thenCompose(undone -> inSequence(
+                        request.addresses(),
+                        each -> resolve(
+                                transaction,
+                                request.link().pod(),
+                                request.link().interfaceName(),
+                                each)))
+                .thenCompose(wanted -> assign(transaction, request.identifier(), wanted))
                 .thenCompose(addresses -> gateway(request.routed(), addresses)
                         .thenCompose(gateway -> attachInterface(
                                         transaction,
@@ -178,6 +196,21 @@ public final class AttachmentService {
     public Transaction<Cidr> assign(String identifier, RequestedAddress wanted) {
         Transaction<Cidr> transaction = new Transaction<>();
         return transaction.commitAfter(assign(transaction, wanted, identifier));
+    }
+
+    /** Assigns an address for an interface that another CNI plugin makes, perhaps in a pod. */
+    public Transaction<Cidr> assign(
+            String identifier, RequestedAddress wanted, Optional<PodRef> pod, String interfaceName) {
+        Transaction<Cidr> transaction = new Transaction<>();
+        return transaction.commitAfter(resolve(transaction, pod, interfaceName, wanted)
+                .thenCompose(resolved -> assign(transaction, resolved, identifier)));
+    }
+
+    private CompletionStage<RequestedAddress> resolve(
+            Transaction<?> transaction, Optional<PodRef> pod, String interfaceName, RequestedAddress wanted) {
+        return fixedAddresses
+                .flatMap(source -> pod.map(it -> source.resolve(it, interfaceName, wanted, transaction::isAwaited)))
+                .orElseGet(() -> CompletableFuture.completedFuture(wanted));
     }
 
     /**

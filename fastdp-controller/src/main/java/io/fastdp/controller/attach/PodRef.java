@@ -29,6 +29,12 @@ public record PodRef(String namespace, String name, String uid) {
                 : new PodRef(named.substring(0, slash), named.substring(slash + 1), uid);
     }
 
+    /** Whether both refer to one pod, judged by the names if a uid is unknown. */
+    public boolean isSame(PodRef other) {
+        boolean hasUids = !uid.isEmpty() && !other.uid.isEmpty();
+        return hasUids ? uid.equals(other.uid) : toString().equals(other.toString());
+    }
+
     @Override
     public String toString() {
         return name.isEmpty() ? uid : namespace + "/" + name;

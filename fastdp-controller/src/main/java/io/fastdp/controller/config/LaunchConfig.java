@@ -94,9 +94,21 @@ public record LaunchConfig(
      * @param defaultSubnet used when a request names none, {@code --ipalloc-default-subnet}
      * @param init how an empty ring is seeded, {@code --ipalloc-init}, as given
      * @param ipv6 absent = containers get no IPv6 addresses
+     * @param fixedRange the part of the range that is not allocated automatically, {@code --fixed-range}
      */
     public record Ipam(
-            Optional<Cidr> range, Optional<Cidr> defaultSubnet, Optional<String> init, Optional<Ipv6Range> ipv6) {}
+            Optional<Cidr> range,
+            Optional<Cidr> defaultSubnet,
+            Optional<String> init,
+            Optional<Ipv6Range> ipv6,
+            Optional<Cidr> fixedRange) {
+
+        /** Without a fixed range. */
+        public Ipam(
+                Optional<Cidr> range, Optional<Cidr> defaultSubnet, Optional<String> init, Optional<Ipv6Range> ipv6) {
+            this(range, defaultSubnet, init, ipv6, Optional.empty());
+        }
+    }
 
     /**
      * The agent's listeners; an absent one is not opened. Immutable.

@@ -3,10 +3,12 @@ package io.fastdp.kubernetes.api;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldFilter;
+import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.api.ApiHttpClient.Request;
 import io.fastdp.kubernetes.objects.NodeObject;
 import io.fastdp.kubernetes.objects.ObjectList;
+import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.kubernetes.objects.ServiceCidrObject;
 import java.io.Closeable;
@@ -27,11 +29,12 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /**
- * The agent's typed requests to the Kubernetes API server: nodes, the peer list, the DaemonSet and events. Thread-safe;
+ * The agent's typed requests to the Kubernetes API server: nodes, pods, ConfigMaps, the DaemonSet and events. Thread-safe;
  * each call blocks for a bounded time and is not retried.
  */
 public final class ApiServerClient {
     private static final String NODES = "/api/v1/nodes";
+    private static final String NAMESPACES = "/api/v1/namespaces/";
     private static final String CONFIG_MAPS = "/api/v1/namespaces/kube-system/configmaps";
     private static final String SERVICE_CIDRS = "/apis/networking.k8s.io/v1/servicecidrs";
     private static final String DAEMON_SET = "/apis/apps/v1/namespaces/kube-system/daemonsets/weave-net";
@@ -63,7 +66,11 @@ public final class ApiServerClient {
 
     private record DaemonSetSpec(PodObject template) implements JsonRecord {}
 
-    private record ConfigMap(Map<String, String> data) implements JsonRecord {}
+    /** A ConfigMap of {@code kube-system}. */
+    public record ConfigMap(ObjectMeta metadata, Map<String, String> data) implements JsonRecord {}
+
+    private record NewConfigMap(@JsonMember(inline = true) NewObject header, Map<String, String> data)
+            implements JsonRecord {}
 
     /** What every object needs to be created. */
     record NewObject(String apiVersion, String kind, Name metadata) implements JsonRecord {
@@ -145,9 +152,7 @@ public final class ApiServerClient {
 
     /** The {@code ClusterConfiguration} of kubeadm, which is YAML; empty if kubeadm did not create this cluster. */
     public Optional<String> kubeadmConfiguration() throws ApiException {
-        String path = CONFIG_MAPS + "/kubeadm-config";
-        return find("read the ConfigMap kubeadm-config", path, JsonFieldFilter.of("data"), ConfigMap.class)
-                .map(map -> map.data().getOrDefault("ClusterConfiguration", ""));
+        return configMap("kubeadm-config").map(map -> map.data().getOrDefault("ClusterConfiguration", ""));
     }
 
     /** The CIDRs of all ServiceCIDR objects, as written there; empty if the cluster is too old to have such objects. */
@@ -168,6 +173,61 @@ public final class ApiServerClient {
             }
         }
         return names;
+    }
+
+    /** The metadata and the phase of a pod, never from the server's cache; empty if there is no such pod. */
+    public Optional<PodObject> pod(String namespace, String name) throws ApiException {
+        String path = NAMESPACES + encoded(namespace) + "/pods/" + encoded(name);
+        return find(
+                "read pod " + namespace + "/" + name,
+                path,
+                JsonFieldFilter.of("metadata.uid", "metadata.labels", "metadata.annotations", "status.phase"),
+                PodObject.class);
+    }
+
+    /** The annotations of a namespace; empty if there is no such namespace. */
+    public Optional<ObjectMeta> namespace(String name) throws ApiException {
+        return find(
+                        "read namespace " + name,
+                        NAMESPACES + encoded(name),
+                        JsonFieldFilter.of("metadata.annotations"),
+                        JsonField.class)
+                .map(ObjectMeta::of);
+    }
+
+    /** The version and the data of a ConfigMap in {@code kube-system}; empty if it does not exist. */
+    public Optional<ConfigMap> configMap(String name) throws ApiException {
+        return find(
+                "read the ConfigMap " + name,
+                CONFIG_MAPS + "/" + name,
+                JsonFieldFilter.of("metadata.resourceVersion", "data"),
+                ConfigMap.class);
+    }
+
+    /**
+     * Sets one key of a ConfigMap in {@code kube-system}, and returns false if the ConfigMap has changed.
+     *
+     * @param version the version that was read; blank to create the ConfigMap
+     */
+    public boolean compareAndSet(String name, String version, String key, String value) throws ApiException {
+        String what = "write the ConfigMap " + name;
+        Map<String, String> data = Map.of(key, value);
+        Object patch = Map.of("metadata", Map.of("resourceVersion", version), "data", data);
+        try {
+            client.execute(
+                    version.isEmpty()
+                            ? Request.post(
+                                    what,
+                                    CONFIG_MAPS,
+                                    new NewConfigMap(NewObject.of("ConfigMap", "kube-system", name), data))
+                            : new Request(what, "PATCH", CONFIG_MAPS + "/" + name, MERGE, Optional.of(patch)));
+            return true;
+        } catch (ApiException e) {
+            if (e.isConflict() || e.isNotFound()) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     List<PodObject> pods(String what, String node) throws ApiException {
@@ -250,7 +310,7 @@ public final class ApiServerClient {
         WarningEvent.Subject object = warning.object();
         client.execute(Request.post(
                 "create an event on " + object.kind() + " " + object.namespace() + "/" + object.name(),
-                "/api/v1/namespaces/" + encoded(object.namespace()) + "/events",
+                NAMESPACES + encoded(object.namespace()) + "/events",
                 warning.toJson(now)));
     }
 

@@ -8,6 +8,9 @@ import java.util.Optional;
 
 /** A Kubernetes Pod, or the template of one. Immutable. */
 public record PodObject(ObjectMeta metadata, Spec spec, Status status) implements JsonRecord {
+    /** The annotation on the API server's copy of a static pod that holds the uid by which the node knows the pod. */
+    public static final String MIRROR = "kubernetes.io/config.mirror";
+
     public record Spec(String nodeName, boolean hostNetwork, List<Container> containers, List<Container> initContainers)
             implements JsonRecord {}
 
@@ -20,6 +23,12 @@ public record PodObject(ObjectMeta metadata, Spec spec, Status status) implement
             implements JsonRecord {}
 
     public record Address(String ip) implements JsonRecord {}
+
+    /** The uid that the kubelet passes to CNI plugins. */
+    public String uidOnNode() {
+        String mirrored = metadata.annotations().getOrDefault(MIRROR, "");
+        return mirrored.isEmpty() ? metadata.uid() : mirrored;
+    }
 
     public boolean hasTerminated() {
         return status.phase().equals("Succeeded") || status.phase().equals("Failed");

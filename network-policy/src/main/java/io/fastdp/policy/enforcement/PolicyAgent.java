@@ -136,6 +136,11 @@ public final class PolicyAgent implements PolicyControl {
                 () -> "network policies are not enforced for this pod yet: " + whyLate() + "; try again later");
     }
 
+    @Override
+    public void setFixedAddresses(Map<InetAddress, Set<String>> uids) {
+        inbox.put(() -> enforcer.fixedAddresses(uids));
+    }
+
     private String whyLate() {
         PolicyStatus now = status();
         return now.obstacle()

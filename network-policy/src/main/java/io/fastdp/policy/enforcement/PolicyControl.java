@@ -47,6 +47,9 @@ public interface PolicyControl extends Closeable {
      */
     CompletionStage<Map<TrackedFlow, Integer>> tracked(Set<InetAddress> ends);
 
+    /** Replaces the uids of the pods that have each fixed address. The nodes announce a move sooner than the API server does. */
+    default void setFixedAddresses(Map<InetAddress, Set<String>> uids) {}
+
     /** Stops the enforcement thread. The nftables rules stay in force. */
     @Override
     void close();

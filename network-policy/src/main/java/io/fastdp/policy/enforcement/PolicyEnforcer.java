@@ -213,6 +213,11 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         containers.listed(all);
     }
 
+    void fixedAddresses(Map<InetAddress, Set<String>> uids) {
+        isDirty = true;
+        state.fixedAddresses(uids);
+    }
+
     /** All attached containers have been listed. */
     void containersListed() {
         isDirty = true;

@@ -11,16 +11,13 @@ import java.util.stream.Stream;
 
 /** Reduces Kubernetes pods and namespaces to what network policies depend on. Stateless. */
 public final class PodAndNamespaceReader {
-    /** Annotation on the API server's copy of a static pod: the uid that the node uses for the pod. */
-    private static final String MIRROR = "kubernetes.io/config.mirror";
-
     /**
      * The paths of the fields that are read, besides name, namespace and uid. A dot in a name is escaped with a
      * backslash.
      */
     public static final List<String> POD_FIELDS = List.of(
             "metadata.labels",
-            "metadata.annotations." + MIRROR.replace(".", "\\."),
+            "metadata.annotations." + PodObject.MIRROR.replace(".", "\\."),
             "metadata.deletionTimestamp",
             "spec.nodeName",
             "spec.hostNetwork",
@@ -51,10 +48,9 @@ public final class PodAndNamespaceReader {
     /** Reads {@link #POD_FIELDS}. */
     public static Pod pod(PodObject pod) {
         ObjectMeta metadata = pod.metadata();
-        String mirrored = metadata.annotations().getOrDefault(MIRROR, "");
         return new Pod(
                 name(metadata),
-                mirrored.isEmpty() ? metadata.uid() : mirrored,
+                pod.uidOnNode(),
                 labels(metadata),
                 addresses(pod.status()),
                 pod.spec().nodeName().intern(),

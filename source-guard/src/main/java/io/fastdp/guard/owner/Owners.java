@@ -37,6 +37,7 @@ public final class Owners {
 
     private RankedAddresses bridge = RankedAddresses.EMPTY;
     private ClusterAddresses remote = ClusterAddresses.EMPTY;
+    private Reservation reservation = Reservation.NONE;
     private long lastRank;
 
     /** The result of {@link #local()}; null after a change. */
@@ -85,6 +86,14 @@ public final class Owners {
             onRankChanged(address);
         });
         remote = next;
+    }
+
+    public Reservation reservation() {
+        return reservation;
+    }
+
+    public void setReservation(Reservation next) {
+        reservation = next;
     }
 
     public void setBridge(Collection<Address> addresses) {
@@ -153,10 +162,14 @@ public final class Owners {
     public void observe(LinkIndex port, Set<Address> onInterface, Collection<Address> wanted) {
         PortAllocation known = allocations.get(port);
         if (known != null) {
-            List<Address> free =
-                    wanted.stream().filter(each -> rankOf(each) == ABSENT).toList();
+            List<Address> free = wanted.stream()
+                    .filter(each -> rankOf(each) == ABSENT && !reservation.refuses(port, each))
+                    .toList();
             put(known.with(known.addresses()
-                    .filter((address, rank) -> rank > 0 || (onInterface.contains(address) && rank >= rankOf(address)))
+                    .filter((address, rank) -> rank > 0
+                            || (onInterface.contains(address)
+                                    && rank >= rankOf(address)
+                                    && !reservation.refuses(port, address)))
                     .with(Maps.toMap(free, each -> -known.rank()))));
         }
     }
@@ -166,9 +179,12 @@ public final class Owners {
         return held(port).filter((address, rank) -> rank >= rankOf(address));
     }
 
-    /** Whether an address has no owner, or belongs to the container behind this port. */
+    /** Whether an address has no owner and is not reserved, or belongs to the container behind this port. */
     public boolean mayUse(LinkIndex port, Address address) {
-        return held(port).rankOf(address) >= rankOf(address) || permitted(port).contains(address);
+        long rank = rankOf(address);
+        return rank == ABSENT
+                ? !reservation.refuses(port, address)
+                : held(port).rankOf(address) >= rank || permitted(port).contains(address);
     }
 
     /**

@@ -1,9 +1,11 @@
 package io.fastdp.guard.table;
 
 import com.google.common.collect.ObjectArrays;
+import com.google.common.collect.Range;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Address.Kind;
+import io.fastdp.guard.owner.Reservation;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -13,9 +15,13 @@ import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.PacketField;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The sets and rules of the guard's tables. The sets say who owns what. Stateless.
@@ -34,6 +40,7 @@ final class GuardRules {
     /** Every frame is looked up in two sets, which are faster with a fixed size. A bridge has at most 1024 ports. */
     private static final int FIXED_SIZE = 8192;
 
+    private static final String RESERVED = "reserved-";
     private static final String CHECK = "check";
     private static final String DISCOVERY = "discovery";
 
@@ -97,7 +104,7 @@ final class GuardRules {
     }
 
     /** The sets, the counters, and the chains that all hooks share. */
-    static TableContent shared() {
+    static TableContent shared(Reservation reservation) {
         TableContent content = new TableContent();
         for (NftSet fixed : List.of(PORTS, permitted(Kind.MAC))) {
             content.set(fixed, (table, set) -> table.addFixedSet(set, FIXED_SIZE));
@@ -111,7 +118,91 @@ final class GuardRules {
         for (ClaimType type : ClaimType.values()) {
             content.counter(counter(type));
         }
-        return content.chain(NftChain.of(DISCOVERY), discovery()).chain(NftChain.of(CHECK), check());
+        List<NftRule> check = new ArrayList<>(Stream.of(
+                        reserved(
+                                content,
+                                reservation,
+                                GuardRules::ethernet,
+                                "source-mac",
+                                ClaimType.MAC,
+                                Kind.MAC,
+                                SOURCE_MAC),
+                        reserved(
+                                content,
+                                reservation,
+                                () -> ofType(EtherTypes.ARP),
+                                "arp-ip",
+                                ClaimType.ARP,
+                                Kind.IPV4,
+                                ARP_SENDER_IP),
+                        reserved(
+                                content,
+                                reservation,
+                                () -> ofType(EtherTypes.ARP),
+                                "arp-mac",
+                                ClaimType.ARP,
+                                Kind.MAC,
+                                ARP_SENDER_MAC))
+                .flatMap(Optional::stream)
+                .toList());
+        check.addAll(check());
+        List<NftRule> discovery = new ArrayList<>(discovery());
+        reserved(content, reservation, NftRule::builder, "source-ipv6", ClaimType.NDP, Kind.IPV6, SOURCE_IPV6)
+                .ifPresent(discovery::add);
+        reserved(
+                        content,
+                        reservation,
+                        () -> message(NEIGHBOUR_ADVERTISEMENT),
+                        "target",
+                        ClaimType.NDP,
+                        Kind.IPV6,
+                        TARGET)
+                .ifPresent(discovery::add);
+        return content.chain(NftChain.of(DISCOVERY), discovery).chain(NftChain.of(CHECK), check);
+    }
+
+    /** Adds a chain that refuses a claim of a reserved address without an owner, and returns the rule that jumps there. */
+    private static Optional<NftRule> reserved(
+            TableContent content,
+            Reservation reservation,
+            Supplier<NftRule.Builder> frames,
+            String name,
+            ClaimType type,
+            Kind kind,
+            PacketField... claimed) {
+        Predicate<Range<Address>> isOfKind = range -> range.lowerEndpoint().kind() == kind;
+        return reservation.ranges().stream().filter(isOfKind).findFirst().map(range -> {
+            List<NftRule> rules = new ArrayList<>();
+            reservation
+                    .exceptions()
+                    .forEach((port, allowed) -> allowed.stream()
+                            .filter(isOfKind)
+                            .forEach(each -> rules.add(within(
+                                            frames.get().equal(PORT, FieldValue.u32(port.value()), true), each, claimed)
+                                    .goBack())));
+            rules.add(
+                    frames.get().renew(refused(kind).name(), withPort(claimed)).goOn());
+            rules.add(NftRule.builder().count(counter(type)).drop());
+            content.chain(NftChain.of(RESERVED + name), rules);
+            return within(frames.get(), range, claimed)
+                    .in(owned(kind).name(), false, claimed)
+                    .jump(RESERVED + name);
+        });
+    }
+
+    /** Both ends of a range of IPv6 addresses have the same first half. */
+    private static NftRule.Builder within(NftRule.Builder frames, Range<Address> range, PacketField... claimed) {
+        byte[] first = range.lowerEndpoint().octets();
+        byte[] last = range.upperEndpoint().octets();
+        int skipped = claimed.length > 1 ? Long.BYTES : 0;
+        if (skipped > 0) {
+            frames.equal(claimed[0], FieldValue.of(Arrays.copyOf(first, skipped)), true);
+        }
+        return frames.between(
+                claimed[claimed.length - 1],
+                FieldValue.of(Arrays.copyOfRange(first, skipped, first.length)),
+                FieldValue.of(Arrays.copyOfRange(last, skipped, last.length)),
+                true);
     }
 
     /** The last rule checks the index, because newer kernels apply the chain to a later device of the same name. */

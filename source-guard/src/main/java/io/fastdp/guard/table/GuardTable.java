@@ -12,6 +12,7 @@ import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Address.Kind;
 import io.fastdp.guard.owner.ClusterAddresses;
 import io.fastdp.guard.owner.RankedAddresses;
+import io.fastdp.guard.owner.Reservation;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
@@ -34,9 +35,9 @@ public final class GuardTable implements Closeable {
     /** The number of elements from which a further transaction begins, so that the buffers stay small. */
     private static final int BATCH = 1000;
 
-    private static final TableContent SHARED = GuardRules.shared();
-
     private final ManagedTable table;
+    private Reservation reservation = Reservation.NONE;
+    private TableContent shared = GuardRules.shared(reservation);
 
     /**
      * The content of the sets. Immutable.
@@ -45,7 +46,8 @@ public final class GuardTable implements Closeable {
      * @param permitted the owned addresses that those ports may use
      * @param owned the addresses of all nodes, including this one
      */
-    public record Content(Set<LinkIndex> ports, Set<PortAddress> permitted, ClusterAddresses owned) {}
+    public record Content(
+            Set<LinkIndex> ports, Set<PortAddress> permitted, ClusterAddresses owned, Reservation reservation) {}
 
     /** The owned addresses of one kind. */
     private record Owned(ClusterAddresses all, Kind kind) implements SetContent {
@@ -97,7 +99,11 @@ public final class GuardTable implements Closeable {
 
     /** Applies the changes since the last call. The first call, and the one after a failure, reconcile the whole table. */
     public void write(Content wanted, Set<? extends Hook> hooks) throws NetlinkException {
-        TableContent content = SHARED.copy();
+        if (!wanted.reservation().equals(reservation)) {
+            reservation = wanted.reservation();
+            shared = GuardRules.shared(reservation);
+        }
+        TableContent content = shared.copy();
         // In this order, no owner is refused between two transactions.
         for (Kind kind : Kind.values()) {
             Set<PortAddress> permitted =

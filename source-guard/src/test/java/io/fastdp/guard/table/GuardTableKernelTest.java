@@ -5,9 +5,12 @@ import static io.fastdp.guard.owner.TestAddresses.ranked;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.ClusterAddresses;
 import io.fastdp.guard.owner.RankedAddresses;
+import io.fastdp.guard.owner.Reservation;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
@@ -17,8 +20,12 @@ import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +101,25 @@ class GuardTableKernelTest {
         assertThat(nft.rules(NAME)).isEqualTo(rules);
     }
 
+    @Test
+    void theChainsOfAReservationComeAndGo() throws IOException {
+        GuardTable.Content plain = content(RankedAddresses.EMPTY, RankedAddresses.EMPTY);
+        Reservation reservation = Reservation.of(
+                Cidr.parse("10.47.0.0/16"),
+                Map.of(new LinkIndex(7), List.of(Cidr.parse("10.47.0.8/29"))),
+                Optional.of(new Ipv6Range(IpPrefix.parse("fd00::/96"), false, true)));
+
+        table.write(
+                new GuardTable.Content(Set.of(), Set.of(), plain.owned(), reservation), Set.of(Hook.Bridge.PREROUTING));
+        assertThat(nft.rules(NAME).keySet())
+                .filteredOn(chain -> chain.startsWith("reserved-"))
+                .hasSize(5);
+        assertThat(table.repair()).isFalse();
+
+        table.write(plain, Set.of(Hook.Bridge.PREROUTING));
+        assertThat(nft.rules(NAME).keySet()).noneMatch(chain -> chain.startsWith("reserved-"));
+    }
+
     private List<Address> owned() throws IOException {
         return nft.elements(NAME, OWNED).stream()
                 .map(each -> Address.of(each.first().octets()))
@@ -112,6 +138,7 @@ class GuardTableKernelTest {
         return new GuardTable.Content(
                 Set.of(),
                 Set.of(),
-                ClusterAddresses.EMPTY.with(PeerName.of(1), one).with(PeerName.of(2), other));
+                ClusterAddresses.EMPTY.with(PeerName.of(1), one).with(PeerName.of(2), other),
+                Reservation.NONE);
     }
 }

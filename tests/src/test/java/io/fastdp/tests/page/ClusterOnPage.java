@@ -207,6 +207,7 @@ public final class ClusterOnPage implements StubAgent {
                         Optional.empty(),
                         snoops ? Optional.of(snooping()) : Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()),
                 Optional.empty(),
                 Optional.of(enforced()));

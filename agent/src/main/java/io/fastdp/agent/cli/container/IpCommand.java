@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.container;
 
+import com.google.common.base.Strings;
 import io.fastdp.agent.cli.client.AgentTimeoutException;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.client.ResponsePrinter;
@@ -15,7 +16,9 @@ import io.fastdp.diagnostics.report.AllocatedAddresses;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -98,14 +101,13 @@ public final class IpCommand {
             return answers.printIpam(reply);
         }
         AllocatedAddresses allocations = AllocatedAddresses.read(reply.body());
-        int width = allocations.byIdentifier().keySet().stream()
-                .mapToInt(String::length)
-                .max()
-                .orElse(0);
+        List<Map.Entry<String, String>> rows = new ArrayList<>();
         allocations
                 .byIdentifier()
-                .forEach((identifier, addresses) -> console.out()
-                        .println(identifier + " ".repeat(width - identifier.length()) + " " + joined(addresses)));
+                .forEach((identifier, addresses) -> rows.add(Map.entry(identifier, joined(addresses))));
+        allocations.fixed().forEach(each -> rows.add(Map.entry(each.pod(), each.addr() + " fixed, on " + each.node())));
+        int width = rows.stream().mapToInt(row -> row.getKey().length()).max().orElse(0);
+        rows.forEach(row -> console.out().println(Strings.padEnd(row.getKey(), width + 1, ' ') + row.getValue()));
         return Console.OK;
     }
 

@@ -56,7 +56,8 @@ public final class PsCommand {
         if (!off && !list.isSuccess()) {
             return answers.printIpam(list);
         }
-        AllocatedAddresses allocations = off ? new AllocatedAddresses(Map.of()) : AllocatedAddresses.read(list.body());
+        AllocatedAddresses allocations =
+                off ? new AllocatedAddresses(Map.of(), List.of()) : AllocatedAddresses.read(list.body());
         int status = off ? answers.ipamDisabled() : Console.OK;
         List<Port> ports = List.of();
         try {

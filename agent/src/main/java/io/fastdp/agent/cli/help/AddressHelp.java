@@ -19,7 +19,9 @@ public final class AddressHelp {
                     .subcommand("claim", "Reserve exactly this address for ID.")
                     .subcommand("lookup", "Print the addresses of ID.")
                     .subcommand("free", "Release one address of ID, or all of them if you name none.")
-                    .subcommand("list", "List all addresses that are reserved on this node.")
+                    .subcommand(
+                            "list",
+                            "List the addresses that are reserved on this node, and the fixed addresses of all pods.")
                     .argument("ID", "The owner of the address: a container's id, or any name that you choose.")
                     .argument("SUBNET", """
                             A subnet, such as `10.32.8.0/24`. Without it, `allocate` uses the default subnet.""")

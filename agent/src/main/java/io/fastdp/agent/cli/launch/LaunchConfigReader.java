@@ -12,6 +12,7 @@ import io.fastdp.controller.config.Secret;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Span;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.route.IpPrefix;
 import java.net.InetAddress;
@@ -347,7 +348,27 @@ public final class LaunchConfigReader {
         if (init.isPresent()) {
             IpamInitSyntax.check(init.get());
         }
-        return new LaunchConfig.Ipam(range, subnet, init, ipv6Range());
+        return new LaunchConfig.Ipam(range, subnet, init, ipv6Range(), fixedRange(range, subnet));
+    }
+
+    private Optional<Cidr> fixedRange(Optional<Cidr> range, Optional<Cidr> subnet) throws FlagException {
+        Optional<String> text = values.nonBlank(LaunchFlag.FIXED_RANGE);
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        Cidr fixed = cidr("Unable to parse --fixed-range: ", text.get().strip());
+        if (!fixed.isNetwork()) {
+            throw FlagException.fatal("--fixed-range must be a network, such as " + fixed.network() + ", not " + fixed);
+        }
+        Cidr all = range.orElseThrow(() -> FlagException.fatal("--fixed-range specified without --ipalloc-range."));
+        if (!Span.of(all).contains(Span.of(fixed))) {
+            throw FlagException.fatal("--fixed-range " + fixed + " must be a part of the address range " + all);
+        }
+        if (Span.of(fixed).contains(Span.of(subnet.orElse(all)).intersect(Span.of(all)))) {
+            throw FlagException.fatal(
+                    "--fixed-range " + fixed + " leaves no address for other containers: choose a smaller one");
+        }
+        return Optional.of(fixed);
     }
 
     private Optional<Ipv6Range> ipv6Range() throws FlagException {

@@ -63,6 +63,9 @@ public enum LaunchFlag {
             empty value, this agent allocates no addresses."""),
     IPALLOC_DEFAULT_SUBNET(Group.ADDRESSES, Kind.TEXT, "CIDR", "", """
             The subnet for containers that do not ask for a particular one. Default: the whole address range."""),
+    FIXED_RANGE(Group.ADDRESSES, Kind.TEXT, "CIDR", "", """
+            A part of the address range that is never allocated automatically. Pods ask for its addresses with the
+            annotation `fastdp.io/ip`. Use the same value on all nodes."""),
     IPALLOC_INIT(Group.ADDRESSES, Kind.TEXT, "MODE", "", """
             How a new network first divides the address range. With `consensus=N`, a majority of N initial nodes must
             agree. With `seed=NAME,...`, the nodes with these peer names share the range. With `observer`, this node

@@ -274,6 +274,19 @@ class LaunchConfigReaderTest {
         assertThatThrownBy(() -> LaunchConfigReader.checkComplete(values)).hasMessageContaining("needs a password");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "10.47.0.1/16, such as 10.47.0.0/16",
+        "10.48.0.0/16, must be a part of the address range 10.32.0.0/12",
+        "10.32.0.0/12, leaves no address for other containers",
+        "10.47.0.0, Unable to parse --fixed-range"
+    })
+    void fixedRangeMustBeAProperPartOfTheAddressRange(String range, String error) throws FlagException {
+        assertThat(read(Map.of("FIXED_RANGE", " 10.47.0.0/16\r")).ipam().fixedRange())
+                .contains(Cidr.parse("10.47.0.0/16"));
+        assertThatThrownBy(() -> read(Map.of("FIXED_RANGE", range))).hasMessageContaining(error);
+    }
+
     private static LaunchConfig read(Map<String, String> environment, String... arguments) throws FlagException {
         FlagValues values = FlagParser.parse(List.of(arguments));
         LaunchVariable.apply(environment, values);

@@ -31,6 +31,7 @@ class LaunchFlagTest {
             docker-bridge TEXT ""
             ebpf SWITCH "false"
             expect-npc SWITCH "false"
+            fixed-range TEXT ""
             help SWITCH "false"
             host TEXT ""
             host-root TEXT ""
@@ -129,6 +130,7 @@ class LaunchFlagTest {
                         "DIRECT_ROUTING direct-routing",
                         "EBPF ebpf",
                         "MULTICAST_SNOOPING multicast-snooping",
+                        "FIXED_RANGE fixed-range",
                         "NAT_TRAVERSAL nat-traversal",
                         "TUNNEL_RANGE tunnel-range",
                         "SECONDARY_NETWORK secondary",

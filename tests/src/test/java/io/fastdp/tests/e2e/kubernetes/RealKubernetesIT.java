@@ -18,6 +18,9 @@ import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,10 +76,22 @@ class RealKubernetesIT {
     }
 
     private void applyManifest() throws IOException {
-        String variables = "- name: INIT_CONTAINER";
-        String direct = Environment.routesDirectly() ? "- {name: DIRECT_ROUTING, value: '1'}\n" + " ".repeat(12) : "";
-        String cache = Environment.cachesConnections() ? "- {name: EBPF, value: '1'}\n" + " ".repeat(12) : "";
-        kubernetes.apply(Files.readString(Path.of(MANIFEST)).replace(variables, direct + cache + variables));
+        kubernetes.apply(manifest());
+    }
+
+    /** The manifest with further variables, such as {@code {name: A, value: b}}, and with those that the lab asks for. */
+    static String manifest(String... variables) throws IOException {
+        List<String> all = new ArrayList<>(List.of(variables));
+        if (Environment.routesDirectly()) {
+            all.add("{name: DIRECT_ROUTING, value: '1'}");
+        }
+        if (Environment.cachesConnections()) {
+            all.add("{name: EBPF, value: '1'}");
+        }
+        String next = "- name: INIT_CONTAINER";
+        String added =
+                all.stream().map(each -> "- " + each + "\n" + " ".repeat(12)).collect(Collectors.joining());
+        return Files.readString(Path.of(MANIFEST)).replace(next, added + next);
     }
 
     @AfterEach

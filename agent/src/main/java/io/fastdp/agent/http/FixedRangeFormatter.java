@@ -1,0 +1,41 @@
+package io.fastdp.agent.http;
+
+import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.base.json.JsonObject;
+import io.fastdp.diagnostics.report.FixedRangeReport;
+import io.fastdp.fixed.FixedStatus;
+import java.util.List;
+
+/** Describes the fixed range for the report, the status and the list of addresses. Pure. */
+final class FixedRangeFormatter {
+    private FixedRangeFormatter() {}
+
+    static FixedRangeReport report(FixedStatus fixed) {
+        return new FixedRangeReport(
+                fixed.range().toString(),
+                fixed.holders().stream()
+                        .map(each -> new FixedRangeReport.Holder(
+                                each.holding().address().getHostAddress(),
+                                each.holding().holder(),
+                                each.node(),
+                                each.holding().isFixed(),
+                                each.isReachable()))
+                        .toList());
+    }
+
+    static String summary(FixedStatus fixed) {
+        int pods = report(fixed).pods().size();
+        return fixed.range() + "; " + pods + (pods == 1 ? " pod has a fixed address" : " pods have fixed addresses");
+    }
+
+    /** The member {@code fixed} of {@code GET /ip}. */
+    static List<JsonObject> pods(AgentStatus status) {
+        return status.features().fixed().stream()
+                .flatMap(fixed -> report(fixed).pods().stream())
+                .map(each -> new JsonObject()
+                        .with("addr", each.address())
+                        .with("pod", each.name())
+                        .with("node", each.node()))
+                .toList();
+    }
+}

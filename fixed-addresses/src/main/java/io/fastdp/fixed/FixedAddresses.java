@@ -1,0 +1,232 @@
+package io.fastdp.fixed;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.cache.CacheBuilder;
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.attach.AttachedContainers;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.fixed.gossip.Holder;
+import io.fastdp.fixed.gossip.Holding;
+import io.fastdp.fixed.gossip.HoldingGossip;
+import io.fastdp.ipam.AllocatorEvent;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.service.AllocatorService;
+import io.fastdp.kubernetes.api.ApiServerClient;
+import io.fastdp.mesh.Mesh;
+import io.fastdp.mesh.gossip.GossipChannel;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.topology.PeerDescription;
+import io.fastdp.mesh.topology.PeerSummary;
+import io.fastdp.mesh.topology.Topology;
+import io.fastdp.netlink.route.IpPrefix;
+import java.io.Closeable;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the fixed range on one node. The thread {@code fastdp-fixed} announces who uses its addresses here, and passes the
+ * announcements of all nodes on to the allocator and to network policies. On Kubernetes, {@link PodAddresses} gives the
+ * addresses to pods. Thread-safe.
+ */
+public final class FixedAddresses implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(FixedAddresses.class);
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
+    private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
+    /** The longest time from giving a pod its address until its interface exists. */
+    private static final Duration ATTACH_TIME = Duration.ofSeconds(30);
+    /** A new agent has not met the other nodes yet, so it cannot tell whose announcements it lacks. */
+    private static final Duration START_TIME = Duration.ofSeconds(3);
+
+    private static final String CAUSE = "fixed range";
+
+    private final Cidr range;
+    private final Node node;
+    private final HoldingGossip gossip;
+    private final GossipChannel channel;
+    private final ClusterHoldings holdings;
+    private final Semaphore changes = new Semaphore(0);
+    private final Thread thread = Threads.of("fastdp-fixed", this::run);
+    private final Stopwatch uptime = Stopwatch.createStarted();
+    /** The addresses that pods have been given, and that are on no interface yet. */
+    private final Set<Holding> granted = Collections.newSetFromMap(CacheBuilder.newBuilder()
+            .expireAfterWrite(ATTACH_TIME)
+            .<Holding, Boolean>build()
+            .asMap());
+
+    private volatile ClusterHoldings.View view;
+    private volatile Optional<PodAddresses> pods = Optional.empty();
+    private Map<Inet4Address, String> toldAllocator = Map.of();
+
+    /**
+     * The parts of the agent that this class uses.
+     *
+     * @param services the Service ranges that overlap with the address range
+     */
+    public record Node(
+            Mesh mesh,
+            AllocatorService allocator,
+            AttachmentService attachments,
+            AttachedContainers attached,
+            Supplier<List<IpPrefix>> services,
+            OpenProblems problems) {}
+
+    /** Registers with the mesh, which must not have started yet. */
+    public FixedAddresses(Cidr range, Node node) {
+        this.range = range;
+        this.node = node;
+        this.holdings = new ClusterHoldings(range);
+        this.view = new ClusterHoldings.View(new FixedStatus(range, List.of()), Optional.empty(), false);
+        this.gossip = new HoldingGossip(node.mesh().view().self(), InstantSource.system(), this::changed);
+        this.channel = node.mesh().channel(HoldingGossip.CHANNEL, gossip);
+        node.attached().follow(all -> changed());
+    }
+
+    /**
+     * Starts the thread. Call this before the first pod is attached.
+     *
+     * @param api present on Kubernetes
+     * @param policies gets the uids of the pods that have each address, after each change
+     */
+    public void start(Optional<ApiServerClient> api, Consumer<Map<InetAddress, Set<String>>> policies) {
+        pods = api.map(client -> new PodAddresses(this, node, client, policies));
+        pods.ifPresent(node.attachments()::fixAddressesBy);
+        thread.start();
+    }
+
+    /** Returns the latest snapshot, without blocking. */
+    public FixedStatus status() {
+        return view.status();
+    }
+
+    /** Whether the explicit claims of the other nodes are known. */
+    boolean isComplete() {
+        return view.isComplete();
+    }
+
+    /** Announces a pod's address before the pod can send from it. */
+    void granted(Holding holding) {
+        granted.add(holding);
+        changed();
+    }
+
+    void changed() {
+        changes.release();
+    }
+
+    private void run() {
+        try {
+            while (!Thread.currentThread().isInterrupted()) {
+                changes.drainPermits();
+                try {
+                    update();
+                } catch (ExecutionException | TimeoutException | RuntimeException e) {
+                    LOG.warn("Cannot update the fixed addresses; retrying: {}", e.toString());
+                    Thread.sleep(LIST_TIMEOUT.toMillis());
+                }
+                Thread.sleep(MIN_INTERVAL.toMillis());
+                var unused = changes.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void update() throws InterruptedException, ExecutionException, TimeoutException {
+        Map<String, List<Cidr>> allocated =
+                node.allocator().allAddresses().get(LIST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        List<Attachment> containers = node.attached().lastPublished();
+        Topology topology = node.mesh().view().topology();
+        gossip.announce(topology.self().summary().uid().value(), range, local(allocated, containers))
+                .ifPresent(channel::broadcast);
+
+        Map<PeerName, String> owners = new HashMap<>();
+        node.allocator().status().entries().forEach(entry -> owners.put(entry.peer(), entry.nickName()));
+        List<PeerSummary> reachable =
+                topology.peers().stream().map(PeerDescription::summary).toList();
+        ClusterHoldings.View next = holdings.update(gossip.all(), reachable, owners, uptime.elapsed());
+        boolean isStarting = reachable.size() == 1 && uptime.elapsed().compareTo(START_TIME) < 0;
+        view = new ClusterHoldings.View(next.status(), next.mismatch(), next.isComplete() && !isStarting);
+
+        next.mismatch()
+                .ifPresentOrElse(
+                        text -> node.problems().report(CAUSE, ProblemCode.FIXED_RANGE_MISMATCH, text),
+                        () -> node.problems().resolve(CAUSE));
+        tellAllocator(next.status());
+        pods.ifPresent(it -> it.update(next.status(), containers));
+    }
+
+    private Set<Holding> local(Map<String, List<Cidr>> allocated, List<Attachment> containers) {
+        Map<Inet4Address, Holding> all = new HashMap<>();
+        allocated.forEach((identifier, addresses) -> addresses.stream()
+                .map(Cidr::address)
+                .filter(range::contains)
+                .forEach(address -> all.put(address, new Holding(address, identifier, Optional.empty()))));
+        Set<Holding> result = new HashSet<>();
+        for (Attachment each : containers) {
+            for (Inet4Address address : each.pod().isPresent() ? addressesOf(each) : Set.<Inet4Address>of()) {
+                String identifier = each.identifier().orElse("");
+                boolean isAllocated = all.remove(address, new Holding(address, identifier, Optional.empty()));
+                result.add(new Holding(address, isAllocated ? identifier : "", each.pod()));
+            }
+        }
+        granted.removeIf(waiting -> result.stream()
+                .anyMatch(each -> each.address().equals(waiting.address())
+                        && each.pod().orElseThrow().isSame(waiting.pod().orElseThrow())));
+        result.addAll(granted);
+        result.addAll(all.values());
+        return result;
+    }
+
+    /** The addresses of the range that a container was given. Those that it has added itself do not count. */
+    Set<Inet4Address> addressesOf(Attachment container) {
+        Optional<Ipv6Range> ipv6 = node.attachments().ipv6();
+        return node.attached().ownership().allocatedTo(container).stream()
+                .filter(each -> each instanceof Inet4Address
+                        || ipv6.filter(it -> it.isDerived(each)).isPresent())
+                .map(Ipv6Range::ipv4Of)
+                .filter(range::contains)
+                .collect(Collectors.toSet());
+    }
+
+    private void tellAllocator(FixedStatus status) {
+        Map<Inet4Address, String> held = new HashMap<>();
+        status.holders().stream()
+                .map(Holder::holding)
+                .filter(Holding::isFixed)
+                .forEach(each -> held.put(each.address(), each.holder()));
+        if (!held.equals(toldAllocator)) {
+            toldAllocator = held;
+            node.allocator().post(new AllocatorEvent.FixedRangeChanged(range, held));
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        pods.ifPresent(PodAddresses::close);
+    }
+}

@@ -1,0 +1,246 @@
+package io.fastdp.fixed;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.retry.Backoff;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.FixedAddressSource;
+import io.fastdp.controller.attach.PodRef;
+import io.fastdp.controller.attach.RequestedAddress;
+import io.fastdp.fixed.gossip.Holding;
+import io.fastdp.fixed.pod.Arbiter;
+import io.fastdp.fixed.pod.KubernetesPodApi;
+import io.fastdp.fixed.pod.PodApi;
+import io.fastdp.fixed.pod.Refusal;
+import io.fastdp.fixed.pod.Wish;
+import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Span;
+import io.fastdp.ipam.address.Spans;
+import io.fastdp.kubernetes.api.ApiServerClient;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives pods their fixed addresses, and keeps other containers off them. The requests to the API server run on the threads
+ * {@code fastdp-fixed-api}, and a pod that waits holds none of them. Thread-safe.
+ */
+final class PodAddresses implements FixedAddressSource, Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(PodAddresses.class);
+
+    private static final int THREADS = 8;
+    private static final Backoff RETRY = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(4));
+    /** The CNI call must return the reason before it times out. The kubelet then repeats it. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(12);
+
+    private static final int MAX_REMEMBERED = 4096;
+
+    private final FixedAddresses fixed;
+    private final FixedAddresses.Node node;
+    private final KubernetesPodApi cluster;
+    private final Arbiter arbiter;
+    private final VacantAddressGuard guard;
+    private final StaleContainers stale;
+    private final Consumer<Map<InetAddress, Set<String>>> policies;
+    private final ExecutorService threads = Threads.pool("fastdp-fixed-api", THREADS, Integer.MAX_VALUE);
+    /** The uids of pods without the annotation, which may restart while the API server is unreachable. */
+    private final Cache<String, Boolean> ordinary =
+            CacheBuilder.newBuilder().maximumSize(MAX_REMEMBERED).build();
+
+    private Map<Inet4Address, Set<String>> toldPolicies = Map.of();
+
+    PodAddresses(
+            FixedAddresses fixed,
+            FixedAddresses.Node node,
+            ApiServerClient api,
+            Consumer<Map<InetAddress, Set<String>>> policies) {
+        this.fixed = fixed;
+        this.node = node;
+        this.policies = policies;
+        this.cluster = new KubernetesPodApi(api);
+        this.arbiter = new Arbiter(cluster, () -> fixed.status().holders());
+        this.guard = new VacantAddressGuard(
+                fixed.status().range(), api, node.attached().ownership(), fixed::changed);
+        this.stale = new StaleContainers(cluster, node.attachments().ports(), threads);
+    }
+
+    /** Follows a change of the holders or of this node's containers. Only one thread may call this. */
+    void update(FixedStatus status, List<Attachment> containers) {
+        Map<Inet4Address, Set<String>> uids = status.podUids();
+        if (!uids.equals(toldPolicies)) {
+            toldPolicies = uids;
+            Map<InetAddress, Set<String>> all = new HashMap<>(uids);
+            node.attachments()
+                    .ipv6()
+                    .ifPresent(ipv6 -> uids.forEach((address, pods) -> all.put(ipv6.derive(address), pods)));
+            policies.accept(all);
+        }
+        guard.update(containers);
+        stale.examine(containers, fixed::addressesOf, status);
+    }
+
+    @Override
+    public boolean covers(Inet4Address address) {
+        return fixed.status().range().contains(address);
+    }
+
+    @Override
+    public CompletionStage<RequestedAddress> resolve(
+            PodRef pod, String interfaceName, RequestedAddress wanted, BooleanSupplier awaited) {
+        if (!interfaceName.equals(Wish.PRIMARY_INTERFACE)
+                && named(wanted).map(Cidr::address).filter(this::covers).isEmpty()) {
+            return CompletableFuture.completedFuture(wanted);
+        }
+        Request request = new Request(pod, interfaceName, wanted, awaited);
+        threads.execute(request);
+        return request.result;
+    }
+
+    private static Optional<Cidr> named(RequestedAddress wanted) {
+        if (wanted instanceof RequestedAddress.Given given) {
+            return Optional.of(given.address());
+        }
+        return wanted instanceof RequestedAddress.Fixed one ? Optional.of(one.address()) : Optional.empty();
+    }
+
+    /** One CNI call. Each run is an attempt. */
+    private final class Request implements Runnable {
+        private final PodRef ref;
+        private final String interfaceName;
+        private final RequestedAddress wanted;
+        private final BooleanSupplier awaited;
+        private final CompletableFuture<RequestedAddress> result = new CompletableFuture<>();
+        private final Stopwatch waited = Stopwatch.createStarted();
+        private int failures;
+
+        Request(PodRef ref, String interfaceName, RequestedAddress wanted, BooleanSupplier awaited) {
+            this.ref = ref;
+            this.interfaceName = interfaceName;
+            this.wanted = wanted;
+            this.awaited = awaited;
+        }
+
+        @Override
+        public void run() {
+            try {
+                if (!awaited.getAsBoolean()) {
+                    throw new CancellationException("the caller has cancelled the request");
+                }
+                result.complete(attempt());
+            } catch (IOException e) {
+                boolean mayPass = !(e instanceof Refusal refusal) || refusal.reason() == Refusal.Reason.TAKEN;
+                Duration delay = RETRY.delay(failures++);
+                if (mayPass && waited.elapsed().plus(delay).compareTo(MAX_WAIT) < 0) {
+                    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, threads)
+                            .execute(this);
+                } else {
+                    LOG.warn(
+                            "No address for pod {}: {}",
+                            ref,
+                            LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
+                    result.completeExceptionally(e);
+                }
+            } catch (RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        }
+
+        private RequestedAddress attempt() throws IOException {
+            Optional<PodApi.Pod> found;
+            try {
+                found = cluster.pod(ref.namespace(), ref.name())
+                        .filter(pod -> pod.ref().isSame(ref));
+            } catch (IOException e) {
+                if (ordinary.getIfPresent(ref.uid()) != null
+                        && named(wanted)
+                                .map(Cidr::address)
+                                .filter(PodAddresses.this::covers)
+                                .isEmpty()) {
+                    return wanted;
+                }
+                throw new IOException("it is unknown whether the pod has a fixed address: " + e.getMessage(), e);
+            }
+            PodApi.Pod pod = found.orElseThrow(() -> new IOException("the API server does not have the pod " + ref));
+            ordinary.invalidate(pod.ref().uid());
+            try {
+                Optional<Wish> wish = Wish.of(
+                        pod,
+                        interfaceName,
+                        named(wanted).map(Cidr::address),
+                        fixed.status().range());
+                if (wish.isEmpty()) {
+                    ordinary.put(pod.ref().uid(), true);
+                    return wanted;
+                }
+                return new RequestedAddress.Given(claim(wish.get()));
+            } catch (Refusal refusal) {
+                report(pod, refusal);
+                throw refusal;
+            }
+        }
+
+        private Cidr claim(Wish wish) throws IOException {
+            wish.requireAllowed(cluster.allowed(ref.namespace()));
+            if (!fixed.isComplete()) {
+                throw new IOException("not all nodes have said yet which fixed addresses they use");
+            }
+            AllocatorStatus ipam = node.allocator().status();
+            Cidr subnet = named(wanted)
+                    .or(() -> wanted instanceof RequestedAddress.Free free ? free.subnet() : Optional.empty())
+                    .orElse(ipam.defaultSubnet());
+            Inet4Address address = arbiter.claim(wish.without(reserved(subnet, ipam.range())));
+            fixed.granted(Holding.of(address, wish.pod()));
+            return new Cidr(address, (subnet.contains(address) ? subnet : ipam.range()).prefixLength());
+        }
+
+        private void report(PodApi.Pod pod, Refusal refusal) {
+            try {
+                cluster.report(
+                        pod,
+                        refusal,
+                        node.mesh().view().topology().self().summary().nickName());
+            } catch (IOException e) {
+                // The kubelet's own event has the same text.
+                LOG.debug("Cannot create an event on pod {}: {}", ref, e.getMessage());
+            }
+        }
+    }
+
+    private List<Span> reserved(Cidr... subnets) {
+        List<Span> all = new ArrayList<>();
+        Cidr.ipv4(node.services().get()).forEach(services -> all.add(Span.of(services)));
+        Stream.of(subnets).map(Span::of).filter(each -> each.size() > 2).forEach(each -> {
+            all.add(Span.ofAddress(each.start()));
+            all.add(Span.ofAddress(each.end() - 1));
+        });
+        return Spans.join(all);
+    }
+
+    @Override
+    public void close() {
+        guard.close();
+        threads.shutdownNow();
+    }
+}

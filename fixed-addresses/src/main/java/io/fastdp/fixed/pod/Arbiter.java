@@ -1,0 +1,133 @@
+package io.fastdp.fixed.pod;
+
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Multimaps;
+import io.fastdp.base.text.Abridged;
+import io.fastdp.controller.attach.PodRef;
+import io.fastdp.fixed.gossip.Holder;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Ipv4;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+/**
+ * Gives an address to at most one living pod. It reads the table, verifies that the last holder is gone, and replaces it
+ * by compare-and-swap. A pod that is gone never returns, so nothing can invalidate that check except a change of the table.
+ * Entries are never released. Blocks on the API server; thread-safe.
+ */
+public final class Arbiter {
+    private static final int MAX_CONFLICTS = 20;
+    /** How many addresses one attempt examines. Each can cost a request. */
+    private static final int MAX_EXAMINED = 32;
+
+    private static final int MAX_NAMED = 3;
+    private static final Pattern ENTRY = Pattern.compile("([^/ ]+)/([^/ ]+) (\\S+) (\\S+)");
+
+    private final PodApi cluster;
+    private final Supplier<List<Holder>> holders;
+
+    /** Creates an arbiter that also respects what the nodes announce, such as explicit claims. */
+    public Arbiter(PodApi cluster, Supplier<List<Holder>> holders) {
+        this.cluster = cluster;
+        this.holders = holders;
+    }
+
+    /**
+     * Makes one attempt. A repeated call returns the same address.
+     *
+     * @throws Refusal if all addresses are taken
+     */
+    public Inet4Address claim(Wish wish) throws IOException {
+        String entry = wish.pod() + " " + wish.pod().uid() + " " + wish.interfaceName();
+        for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
+            PodApi.Table table = cluster.table();
+            Inet4Address address = choose(wish, entry, table);
+            String key = address.getHostAddress();
+            if (entry.equals(table.entries().get(key)) || cluster.compareAndSet(table, key, entry)) {
+                return address;
+            }
+        }
+        throw new IOException("too many pods are claiming fixed addresses at once");
+    }
+
+    private Inet4Address choose(Wish wish, String entry, PodApi.Table table) throws IOException {
+        Multimap<Long, Holder> announced = Multimaps.index(
+                holders.get(), each -> Ipv4.toLong(each.holding().address()));
+        List<String> taken = new ArrayList<>();
+        for (long address : candidates(wish, entry, table, announced)) {
+            String recorded = table.entries().getOrDefault(Ipv4.format(address), "");
+            Optional<String> holder = recorded.equals(entry) ? Optional.empty() : livingHolder(recorded);
+            if (holder.isEmpty()) {
+                holder = livingHolder(announced.get(address), wish.pod(), podOf(recorded));
+            }
+            if (holder.isEmpty()) {
+                return Ipv4.ofLong(address);
+            }
+            taken.add(Ipv4.format(address) + " is held by " + holder.get());
+        }
+        throw new Refusal(
+                Refusal.Reason.TAKEN, "waiting for a fixed address: " + Abridged.join(taken, MAX_NAMED, "; "));
+    }
+
+    /** The pod's earlier address comes first, and those that are probably in use come last. */
+    private static long[] candidates(Wish wish, String entry, PodApi.Table table, Multimap<Long, Holder> announced) {
+        LongStream own = table.entries().entrySet().stream()
+                .filter(each -> each.getValue().equals(entry))
+                .mapToLong(each -> Ipv4.toLong(Cidr.parseAddress(each.getKey())))
+                .filter(wish::contains);
+        LongPredicate isInUse = address -> announced.get(address).stream()
+                .anyMatch(each -> each.isReachable() || each.holding().pod().isEmpty());
+        return Stream.of(
+                        own,
+                        wish.addresses().filter(isInUse.negate()).limit(MAX_EXAMINED),
+                        wish.addresses().filter(isInUse).limit(MAX_EXAMINED))
+                .flatMapToLong(Function.identity())
+                .distinct()
+                .limit(MAX_EXAMINED)
+                .toArray();
+    }
+
+    private static Optional<PodRef> podOf(String entry) {
+        Matcher fields = ENTRY.matcher(entry);
+        return fields.matches()
+                ? Optional.of(new PodRef(fields.group(1), fields.group(2), fields.group(3)))
+                : Optional.empty();
+    }
+
+    private Optional<String> livingHolder(String entry) throws IOException {
+        Optional<PodRef> pod = podOf(entry);
+        if (pod.isPresent()) {
+            return cluster.isAlive(pod.get()) ? Optional.of("pod " + pod.get()) : Optional.empty();
+        }
+        return entry.isEmpty()
+                ? Optional.empty()
+                : Optional.of("a malformed entry in the ConfigMap " + KubernetesPodApi.TABLE);
+    }
+
+    /** Finds an explicit claim, or a pod that the table does not name, such as one that is older than the fixed range. */
+    private Optional<String> livingHolder(Collection<Holder> announced, PodRef asking, Optional<PodRef> checked)
+            throws IOException {
+        for (Holder each : announced) {
+            Optional<PodRef> pod = each.holding().pod().filter(it -> !it.name().isEmpty());
+            boolean blocks = pod.isEmpty()
+                    ? !each.holding().isFixed()
+                    : !pod.get().isSame(asking) && !pod.equals(checked) && cluster.isAlive(pod.get());
+            if (blocks) {
+                return Optional.of(
+                        (pod.isPresent() ? "pod " : "") + each.holding().holder() + " on node " + each.node());
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,159 @@
+package io.fastdp.fixed.pod;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fastdp.controller.attach.PodRef;
+import io.fastdp.fixed.gossip.Holder;
+import io.fastdp.fixed.gossip.Holding;
+import io.fastdp.ipam.address.Cidr;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class ArbiterTest {
+    private final SimulatedPodApi api = new SimulatedPodApi();
+    private final List<Holder> announced = new ArrayList<>();
+
+    /** Each call uses a new arbiter, as after a restart. */
+    private String claim(PodRef pod, String addresses) throws IOException {
+        return new Arbiter(api, () -> announced)
+                .claim(new Wish(pod, "eth0", AddressList.ofPod(addresses)))
+                .getHostAddress();
+    }
+
+    @Test
+    void addressIsFreeOnceItsPodIsGoneEvenIfItsNodeStillAnnouncesIt() throws IOException {
+        PodRef first = api.create("db-0");
+        claim(first, "10.47.0.10");
+        announced.add(new Holder(Holding.of(Cidr.parseAddress("10.47.0.10"), first), "node01", false));
+
+        assertThatThrownBy(() -> claim(api.create("other"), "10.47.0.10"))
+                .hasMessage("waiting for a fixed address: 10.47.0.10 is held by pod shop/db-0");
+        assertThat(claim(api.create("db-0"), "10.47.0.10")).isEqualTo("10.47.0.10");
+    }
+
+    @Test
+    void podKeepsItsEntryOfAListWhenAnEarlierOneBecomesFree() throws IOException {
+        claim(api.create("one"), "10.47.0.10-19");
+        PodRef pod = api.create("two");
+        assertThat(claim(pod, "10.47.0.10-19")).isEqualTo("10.47.0.11");
+
+        api.pods.remove("one");
+
+        assertThat(claim(pod, "10.47.0.10-19")).isEqualTo("10.47.0.11");
+    }
+
+    @Test
+    void explicitClaimKeepsPodsAwayAlsoWhileItsNodeIsUnreachable() throws IOException {
+        announced.add(
+                new Holder(new Holding(Cidr.parseAddress("10.47.0.10"), "vm1", Optional.empty()), "node02", false));
+
+        assertThatThrownBy(() -> claim(api.create("db"), "10.47.0.10"))
+                .hasMessageEndingWith("held by vm1 on node node02");
+        assertThat(claim(api.create("db"), "10.47.0.10-11")).isEqualTo("10.47.0.11");
+    }
+
+    @Test
+    void announcementsProtectRunningPodsAfterTheTableIsDeleted() throws IOException {
+        PodRef first = api.create("db");
+        announced.add(new Holder(Holding.of(Cidr.parseAddress(claim(first, "10.47.0.10")), first), "node01", true));
+
+        api.deleteTable();
+
+        assertThatThrownBy(() -> claim(api.create("other"), "10.47.0.10"))
+                .hasMessageEndingWith("held by pod shop/db on node node01");
+    }
+
+    @Test
+    void largeRangeCostsFewRequests() throws IOException {
+        for (int number = 0; number < 200; number++) {
+            PodRef pod = api.create("web" + number);
+            announced.add(new Holder(
+                    Holding.of(Cidr.parseAddress(claim(pod, "10.47.0.1-10.47.255.254")), pod), "node01", true));
+        }
+        AtomicInteger hooks = new AtomicInteger();
+        api.hook = hooks::incrementAndGet;
+
+        assertThat(claim(api.create("last"), "10.47.0.1-10.47.255.254")).isEqualTo("10.47.0.201");
+        assertThat(hooks.get() / 2).as("requests").isEqualTo(2);
+    }
+
+    /**
+     * Other nodes' claims and the deletions of pods happen between any two steps of a claim. Requests and responses are lost,
+     * and no announcement arrives, as between partitioned nodes.
+     */
+    @Test
+    void noTwoExistingPodsEverHoldOneAddress() {
+        int granted = 0;
+        for (long seed = 0; seed < 300; seed++) {
+            granted += new Race(seed).run();
+        }
+        assertThat(granted).as("claims that succeeded").isGreaterThan(5000);
+    }
+
+    private static final class Race {
+        private static final List<String> WISHES =
+                List.of("10.47.0.1", "10.47.0.2", "10.47.0.1-3", "10.47.0.3 10.47.0.1");
+
+        private final long seed;
+        private final Random random;
+        private final SimulatedPodApi api = new SimulatedPodApi();
+        private final Map<PodRef, Set<Inet4Address>> held = new HashMap<>();
+        private int depth;
+        private int granted;
+
+        Race(long seed) {
+            this.seed = seed;
+            this.random = new Random(seed);
+            api.hook = () -> {
+                if (depth < 4 && random.nextInt(4) == 0) {
+                    step();
+                }
+                if (random.nextInt(20) == 0) {
+                    throw new IOException("lost");
+                }
+            };
+        }
+
+        int run() {
+            for (int round = 0; round < 100; round++) {
+                step();
+            }
+            return granted;
+        }
+
+        private void step() {
+            int number = random.nextInt(6);
+            String name = "pod" + number;
+            if (random.nextInt(4) == 0) {
+                api.pods.remove(name);
+                return;
+            }
+            PodRef pod = api.pods.containsKey(name) && random.nextBoolean() ? api.pods.get(name) : api.create(name);
+            Wish wish = new Wish(pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())));
+            depth++;
+            try {
+                Inet4Address address = new Arbiter(api, List::of).claim(wish);
+                held.computeIfAbsent(pod, any -> new HashSet<>()).add(address);
+                granted++;
+            } catch (IOException e) {
+                return; // the kubelet tries again
+            } finally {
+                depth--;
+            }
+            assertThat(api.pods.values().stream().flatMap(each -> held.getOrDefault(each, Set.of()).stream()))
+                    .as("addresses of existing pods, seed %d", seed)
+                    .doesNotHaveDuplicates();
+        }
+    }
+}
