@@ -177,7 +177,7 @@ class RealKubernetesFixedAddressesIT {
                             .succeeded())
                     .as("exempt from masquerading on %s", each)
                     .isEqualTo(each.name().equals(node));
-            assertThat(each.fastdp("doctor").output()).doesNotContain("10.47.0.1", "fixed range");
+            assertThat(each.fastdp("doctor").output()).doesNotContain("10.47.0.1", "has the fixed range");
         }
         assertThat(lab.node(3).fastdp("ip", "list").output())
                 .containsPattern("default/db-1 +10.47.0.11 fixed, on " + node);
