@@ -46,9 +46,11 @@ final class AgentStartup {
             containers.attachments().admitBy(policies::admit);
         });
         agent.fixed()
-                .ifPresent(fixed -> fixed.start(
+                .ifPresent(fixed -> FixedAddressAssembly.start(
+                        fixed,
                         extension.podApi(),
-                        uids -> facade.policies().ifPresent(policies -> policies.setFixedAddresses(uids))));
+                        facade.policies(),
+                        agent.backend().rpc()));
         facade.setRunning(agent.backend());
         api.startSampling();
         DiagnosticsAssembly.registerRpcHandlers(config, kernel, extension, facade, findings, parts);

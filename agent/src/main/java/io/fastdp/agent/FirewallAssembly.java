@@ -6,7 +6,6 @@ import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.DatapathOptions;
-import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NetworkRole;
@@ -76,7 +75,7 @@ final class FirewallAssembly {
                         status.entries().isEmpty() ? withoutRing.get() : IpamIntegration.ownedRanges(status, self))
                 .map(ranges -> IpamIntegration.withoutFixedRange(ranges, fixed))
                 .map(ranges -> Stream.concat(
-                                ranges.stream(), inFixedRange(host.attached().lastPublished(), fixed).stream())
+                                ranges.stream(), inFixedRange(host.attached().lastPublished(), config.ipam()).stream())
                         .toList())
                 .orElse(List.of());
         HostRulesReconciler firewall = HostRulesReconciler.start(
@@ -94,7 +93,7 @@ final class FirewallAssembly {
         if (fixed.isPresent()) {
             AtomicReference<List<Cidr>> last = new AtomicReference<>(List.of());
             host.attached().follow(all -> {
-                List<Cidr> now = inFixedRange(all, fixed);
+                List<Cidr> now = inFixedRange(all, config.ipam());
                 if (!now.equals(last.getAndSet(now))) {
                     firewall.changed();
                 }
@@ -104,12 +103,10 @@ final class FirewallAssembly {
     }
 
     /** The containers' addresses in the fixed range. They are local, whichever node owns their part of the ring. */
-    private static List<Cidr> inFixedRange(List<Attachment> containers, Optional<Cidr> fixed) {
-        return fixed.stream()
-                .flatMap(range -> containers.stream()
-                        .flatMap(each -> each.addresses().stream())
-                        .map(Ipv6Range::ipv4Of)
-                        .filter(range::contains))
+    private static List<Cidr> inFixedRange(List<Attachment> containers, LaunchConfig.Ipam ipam) {
+        return containers.stream()
+                .flatMap(each -> each.addresses().stream())
+                .flatMap(each -> ipam.inFixedRange(each).stream())
                 .distinct()
                 .sorted(Comparator.comparingLong(Ipv4::toLong))
                 .map(address -> new Cidr(address, Integer.SIZE))

@@ -32,10 +32,11 @@ final class ClusterHoldings {
     /**
      * What the nodes have announced.
      *
+     * @param nodes the nicknames of the reachable nodes that have a fixed range
      * @param mismatch names the nodes with another setting, for people
      * @param isComplete whether no reachable node's announcement is still expected
      */
-    record View(FixedStatus status, Optional<String> mismatch, boolean isComplete) {}
+    record View(FixedStatus status, Map<PeerName, String> nodes, Optional<String> mismatch, boolean isComplete) {}
 
     ClusterHoldings(Cidr range) {
         this.range = range;
@@ -52,7 +53,7 @@ final class ClusterHoldings {
             Map<PeerName, String> owners,
             Duration now) {
         Map<PeerName, String> nodes = new HashMap<>(owners);
-        Set<PeerName> present = new HashSet<>();
+        Map<PeerName, String> present = new HashMap<>();
         Set<PeerName> silent = new HashSet<>();
         Set<String> others = new TreeSet<>();
         boolean isComplete = true;
@@ -60,7 +61,7 @@ final class ClusterHoldings {
             Announcement theirs = announced.get(peer.name());
             nodes.put(peer.name(), peer.nickName());
             if (theirs != null && theirs.run() == peer.uid().value()) {
-                present.add(peer.name());
+                present.put(peer.name(), LogMessageFormatter.singleLine(peer.nickName()));
                 if (!theirs.range().equals(range)) {
                     others.add(peer.nickName() + " has " + theirs.range());
                 }
@@ -77,7 +78,7 @@ final class ClusterHoldings {
                 .flatMap(each -> each.holdings().stream())
                 .filter(each -> range.contains(each.address()))
                 .forEach(each -> holders.add(
-                        new Holder(each, LogMessageFormatter.singleLine(nickName), present.contains(name)))));
+                        new Holder(each, LogMessageFormatter.singleLine(nickName), present.containsKey(name)))));
         holders.sort(Comparator.comparingLong(
                         (Holder each) -> Ipv4.toLong(each.holding().address()))
                 .thenComparing(Holder::node));
@@ -85,7 +86,7 @@ final class ClusterHoldings {
                 .filter(all -> !all.isEmpty())
                 .map(all -> "this node has the fixed range " + range + ", but "
                         + LogMessageFormatter.singleLine(Abridged.join(all, MAX_NAMED)));
-        return new View(new FixedStatus(range, List.copyOf(holders)), mismatch, isComplete);
+        return new View(new FixedStatus(range, List.copyOf(holders)), Map.copyOf(present), mismatch, isComplete);
     }
 
     private boolean isOverdue(PeerName peer, Set<PeerName> silent, Duration now) {

@@ -12,6 +12,7 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.fixed.gossip.Holding;
 import io.fastdp.fixed.gossip.HoldingGossip;
+import io.fastdp.fixed.pod.Grant;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AllocatorService;
@@ -25,7 +26,6 @@ import io.fastdp.mesh.topology.Topology;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.Closeable;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -39,9 +39,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +62,8 @@ public final class FixedAddresses implements Closeable {
     /** A new agent has not met the other nodes yet, so it cannot tell whose announcements it lacks. */
     private static final Duration START_TIME = Duration.ofSeconds(3);
 
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(6);
+    private static final int MAX_PENDING = 4096;
     private static final String CAUSE = "fixed range";
 
     private final Cidr range;
@@ -72,10 +75,9 @@ public final class FixedAddresses implements Closeable {
     private final Thread thread = Threads.of("fastdp-fixed", this::run);
     private final Stopwatch uptime = Stopwatch.createStarted();
     /** The addresses that pods have been given, and that are on no interface yet. */
-    private final Set<Holding> granted = Collections.newSetFromMap(CacheBuilder.newBuilder()
-            .expireAfterWrite(ATTACH_TIME)
-            .<Holding, Boolean>build()
-            .asMap());
+    private final Set<Holding> granted = untilAttached();
+    /** The grants of all nodes that this node has confirmed. Their announcements may not have arrived yet. */
+    private final Set<Holding> confirmed = untilAttached();
 
     private volatile ClusterHoldings.View view;
     private volatile Optional<PodAddresses> pods = Optional.empty();
@@ -99,20 +101,28 @@ public final class FixedAddresses implements Closeable {
         this.range = range;
         this.node = node;
         this.holdings = new ClusterHoldings(range);
-        this.view = new ClusterHoldings.View(new FixedStatus(range, List.of()), Optional.empty(), false);
+        this.view = new ClusterHoldings.View(new FixedStatus(range, List.of()), Map.of(), Optional.empty(), false);
         this.gossip = new HoldingGossip(node.mesh().view().self(), InstantSource.system(), this::changed);
         this.channel = node.mesh().channel(HoldingGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
+    }
+
+    private static Set<Holding> untilAttached() {
+        return Collections.newSetFromMap(CacheBuilder.newBuilder()
+                .expireAfterWrite(ATTACH_TIME)
+                .maximumSize(MAX_PENDING)
+                .<Holding, Boolean>build()
+                .asMap());
     }
 
     /**
      * Starts the thread. Call this before the first pod is attached.
      *
      * @param api present on Kubernetes
-     * @param policies gets the uids of the pods that have each address, after each change
      */
-    public void start(Optional<ApiServerClient> api, Consumer<Map<InetAddress, Set<String>>> policies) {
-        pods = api.map(client -> new PodAddresses(this, node, client, policies));
+    public void start(Optional<ApiServerClient> api, PodPolicies policies, GrantTransport transport) {
+        GrantConfirmations confirmations = new GrantConfirmations(transport, () -> view.nodes(), CONFIRMATION_TIMEOUT);
+        pods = api.map(client -> new PodAddresses(this, node, client, policies, confirmations));
         pods.ifPresent(node.attachments()::fixAddressesBy);
         thread.start();
     }
@@ -131,6 +141,30 @@ public final class FixedAddresses implements Closeable {
     void granted(Holding holding) {
         granted.add(holding);
         changed();
+    }
+
+    /**
+     * Prepares this node for a pod that is about to be attached on any node. Blocks until network policies apply no earlier
+     * holder's labels to its address.
+     *
+     * @return the holder of an explicit claim of the address. Later claims are refused
+     */
+    public Optional<String> confirm(Grant grant) throws InterruptedException, ExecutionException, TimeoutException {
+        if (!range.contains(grant.address())) {
+            return Optional.empty();
+        }
+        confirmed.removeIf(each -> each.pod().filter(grant.replaced()::contains).isPresent());
+        confirmed.add(Holding.of(grant.address(), grant.pod()));
+        tellAllocator(); // before it is listed, so that no claim falls in between
+        update();
+        if (pods.isPresent()) {
+            pods.get().forget(grant.replaced()).toCompletableFuture().get();
+        }
+        return status().holders().stream()
+                .filter(each -> each.holding().address().equals(grant.address())
+                        && each.holding().pod().isEmpty())
+                .map(Holder::toString)
+                .findFirst();
     }
 
     void changed() {
@@ -155,7 +189,7 @@ public final class FixedAddresses implements Closeable {
         }
     }
 
-    private void update() throws InterruptedException, ExecutionException, TimeoutException {
+    private synchronized void update() throws InterruptedException, ExecutionException, TimeoutException {
         Map<String, List<Cidr>> allocated =
                 node.allocator().allAddresses().get(LIST_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         List<Attachment> containers = node.attached().lastPublished();
@@ -169,14 +203,15 @@ public final class FixedAddresses implements Closeable {
                 topology.peers().stream().map(PeerDescription::summary).toList();
         ClusterHoldings.View next = holdings.update(gossip.all(), reachable, owners, uptime.elapsed());
         boolean isStarting = reachable.size() == 1 && uptime.elapsed().compareTo(START_TIME) < 0;
-        view = new ClusterHoldings.View(next.status(), next.mismatch(), next.isComplete() && !isStarting);
+        view = new ClusterHoldings.View(next.status(), next.nodes(), next.mismatch(), next.isComplete() && !isStarting);
 
         next.mismatch()
                 .ifPresentOrElse(
                         text -> node.problems().report(CAUSE, ProblemCode.FIXED_RANGE_MISMATCH, text),
                         () -> node.problems().resolve(CAUSE));
-        tellAllocator(next.status());
-        pods.ifPresent(it -> it.update(next.status(), containers));
+        next.status().holders().forEach(each -> confirmed.remove(each.holding()));
+        tellAllocator();
+        pods.ifPresent(it -> it.update(podUids(), containers));
     }
 
     private Set<Holding> local(Map<String, List<Cidr>> allocated, List<Attachment> containers) {
@@ -203,21 +238,30 @@ public final class FixedAddresses implements Closeable {
 
     /** The addresses of the range that a container was given. Those that it has added itself do not count. */
     Set<Inet4Address> addressesOf(Attachment container) {
-        Optional<Ipv6Range> ipv6 = node.attachments().ipv6();
         return node.attached().ownership().allocatedTo(container).stream()
-                .filter(each -> each instanceof Inet4Address
-                        || ipv6.filter(it -> it.isDerived(each)).isPresent())
-                .map(Ipv6Range::ipv4Of)
+                .flatMap(each -> Ipv6Range.originOf(each, node.attachments().ipv6()).stream())
                 .filter(range::contains)
                 .collect(Collectors.toSet());
     }
 
-    private void tellAllocator(FixedStatus status) {
+    private Stream<Holding> holdings(Predicate<Holder> which) {
+        return Stream.concat(status().holders().stream().filter(which).map(Holder::holding), confirmed.stream());
+    }
+
+    /** The uids of the pods that have each address on a reachable node. */
+    private Map<Inet4Address, Set<String>> podUids() {
+        Map<Inet4Address, Set<String>> uids = new HashMap<>();
+        holdings(Holder::isReachable)
+                .forEach(each -> each.pod()
+                        .filter(pod -> !pod.uid().isEmpty())
+                        .ifPresent(pod -> uids.computeIfAbsent(each.address(), any -> new HashSet<>())
+                                .add(pod.uid())));
+        return uids;
+    }
+
+    private synchronized void tellAllocator() {
         Map<Inet4Address, String> held = new HashMap<>();
-        status.holders().stream()
-                .map(Holder::holding)
-                .filter(Holding::isFixed)
-                .forEach(each -> held.put(each.address(), each.holder()));
+        holdings(any -> true).filter(Holding::isFixed).forEach(each -> held.put(each.address(), each.holder()));
         if (!held.equals(toldAllocator)) {
             toldAllocator = held;
             node.allocator().post(new AllocatorEvent.FixedRangeChanged(range, held));

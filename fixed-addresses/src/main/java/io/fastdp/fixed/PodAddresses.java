@@ -3,6 +3,7 @@ package io.fastdp.fixed;
 import com.google.common.base.Stopwatch;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.base.retry.Backoff;
@@ -12,6 +13,7 @@ import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.fixed.gossip.Holding;
 import io.fastdp.fixed.pod.Arbiter;
+import io.fastdp.fixed.pod.Grant;
 import io.fastdp.fixed.pod.KubernetesPodApi;
 import io.fastdp.fixed.pod.PodApi;
 import io.fastdp.fixed.pod.Refusal;
@@ -38,7 +40,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,8 @@ final class PodAddresses implements FixedAddressSource, Closeable {
     private final Arbiter arbiter;
     private final VacantAddressGuard guard;
     private final StaleContainers stale;
-    private final Consumer<Map<InetAddress, Set<String>>> policies;
+    private final PodPolicies policies;
+    private final GrantConfirmations confirmations;
     private final ExecutorService threads = Threads.pool("fastdp-fixed-api", THREADS, Integer.MAX_VALUE);
     /** The uids of pods without the annotation, which may restart while the API server is unreachable. */
     private final Cache<String, Boolean> ordinary =
@@ -75,7 +77,9 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             FixedAddresses fixed,
             FixedAddresses.Node node,
             ApiServerClient api,
-            Consumer<Map<InetAddress, Set<String>>> policies) {
+            PodPolicies policies,
+            GrantConfirmations confirmations) {
+        this.confirmations = confirmations;
         this.fixed = fixed;
         this.node = node;
         this.policies = policies;
@@ -86,19 +90,27 @@ final class PodAddresses implements FixedAddressSource, Closeable {
         this.stale = new StaleContainers(cluster, node.attachments().ports(), threads);
     }
 
-    /** Follows a change of the holders or of this node's containers. Only one thread may call this. */
-    void update(FixedStatus status, List<Attachment> containers) {
-        Map<Inet4Address, Set<String>> uids = status.podUids();
+    /**
+     * Follows a change of the holders or of this node's containers. Calls must not overlap.
+     *
+     * @param uids the pods that have each address, on all nodes
+     */
+    void update(Map<Inet4Address, Set<String>> uids, List<Attachment> containers) {
         if (!uids.equals(toldPolicies)) {
             toldPolicies = uids;
             Map<InetAddress, Set<String>> all = new HashMap<>(uids);
             node.attachments()
                     .ipv6()
                     .ifPresent(ipv6 -> uids.forEach((address, pods) -> all.put(ipv6.derive(address), pods)));
-            policies.accept(all);
+            policies.setHolders(all);
         }
         guard.update(containers);
-        stale.examine(containers, fixed::addressesOf, status);
+        stale.examine(containers, fixed::addressesOf, uids);
+    }
+
+    /** See {@link PodPolicies#forget}. */
+    CompletionStage<Void> forget(Set<PodRef> gone) {
+        return policies.forget(gone);
     }
 
     @Override
@@ -109,13 +121,16 @@ final class PodAddresses implements FixedAddressSource, Closeable {
     @Override
     public CompletionStage<RequestedAddress> resolve(
             PodRef pod, String interfaceName, RequestedAddress wanted, BooleanSupplier awaited) {
-        if (!interfaceName.equals(Wish.PRIMARY_INTERFACE)
-                && named(wanted).map(Cidr::address).filter(this::covers).isEmpty()) {
+        if (!interfaceName.equals(Wish.PRIMARY_INTERFACE) && !namesFixedAddress(wanted)) {
             return CompletableFuture.completedFuture(wanted);
         }
         Request request = new Request(pod, interfaceName, wanted, awaited);
         threads.execute(request);
         return request.result;
+    }
+
+    private boolean namesFixedAddress(RequestedAddress wanted) {
+        return named(wanted).filter(it -> covers(it.address())).isPresent();
     }
 
     private static Optional<Cidr> named(RequestedAddress wanted) {
@@ -148,37 +163,45 @@ final class PodAddresses implements FixedAddressSource, Closeable {
                 if (!awaited.getAsBoolean()) {
                     throw new CancellationException("the caller has cancelled the request");
                 }
-                result.complete(attempt());
-            } catch (IOException e) {
-                boolean mayPass = !(e instanceof Refusal refusal) || refusal.reason() == Refusal.Reason.TAKEN;
-                Duration delay = RETRY.delay(failures++);
-                if (mayPass && waited.elapsed().plus(delay).compareTo(MAX_WAIT) < 0) {
-                    CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, threads)
-                            .execute(this);
-                } else {
-                    LOG.warn(
-                            "No address for pod {}: {}",
-                            ref,
-                            LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
-                    result.completeExceptionally(e);
-                }
-            } catch (RuntimeException e) {
-                result.completeExceptionally(e);
+                var unused = attempt().whenComplete((address, failure) -> {
+                    if (failure == null) {
+                        result.complete(address);
+                    } else {
+                        failed(Futures.cause(failure));
+                    }
+                });
+            } catch (IOException | RuntimeException e) {
+                failed(e);
             }
         }
 
-        private RequestedAddress attempt() throws IOException {
+        private void failed(Throwable failure) {
+            boolean mayPass = failure instanceof Refusal refusal
+                    ? refusal.reason() == Refusal.Reason.TAKEN
+                    : failure instanceof IOException;
+            Duration delay = RETRY.delay(failures++);
+            if (mayPass && waited.elapsed().plus(delay).compareTo(MAX_WAIT) < 0) {
+                CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, threads)
+                        .execute(this);
+                return;
+            }
+            if (failure instanceof IOException) {
+                LOG.warn(
+                        "No address for pod {}: {}",
+                        ref,
+                        LogMessageFormatter.singleLine(String.valueOf(failure.getMessage())));
+            }
+            result.completeExceptionally(failure);
+        }
+
+        private CompletionStage<RequestedAddress> attempt() throws IOException {
             Optional<PodApi.Pod> found;
             try {
                 found = cluster.pod(ref.namespace(), ref.name())
                         .filter(pod -> pod.ref().isSame(ref));
             } catch (IOException e) {
-                if (ordinary.getIfPresent(ref.uid()) != null
-                        && named(wanted)
-                                .map(Cidr::address)
-                                .filter(PodAddresses.this::covers)
-                                .isEmpty()) {
-                    return wanted;
+                if (ordinary.getIfPresent(ref.uid()) != null && !namesFixedAddress(wanted)) {
+                    return CompletableFuture.completedFuture(wanted);
                 }
                 throw new IOException("it is unknown whether the pod has a fixed address: " + e.getMessage(), e);
             }
@@ -192,16 +215,16 @@ final class PodAddresses implements FixedAddressSource, Closeable {
                         fixed.status().range());
                 if (wish.isEmpty()) {
                     ordinary.put(pod.ref().uid(), true);
-                    return wanted;
+                    return CompletableFuture.completedFuture(wanted);
                 }
-                return new RequestedAddress.Given(claim(wish.get()));
+                return claim(wish.get());
             } catch (Refusal refusal) {
                 report(pod, refusal);
                 throw refusal;
             }
         }
 
-        private Cidr claim(Wish wish) throws IOException {
+        private CompletionStage<RequestedAddress> claim(Wish wish) throws IOException {
             wish.requireAllowed(cluster.allowed(ref.namespace()));
             if (!fixed.isComplete()) {
                 throw new IOException("not all nodes have said yet which fixed addresses they use");
@@ -210,9 +233,17 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             Cidr subnet = named(wanted)
                     .or(() -> wanted instanceof RequestedAddress.Free free ? free.subnet() : Optional.empty())
                     .orElse(ipam.defaultSubnet());
-            Inet4Address address = arbiter.claim(wish.without(reserved(subnet, ipam.range())));
-            fixed.granted(Holding.of(address, wish.pod()));
-            return new Cidr(address, (subnet.contains(address) ? subnet : ipam.range()).prefixLength());
+            Grant grant = arbiter.claim(wish.without(reserved(subnet, ipam.range())));
+            Inet4Address address = grant.address();
+            return confirmations.await(grant).thenCompose(claimant -> {
+                if (claimant.isPresent()) {
+                    return CompletableFuture.failedFuture(
+                            Refusal.taken(address.getHostAddress() + " is held by " + claimant.get()));
+                }
+                fixed.granted(Holding.of(address, wish.pod()));
+                int length = (subnet.contains(address) ? subnet : ipam.range()).prefixLength();
+                return CompletableFuture.completedFuture(new RequestedAddress.Given(new Cidr(address, length)));
+            });
         }
 
         private void report(PodApi.Pod pod, Refusal refusal) {

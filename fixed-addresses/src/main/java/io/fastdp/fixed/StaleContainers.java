@@ -41,8 +41,11 @@ final class StaleContainers {
         this.threads = threads;
     }
 
-    void examine(List<Attachment> containers, Function<Attachment, Set<Inet4Address>> addresses, FixedStatus status) {
-        Map<Inet4Address, Set<String>> uids = status.podUids();
+    /** @param uids the pods that have each address, on all nodes */
+    void examine(
+            List<Attachment> containers,
+            Function<Attachment, Set<Inet4Address>> addresses,
+            Map<Inet4Address, Set<String>> uids) {
         for (Attachment each : containers) {
             // The source guard hides the MAC address of a container that it has cut off.
             boolean isContested = each.mac().isZero()

@@ -50,6 +50,9 @@ final class PolicyObjectCache {
     private final Map<NamespacedName, ActivePod> activePods = new HashMap<>();
     /** The uids of the pods that have each fixed address, according to their nodes. */
     private Map<InetAddress, Set<String>> fixed = Map.of();
+    /** The uids of the pods that are known to be gone, until the watch reports their deletion. */
+    private final Map<NamespacedName, String> gone = new HashMap<>();
+
     /** Pods whose owned addresses must be recomputed. */
     private final Set<NamespacedName> dirty = new LinkedHashSet<>();
 
@@ -97,13 +100,27 @@ final class PolicyObjectCache {
     }
 
     void put(Pod pod) {
+        if (pod.uid().equals(gone.get(pod.name()))) {
+            return;
+        }
+        gone.remove(pod.name());
         Pod before = pods.put(pod.name(), pod);
         if (!pod.equals(before)) {
             claim(pod.name(), before, pod);
         }
     }
 
+    /** Removes a pod ahead of the watch, and ignores the changes of it that the watch has yet to report. */
+    void forgetPod(NamespacedName name, String uid) {
+        Pod pod = pods.get(name);
+        if (pod != null && pod.active() && pod.uid().equals(uid)) {
+            removePod(name);
+            gone.put(name, uid);
+        }
+    }
+
     void removePod(NamespacedName name) {
+        gone.remove(name);
         Pod pod = pods.remove(name);
         if (pod != null) {
             claim(name, pod, null);

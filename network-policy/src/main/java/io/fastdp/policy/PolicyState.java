@@ -147,6 +147,11 @@ public final class PolicyState {
         outdated = true;
     }
 
+    /** Another node has seen that a pod is gone. Its labels no longer apply, even if this node's watch lags. */
+    public void podIsGone(NamespacedName name, String uid) {
+        cluster.forgetPod(name, uid);
+    }
+
     /** The container at this port of the bridge was detached. */
     public void detach(int link) {
         cluster.detach(link);

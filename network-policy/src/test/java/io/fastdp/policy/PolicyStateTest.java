@@ -86,6 +86,25 @@ class PolicyStateTest {
     }
 
     @Test
+    void podThatIsGoneLosesItsLabelsAheadOfTheWatchAndMayReturnAfterItsDeletion() {
+        addShop();
+        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        NamespacedName name = new NamespacedName("shop", "client");
+        Map<String, Object> client = pod("client", "2", "elsewhere", "{'app': 'client'}", CLIENT);
+        state.podIsGone(name, "an earlier uid");
+        assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
+
+        state.podIsGone(name, "2");
+        state.changed(Kind.POD, client);
+        assertThat(refusal(state.compile(), CLIENT, WEB)).isPresent();
+
+        // A static pod returns with the same uid.
+        state.deleted(Kind.POD, name);
+        state.changed(Kind.POD, client);
+        assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
+    }
+
+    @Test
     void fixedAddressLosesItsLabelsWhenItsNodeAnnouncesAnotherPod() {
         addShop();
         state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));

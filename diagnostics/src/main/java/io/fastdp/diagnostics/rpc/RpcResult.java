@@ -8,6 +8,8 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.mesh.peer.PeerId;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -74,6 +76,14 @@ public record RpcResult(PeerId peer, Outcome outcome, Detail detail, String reas
 
     static RpcResult failed(PeerId peer, Outcome outcome, Detail detail, String reason) {
         return new RpcResult(peer, outcome, detail, reason, "{}");
+    }
+
+    /** Returns the response to a request of this kind, or throws the reason why there is none. */
+    public <R extends JsonRecord> R answerOrThrow(RpcKind<?, R> kind) throws IOException {
+        if (outcome != Outcome.ANSWERED) {
+            throw new IOException(reason);
+        }
+        return kind.readResponse(JsonField.parse(json.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Returns the JSON of an {@link Entry}. The response is already JSON, so it is embedded without parsing. */

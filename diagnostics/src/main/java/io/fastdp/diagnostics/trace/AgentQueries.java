@@ -26,7 +26,6 @@ import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.URLEncoder;
 import java.util.List;
@@ -84,9 +83,8 @@ final class AgentQueries {
     /** Returns the pods that have these addresses as their fixed ones. */
     List<FixedRangeReport.Holder> fixedPods(InetAddress... addresses) {
         Set<String> wanted = Stream.of(addresses)
-                .filter(each -> each instanceof Inet4Address
-                        || ipv6Range().filter(it -> it.isDerived(each)).isPresent())
-                .map(each -> Ipv6Range.ipv4Of(each).getHostAddress())
+                .flatMap(each -> Ipv6Range.originOf(each, ipv6Range()).stream())
+                .map(InetAddress::getHostAddress)
                 .collect(Collectors.toSet());
         return report.flatMap(AgentReport::fixedRange).stream()
                 .flatMap(fixed -> fixed.pods().stream())

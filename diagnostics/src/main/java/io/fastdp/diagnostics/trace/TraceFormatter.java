@@ -187,7 +187,8 @@ public final class TraceFormatter {
             Optional<String> notSeen,
             @JsonMember(code = true) TraceStep.Verdict foretold,
             List<Step> steps,
-            List<String> sightings)
+            List<String> sightings,
+            @JsonMember(omitEmpty = true) List<Fixed> fixed)
             implements JsonRecord {}
 
     private record Step(
@@ -198,6 +199,8 @@ public final class TraceFormatter {
             Optional<String> toDo,
             @JsonMember(inline = true) Optional<Count.Members> count)
             implements JsonRecord {}
+
+    private record Fixed(String address, String pod, String node) implements JsonRecord {}
 
     private record Seen(String on, boolean there, boolean back) implements JsonRecord {}
 
@@ -216,6 +219,9 @@ public final class TraceFormatter {
                         .map(each -> each.place().site().name().toLowerCase(Locale.ROOT) + " "
                                 + each.place().device() + (each.place().outgoing() ? " out " : " in ")
                                 + each.kind().name().toLowerCase(Locale.ROOT))
+                        .toList(),
+                trace.fixed().stream()
+                        .map(pod -> new Fixed(pod.address(), pod.name(), pod.node()))
                         .toList()));
     }
 

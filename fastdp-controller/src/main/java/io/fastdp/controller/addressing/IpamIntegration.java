@@ -3,7 +3,6 @@ package io.fastdp.controller.addressing;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
-import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.gateway.HostGateway;
@@ -112,12 +111,11 @@ public final class IpamIntegration {
 
     /** A pod's fixed address stays out of the ring, so that it can move while this node is unreachable. */
     private Attachment withoutFixedAddresses(Attachment container) {
-        return config.ipam()
-                .fixedRange()
-                .filter(any -> container.pod().isPresent())
-                .map(fixed ->
-                        container.restrictedTo(container.mac(), address -> !fixed.contains(Ipv6Range.ipv4Of(address))))
-                .orElse(container);
+        return container.pod().isPresent()
+                ? container.restrictedTo(
+                        container.mac(),
+                        address -> config.ipam().inFixedRange(address).isEmpty())
+                : container;
     }
 
     /** Starts removing bridge addresses that belong to another node, to a former allocation range or to Services. */

@@ -62,6 +62,13 @@ public record Ipv6Range(@JsonMember("Range") IpPrefix prefix, boolean only, bool
         return derive(ipv4Of(address)).equals(address);
     }
 
+    /** Returns an IPv4 address itself, the origin of an address that is derived under this range, and otherwise empty. */
+    public static Optional<Inet4Address> originOf(InetAddress address, Optional<Ipv6Range> range) {
+        return address instanceof Inet4Address ipv4
+                ? Optional.of(ipv4)
+                : range.filter(it -> it.isDerived(address)).map(any -> ipv4Of(address));
+    }
+
     /** Whether an IPv6 address is derived from this IPv4 address, under any prefix. */
     public static boolean isDerivedFrom(IpPrefix derived, Cidr address) {
         return ipv4Of(derived).equals(Optional.of(address));

@@ -3,6 +3,8 @@ package io.fastdp.controller.config;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.ipam.address.Cidr;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -107,6 +109,11 @@ public record LaunchConfig(
         public Ipam(
                 Optional<Cidr> range, Optional<Cidr> defaultSubnet, Optional<String> init, Optional<Ipv6Range> ipv6) {
             this(range, defaultSubnet, init, ipv6, Optional.empty());
+        }
+
+        /** Returns the address of the fixed range that this one is, or is derived from. */
+        public Optional<Inet4Address> inFixedRange(InetAddress address) {
+            return fixedRange.flatMap(fixed -> Ipv6Range.originOf(address, ipv6).filter(fixed::contains));
         }
     }
 

@@ -6,4 +6,9 @@ package io.fastdp.fixed.gossip;
  * @param node the nickname of that node
  * @param isReachable whether the mesh reaches that node; otherwise the holding may have ended
  */
-public record Holder(Holding holding, String node, boolean isReachable) {}
+public record Holder(Holding holding, String node, boolean isReachable) {
+    @Override
+    public String toString() {
+        return holding.holder() + " on node " + node;
+    }
+}

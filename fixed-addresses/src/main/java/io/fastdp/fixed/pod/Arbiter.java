@@ -8,16 +8,17 @@ import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Ipv4;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -48,20 +49,20 @@ public final class Arbiter {
      *
      * @throws Refusal if all addresses are taken
      */
-    public Inet4Address claim(Wish wish) throws IOException {
+    public Grant claim(Wish wish) throws IOException {
         String entry = wish.pod() + " " + wish.pod().uid() + " " + wish.interfaceName();
         for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
             PodApi.Table table = cluster.table();
-            Inet4Address address = choose(wish, entry, table);
-            String key = address.getHostAddress();
+            Grant grant = choose(wish, entry, table);
+            String key = grant.address().getHostAddress();
             if (entry.equals(table.entries().get(key)) || cluster.compareAndSet(table, key, entry)) {
-                return address;
+                return grant;
             }
         }
         throw new IOException("too many pods are claiming fixed addresses at once");
     }
 
-    private Inet4Address choose(Wish wish, String entry, PodApi.Table table) throws IOException {
+    private Grant choose(Wish wish, String entry, PodApi.Table table) throws IOException {
         Multimap<Long, Holder> announced = Multimaps.index(
                 holders.get(), each -> Ipv4.toLong(each.holding().address()));
         List<String> taken = new ArrayList<>();
@@ -72,12 +73,16 @@ public final class Arbiter {
                 holder = livingHolder(announced.get(address), wish.pod(), podOf(recorded));
             }
             if (holder.isEmpty()) {
-                return Ipv4.ofLong(address);
+                Set<PodRef> replaced = Stream.concat(
+                                podOf(recorded).stream(),
+                                announced.get(address).stream().flatMap(each -> namedPod(each).stream()))
+                        .filter(each -> !each.isSame(wish.pod()))
+                        .collect(Collectors.toSet());
+                return new Grant(Ipv4.ofLong(address), wish.pod(), replaced);
             }
             taken.add(Ipv4.format(address) + " is held by " + holder.get());
         }
-        throw new Refusal(
-                Refusal.Reason.TAKEN, "waiting for a fixed address: " + Abridged.join(taken, MAX_NAMED, "; "));
+        throw Refusal.taken(Abridged.join(taken, MAX_NAMED, "; "));
     }
 
     /** The pod's earlier address comes first, and those that are probably in use come last. */
@@ -105,6 +110,10 @@ public final class Arbiter {
                 : Optional.empty();
     }
 
+    private static Optional<PodRef> namedPod(Holder holder) {
+        return holder.holding().pod().filter(it -> !it.name().isEmpty());
+    }
+
     private Optional<String> livingHolder(String entry) throws IOException {
         Optional<PodRef> pod = podOf(entry);
         if (pod.isPresent()) {
@@ -119,13 +128,12 @@ public final class Arbiter {
     private Optional<String> livingHolder(Collection<Holder> announced, PodRef asking, Optional<PodRef> checked)
             throws IOException {
         for (Holder each : announced) {
-            Optional<PodRef> pod = each.holding().pod().filter(it -> !it.name().isEmpty());
+            Optional<PodRef> pod = namedPod(each);
             boolean blocks = pod.isEmpty()
                     ? !each.holding().isFixed()
                     : !pod.get().isSame(asking) && !pod.equals(checked) && cluster.isAlive(pod.get());
             if (blocks) {
-                return Optional.of(
-                        (pod.isPresent() ? "pod " : "") + each.holding().holder() + " on node " + each.node());
+                return Optional.of((pod.isPresent() ? "pod " : "") + each);
             }
         }
         return Optional.empty();

@@ -31,6 +31,11 @@ public final class Refusal extends IOException {
         this.reason = reason;
     }
 
+    /** The pod must wait. The text names the holders of its addresses. */
+    public static Refusal taken(String holders) {
+        return new Refusal(Reason.TAKEN, "waiting for a fixed address: " + holders);
+    }
+
     public Reason reason() {
         return reason;
     }

@@ -28,6 +28,7 @@ class ArbiterTest {
     private String claim(PodRef pod, String addresses) throws IOException {
         return new Arbiter(api, () -> announced)
                 .claim(new Wish(pod, "eth0", AddressList.ofPod(addresses)))
+                .address()
                 .getHostAddress();
     }
 
@@ -40,6 +41,19 @@ class ArbiterTest {
         assertThatThrownBy(() -> claim(api.create("other"), "10.47.0.10"))
                 .hasMessage("waiting for a fixed address: 10.47.0.10 is held by pod shop/db-0");
         assertThat(claim(api.create("db-0"), "10.47.0.10")).isEqualTo("10.47.0.10");
+    }
+
+    @Test
+    void grantNamesTheRecordedAndTheAnnouncedEarlierHolders() throws IOException {
+        PodRef stale = api.create("db-0");
+        announced.add(new Holder(Holding.of(Cidr.parseAddress(claim(stale, "10.47.0.10")), stale), "node01", true));
+        PodRef recorded = api.create("db-0");
+        claim(recorded, "10.47.0.10");
+        Wish wish = new Wish(api.create("db-0"), "eth0", AddressList.ofPod("10.47.0.10"));
+        Arbiter arbiter = new Arbiter(api, () -> announced);
+
+        assertThat(arbiter.claim(wish).replaced()).containsOnly(stale, recorded);
+        assertThat(arbiter.claim(wish).replaced()).containsOnly(stale);
     }
 
     @Test
@@ -143,7 +157,7 @@ class ArbiterTest {
             Wish wish = new Wish(pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())));
             depth++;
             try {
-                Inet4Address address = new Arbiter(api, List::of).claim(wish);
+                Inet4Address address = new Arbiter(api, List::of).claim(wish).address();
                 held.computeIfAbsent(pod, any -> new HashSet<>()).add(address);
                 granted++;
             } catch (IOException e) {

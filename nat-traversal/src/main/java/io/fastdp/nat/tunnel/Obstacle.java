@@ -10,7 +10,7 @@ public enum Obstacle {
             "start its agent with --nat-traversal, on a kernel with WireGuard"),
     OTHER_SETTINGS("the other node has another --tunnel-range or --port", "use the same values on all nodes"),
     NO_INTRODUCER(
-            "no third node has told both their public addresses",
+            "no third node has reported the public addresses of both",
             "start a node that both reach with --nat-traversal, and open its WireGuard port"),
     PORT_BLOCKED(
             "neither node's WireGuard port is reachable", "open or forward the WireGuard port of one of the two nodes"),

@@ -15,6 +15,9 @@ final class PodAdmissionQueue {
     private final LongSupplier nanoClock;
     private final List<Waiting> waiting = new ArrayList<>();
 
+    /** Requests that wait for all earlier changes, on behalf of a pod that starts on any node. */
+    private final List<CompletableFuture<Void>> barriers = new ArrayList<>();
+
     private record Waiting(int port, long since, CompletableFuture<Void> answer) {}
 
     /** Decides whether one container may start. */
@@ -26,6 +29,9 @@ final class PodAdmissionQueue {
          * @throws IOException the container must not start; the message is for the operator
          */
         boolean mayStart(int port, Duration waited) throws IOException;
+
+        /** Whether the kernel enforces all changes so far. */
+        boolean isCurrent();
     }
 
     PodAdmissionQueue(LongSupplier nanoClock) {
@@ -37,7 +43,16 @@ final class PodAdmissionQueue {
         waiting.add(new Waiting(port, nanoClock.getAsLong(), answer));
     }
 
+    /** @param answer completed when the kernel enforces all changes so far; the caller may have timed out by then */
+    void addBarrier(CompletableFuture<Void> answer) {
+        barriers.add(answer);
+    }
+
     void process(Gate judge) {
+        if (judge.isCurrent()) {
+            barriers.forEach(each -> each.complete(null));
+        }
+        barriers.removeIf(CompletableFuture::isDone);
         waiting.removeIf(each -> isSettled(each, judge));
     }
 
@@ -54,6 +69,11 @@ final class PodAdmissionQueue {
         return true;
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty() && barriers.isEmpty();
+    }
+
+    /** The number of this node's containers that wait. */
     int count() {
         return waiting.size();
     }

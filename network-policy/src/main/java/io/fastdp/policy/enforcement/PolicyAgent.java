@@ -13,6 +13,7 @@ import io.fastdp.policy.blocked.BlockedPacketReader;
 import io.fastdp.policy.conntrack.ConntrackCleaner;
 import io.fastdp.policy.conntrack.ConntrackReader;
 import io.fastdp.policy.conntrack.TrackedFlow;
+import io.fastdp.policy.model.NamespacedName;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -138,7 +139,19 @@ public final class PolicyAgent implements PolicyControl {
 
     @Override
     public void setFixedAddresses(Map<InetAddress, Set<String>> uids) {
-        inbox.put(() -> enforcer.fixedAddresses(uids));
+        inbox.put(() -> enforcer.update(state -> state.fixedAddresses(uids)));
+    }
+
+    @Override
+    public void forgetPod(NamespacedName name, String uid) {
+        inbox.put(() -> enforcer.update(state -> state.podIsGone(name, uid)));
+    }
+
+    @Override
+    public CompletionStage<Void> sync() {
+        return withTimeout(
+                answer -> inbox.put(() -> admissions.addBarrier(answer)),
+                () -> "its network policies are not up to date: " + whyLate());
     }
 
     private String whyLate() {

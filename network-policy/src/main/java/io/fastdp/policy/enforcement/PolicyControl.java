@@ -4,10 +4,12 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.conntrack.ConntrackReader;
 import io.fastdp.policy.conntrack.TrackedFlow;
+import io.fastdp.policy.model.NamespacedName;
 import java.io.Closeable;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -49,6 +51,14 @@ public interface PolicyControl extends Closeable {
 
     /** Replaces the uids of the pods that have each fixed address. The nodes announce a move sooner than the API server does. */
     default void setFixedAddresses(Map<InetAddress, Set<String>> uids) {}
+
+    /** Treats a pod as deleted, even if the watch has not reported that yet. */
+    default void forgetPod(NamespacedName name, String uid) {}
+
+    /** Completes when the kernel enforces the effects of all earlier calls, or fails within 5 s. */
+    default CompletionStage<Void> sync() {
+        return CompletableFuture.completedFuture(null);
+    }
 
     /** Stops the enforcement thread. The nftables rules stay in force. */
     @Override

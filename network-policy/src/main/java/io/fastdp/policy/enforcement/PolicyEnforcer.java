@@ -20,7 +20,6 @@ import io.fastdp.policy.conntrack.ConntrackCleaner;
 import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PodAndNamespaceReader;
-import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.table.Ranges.Range;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +62,6 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     private static final int CHECKS_PER_NETWORK_REFRESH = 10;
 
     private static final int TCP = 6;
-    private static final int SHOWN_PROBLEMS = 3;
     private static final Logger LOG = LoggerFactory.getLogger(PolicyEnforcer.class);
 
     private enum Phase {
@@ -213,9 +212,10 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         containers.listed(all);
     }
 
-    void fixedAddresses(Map<InetAddress, Set<String>> uids) {
+    /** Applies what the nodes have said about fixed addresses. */
+    void update(Consumer<PolicyState> change) {
         isDirty = true;
-        state.fixedAddresses(uids);
+        change.accept(state);
     }
 
     /** All attached containers have been listed. */
@@ -400,6 +400,11 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     }
 
     @Override
+    public boolean isCurrent() {
+        return phase != Phase.WAITING && !isDirty();
+    }
+
+    @Override
     public boolean mayStart(int port, Duration waited) throws IOException {
         if (phase == Phase.WAITING) {
             return false;
@@ -442,12 +447,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
      */
     PolicyStatus status(
             String fault, long faults, int waiting, Map<String, Long> dropped, Map<BlockedPort, Long> blocked) {
-        List<PolicyError> problems = errors.all();
-        List<String> troubles = new ArrayList<>();
-        problems.stream().limit(SHOWN_PROBLEMS).forEach(problem -> troubles.add(problem.toString()));
-        if (problems.size() > SHOWN_PROBLEMS) {
-            troubles.add((problems.size() - SHOWN_PROBLEMS) + " more errors in network policies");
-        }
+        List<String> troubles = errors.summary();
         List<String> doubts = new ArrayList<>();
         writer.refused()
                 .forEach(policy -> doubts.add("the kernel rejects the rules of network policy " + policy
@@ -467,7 +467,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
                 doubts,
                 policies.size(),
                 phase == Phase.ENFORCING ? state.inUse().size() : 0,
-                problems.size(),
+                errors.all().size(),
                 waiting,
                 new PolicyStatus.Counts(
                         writer.changes(),

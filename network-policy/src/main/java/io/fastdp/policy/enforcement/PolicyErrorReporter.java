@@ -8,6 +8,7 @@ import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.table.ContentHash;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class PolicyErrorReporter {
     /** How much of a policy's name goes into an event's name, which is limited to 253 characters. */
     private static final int MAX_NAME_LENGTH = 200;
 
+    private static final int SHOWN_IN_STATUS = 3;
     private static final int TOO_MANY_REQUESTS = 429; // RFC 6585
     private static final int SERVER_ERROR = 500;
 
@@ -69,6 +71,16 @@ final class PolicyErrorReporter {
         this.background = background;
         this.nanoClock = nanoClock;
         this.due = nanoClock.getAsLong();
+    }
+
+    /** Returns a new list with the first errors and the number of the others, for the status. */
+    List<String> summary() {
+        List<String> lines = new ArrayList<>();
+        all.stream().limit(SHOWN_IN_STATUS).forEach(error -> lines.add(error.toString()));
+        if (all.size() > SHOWN_IN_STATUS) {
+            lines.add((all.size() - SHOWN_IN_STATUS) + " more errors in network policies");
+        }
+        return lines;
     }
 
     /** Records that a policy has changed. */

@@ -111,7 +111,7 @@ final class PolicyLoop implements Runnable {
         }
         long now = System.nanoTime();
         schedule.changed(now);
-        if (!schedule.isDue(now, admissions.count() > 0)) {
+        if (!schedule.isDue(now, !admissions.isEmpty())) {
             return;
         }
         schedule.attempted(now);

@@ -7,6 +7,9 @@ import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.host.DockerNode;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +46,29 @@ class FixedRangeIT {
             assertThat(one.fastdp("doctor").output())
                     .contains("warning: ", "this node has the fixed range 10.32.0.0/24, but node02 has 10.32.0.0/23")
                     .contains("allocated earlier: old (10.32.0.1)");
+        }
+    }
+
+    @Test
+    @Thorough
+    void dockerGetsAnAddressOfTheRangeOnlyByNameAndTheDoctorNamesANodeWithoutTheFlag() throws IOException {
+        try (Lab lab = Lab.open()) {
+            List<Node> nodes = List.of(lab.node(1), lab.node(2));
+            DockerNode host = new DockerNode(nodes.get(0), nodes, FLAG);
+            nodes.get(1).launch(nodes).awaitReady();
+            host.docker(DockerNode.CREATE_NETWORK + "--subnet 10.32.0.0/16 lab");
+
+            host.run("named", "--network lab --ip 10.32.0.9");
+            host.run("any", "--network lab");
+
+            assertThat(host.address("any")).doesNotStartWith("10.32.0.");
+            host.await("docker exec any ping -c1 -W1 10.32.0.9", "1 packets received");
+            assertThat(host.agent().http("/report").output()).contains("10.32.0.9\"");
+            Await.until(
+                    "the doctor's warning",
+                    Lab.COMMAND_LIMIT,
+                    host.agent()::log,
+                    () -> nodes.get(0).fastdp("doctor").output().contains("but node02 has none"));
         }
     }
 }

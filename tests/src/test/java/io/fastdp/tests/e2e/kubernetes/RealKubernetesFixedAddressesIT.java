@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.collect.ObjectArrays;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
@@ -16,14 +15,12 @@ import io.fastdp.tests.lab.kubernetes.OciImage;
 import io.fastdp.tests.lab.kubernetes.PauseImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.kubernetes.RedisImage;
+import io.fastdp.tests.lab.manual.Page;
+import io.fastdp.tests.lab.manual.Terminal;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -35,29 +32,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Thorough
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class RealKubernetesFixedAddressesIT {
-    private static final String STATEFUL_SET = """
-            apiVersion: apps/v1
-            kind: StatefulSet
-            metadata: {name: %1$s}
-            spec:
-              replicas: 3
-              podManagementPolicy: Parallel
-              selector: {matchLabels: {app: %1$s}}
-              template:
-                metadata: {labels: {app: %1$s}, annotations: {fastdp.io/ip: "%2$s"}}
-                spec:
-            %3$s
-            """;
-    private static final String REDIS = """
-            nodeSelector: {kubernetes.io/hostname: %s}
-            volumes: [{name: data, hostPath: {path: %s}}]
-            containers:
-              - name: main
-                image: %s
-                env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
-                args: [--dir, /data/$(POD), --cluster-enabled, "yes", --cluster-node-timeout, "3000", --appendonly, "yes", --protected-mode, "no"]
-                volumeMounts: [{name: data, mountPath: /data}]
-            """;
     private static final String POD = """
             apiVersion: v1
             kind: Pod
@@ -78,11 +52,21 @@ class RealKubernetesFixedAddressesIT {
                 3,
                 new ClusterConditions().images(OciImage.archive(), RedisImage.create(lab.directory("redis-image"))));
         applyManifest();
-        kubernetes.kubectl("annotate", "namespace", "default", "fastdp.io/allowed-ips=10.47.0.0/24");
-        kubernetes.kubectl("create", "namespace", "guest");
         kubernetes.kubectl("-n", "kube-system", "rollout", "status", "daemonset/weave-net");
-        client = run("client", "", 3);
         kubernetes.kubectl("cordon", "node03");
+        kubernetes.kubectl("create", "namespace", "guest");
+        followGuide();
+        client = run("client", "", 3);
+    }
+
+    /** Sets the fixed range, allows it in the default namespace, and starts the StatefulSet {@code db}. */
+    private static void followGuide() throws IOException {
+        Terminal terminal = kubernetes.workstation();
+        Page.read("docs/guides/fixed-addresses.md")
+                .before("The annotations")
+                .replacing("image: \"busybox:1.37\", command: [sleep, infinity]", "image: \"" + PauseImage.NAME + "\"")
+                .blocks()
+                .forEach(block -> System.out.print(terminal.paste(block.commands())));
     }
 
     @AfterAll
@@ -91,7 +75,7 @@ class RealKubernetesFixedAddressesIT {
     }
 
     private static void applyManifest() throws IOException {
-        kubernetes.apply(RealKubernetesIT.manifest("{name: FIXED_RANGE, value: 10.47.0.0/16}"));
+        kubernetes.apply(RealKubernetesIT.manifest("{name: IPALLOC_RANGE6, value: '" + Lab.IPV6_RANGE + "'}"));
     }
 
     private static void create(String namespace, String name, String addresses, int node) throws IOException {
@@ -123,26 +107,19 @@ class RealKubernetesFixedAddressesIT {
                         .contains(text));
     }
 
-    private static void awaitReplicas(String set) {
-        for (int ordinal = 0; ordinal < 3; ordinal++) {
-            kubernetes.await("create", "pod", set + "-" + ordinal);
-        }
-        kubernetes.await("condition=Ready", "pod", "-l", "app=" + set);
-    }
-
     private static void assertReplicasAnswerTheFirstPing() {
-        awaitReplicas("db");
+        kubernetes.awaitReplicas("db", 3);
         for (int ordinal = 0; ordinal < 3; ordinal++) {
             String address = "10.47.0.1" + ordinal;
-            assertThat(field("db-" + ordinal, ".status.podIP")).isEqualTo(address);
+            String ipv6 = "fd00:32::a2f:" + Integer.toHexString(10 + ordinal);
+            assertThat(field("db-" + ordinal, ".status.podIPs[*].ip")).isEqualTo(address + " " + ipv6);
             client.run("ping", "-c1", "-W2", address).orFail();
+            client.run("ping", "-c1", "-W2", ipv6).orFail();
         }
     }
 
     @Test
-    void replicasKeepTheirAddressesWhenDeletedDrainedRolledAndScaled() throws IOException {
-        String spec = "containers: [{name: main, image: \"" + PauseImage.NAME + "\"}]";
-        kubernetes.apply(STATEFUL_SET.formatted("db", "10.47.0.10 - 10.47.0.12\\n", spec.indent(6)));
+    void replicasKeepTheirAddressesWhenDeletedDrainedRolledAndScaled() {
         assertReplicasAnswerTheFirstPing();
 
         for (int ordinal = 0; ordinal < 3; ordinal++) {
@@ -183,6 +160,10 @@ class RealKubernetesFixedAddressesIT {
                 .containsPattern("default/db-1 +10.47.0.11 fixed, on " + node);
         assertThat(lab.node(3).fastdp("trace", client.address(), "10.47.0.11").output())
                 .contains("10.47.0.11 is the fixed address of pod default/db-1 on " + node);
+        assertThat(lab.node(3)
+                        .fastdp("trace", "--json", client.address(), "10.47.0.11")
+                        .output())
+                .contains("\"fixed\":[{\"address\":\"10.47.0.11\",\"pod\":\"default/db-1\"");
         assertThat(lab.node(3).fastdp("ip", "claim", "vm", "10.47.0.11/12").errors())
                 .contains("fixed address of pod default/db-1");
         kubernetes.kubectl("delete", "statefulset/db");
@@ -229,19 +210,110 @@ class RealKubernetesFixedAddressesIT {
         kubernetes.await("jsonpath={.status.podIP}=10.47.0.25", "pod", "early");
     }
 
+    /** Only the agent uses the API server's Service address, so the kubelet goes on. */
+    private static void cutAgentOffApiServer(int node) {
+        lab.node(node)
+                .run(
+                        "nft",
+                        "table ip no-api { chain out { type filter hook output priority 0; ct original ip daddr 10.96.0.1 drop; }; }")
+                .orFail();
+    }
+
+    private static void reconnectAgent(int node) {
+        lab.node(node).run("nft", "delete table ip no-api").orFail();
+    }
+
     @Test
-    void podWaitsWhileItsAnnotationsCannotBeRead() throws IOException {
-        kubernetes.kubectl(
-                "patch",
-                "clusterrole/weave-net",
-                "--type=json",
-                "--patch=[{\"op\":\"replace\",\"path\":\"/rules/2/verbs\",\"value\":[\"list\",\"watch\"]}]");
-        create("default", "unknown", "10.47.0.26", 2);
+    void podWaitsWhileTheApiServerIsUnreachable() throws IOException {
+        cutAgentOffApiServer(2);
+        try {
+            create("default", "unknown", "10.47.0.26", 2);
 
-        awaitEvent("default", "unknown", "FailedCreatePodSandBox", "it is unknown whether the pod has a fixed address");
-
-        applyManifest();
+            awaitEvent(
+                    "default",
+                    "unknown",
+                    "FailedCreatePodSandBox",
+                    "it is unknown whether the pod has a fixed address");
+        } finally {
+            reconnectAgent(2);
+        }
         kubernetes.await("jsonpath={.status.podIP}=10.47.0.26", "pod", "unknown");
+    }
+
+    /** Node 1 still announces the old pod, and the watches of nodes 1 and 3 still list it. */
+    @Test
+    void watchesThatLagDoNotLendTheOldPodsLabelsToTheNewOne() throws IOException {
+        TestPod old = run("trusted", "10.47.0.60", 1);
+        TestPod bystander = run("bystander", "", 2);
+        List<TestPod> servers = List.of(run("vault", "", 1), run("safe", "", 3));
+        kubernetes.kubectl("label", "pod", "vault", "safe", "--overwrite", "app=vault");
+        kubernetes.apply(
+                RealKubernetesIT.WEB_FOR_CLIENT.replace("web", "vault").replace("app: client", "app: trusted"));
+        for (TestPod server : servers) {
+            Await.until("the policy", LIMIT, kubernetes::logs, () -> !bystander.reaches(server));
+            old.awaitPing(server, kubernetes::logs);
+        }
+        cutAgentOffApiServer(1);
+        cutAgentOffApiServer(3);
+        kubernetes.onNode(1, "kill -STOP $(pidof kubelet)").orFail();
+        try {
+            kubernetes.kubectl("delete", "pod", "trusted", "--force");
+            List<String> received = servers.stream()
+                    .map(RealKubernetesFixedAddressesIT::echoRequests)
+                    .toList();
+
+            TestPod heir = run("untrusted", "10.47.0.60", 2);
+
+            for (TestPod server : servers) {
+                assertThat(heir.reaches(server)).as("reaches %s", server).isFalse();
+            }
+            assertThat(servers.stream().map(RealKubernetesFixedAddressesIT::echoRequests))
+                    .isEqualTo(received);
+            heir.awaitPing(client, kubernetes::logs);
+            assertThat(kubernetes.kubectl("-n", "kube-system", "logs", "-l", "name=weave-net", "--tail=-1"))
+                    .doesNotContain("has not confirmed");
+        } finally {
+            kubernetes.onNode(1, "kill -CONT $(pidof kubelet)");
+            reconnectAgent(1);
+            reconnectAgent(3);
+        }
+    }
+
+    /** Calls the plugin for a further interface of a pod on node 1, as Multus does. */
+    private static String addInterface(String namespace, String pod, String arguments) {
+        return kubernetes.onNode(1, """
+                        ip netns add %2$s 2>/dev/null
+                        export CNI_COMMAND=ADD CNI_IFNAME=net1 CNI_PATH=/opt/cni/bin CNI_NETNS=/run/netns/%2$s
+                        export CNI_CONTAINERID=$(echo %2$s | sha256sum | cut -c 1-64)
+                        export CNI_ARGS='IgnoreUnknown=true;K8S_POD_NAMESPACE=%1$s;K8S_POD_NAME=%2$s;%3$s'
+                        echo '{"cniVersion":"1.0.0","name":"weave","type":"weave-net"}' | /opt/cni/bin/weave-net
+                        """.formatted(namespace, pod, arguments)).output();
+    }
+
+    @Test
+    void addressThatIsRequestedThroughCniNeedsThePermissionToo() throws IOException {
+        create("guest", "asking", "", 1);
+        run("allowed", "", 1);
+        kubernetes.await("condition=Ready", "pod", "-n", "guest", "asking");
+
+        assertThat(addInterface("guest", "asking", "IP=10.47.0.70")).contains("namespace guest may not use 10.47.0.70");
+        assertThat(addInterface("guest", "asking", "MAC=0a:58:0a:2f:00:46"))
+                .contains("is reserved for the container with the address 10.47.0.70");
+        assertThat(addInterface("default", "allowed", "IP=10.47.0.70")).contains("10.47.0.70/12");
+        client.run("ping", "-c1", "-W2", "10.47.0.70").orFail();
+    }
+
+    /** A node announces a claim up to a second later, and each request here follows the last one at once. */
+    @Test
+    void claimAndPodNeverTakeOneAddress() throws IOException {
+        run("racer", "", 1);
+        lab.node(2).fastdp("ip", "claim", "racing", "10.47.0.80/12").orFail();
+
+        assertThat(addInterface("default", "racer", "IP=10.47.0.80"))
+                .contains("10.47.0.80 is held by racing on node node02");
+        assertThat(addInterface("default", "racer", "IP=10.47.0.81")).contains("10.47.0.81/12");
+        assertThat(lab.node(2).fastdp("ip", "claim", "racing", "10.47.0.81/12").errors())
+                .contains("fixed address of pod default/racer");
     }
 
     @Test
@@ -268,65 +340,23 @@ class RealKubernetesFixedAddressesIT {
 
     @Test
     void redisClusterSurvivesAMoveOfAllItsPodsOnlyWithTheAnnotation() throws IOException {
-        List<String> fixed = moveRedis("redis", "10.47.0.40-10.47.0.42");
-        List<String> changed = moveRedis("plain", "");
+        RedisClusters redis = new RedisClusters(lab, kubernetes, client);
+        List<String> fixed = redis.formAndMove("redis", "10.47.0.40 - 10.47.0.42\\n");
+        List<String> changed = redis.formAndMove("plain", "");
 
         Await.until(
                 "a broken cluster",
                 LIMIT,
                 kubernetes::logs,
-                () -> redis(changed.get(0), "cluster", "info").contains("cluster_slots_pfail:109"));
-        assertThat(redis(changed.get(0), "cluster", "info")).contains("cluster_state:fail");
+                () -> redis.call(changed.get(0), "cluster", "info").contains("cluster_slots_pfail:109"));
+        assertThat(redis.call(changed.get(0), "cluster", "info")).contains("cluster_state:fail");
         for (String address : fixed) {
-            assertThat(redis(address, "cluster", "info")).contains("cluster_state:ok", "cluster_slots_ok:16384");
+            assertThat(redis.call(address, "cluster", "info")).contains("cluster_state:ok", "cluster_slots_ok:16384");
         }
         for (int key = 0; key < 10; key++) {
-            assertThat(redis(fixed.get(0), "get", "key" + key).strip()).isEqualTo("value" + key);
+            assertThat(redis.call(fixed.get(0), "get", "key" + key).strip()).isEqualTo("value" + key);
         }
         kubernetes.kubectl("delete", "statefulset", "redis", "plain");
-    }
-
-    /** Forms a cluster on node 1, stores keys, and restarts all its pods on node 2. Returns their addresses there. */
-    private static List<String> moveRedis(String set, String annotation) throws IOException {
-        Path data = lab.directory(set);
-        for (int ordinal = 0; ordinal < 3; ordinal++) {
-            Files.createDirectory(data.resolve(set + "-" + ordinal));
-        }
-        List<String> before = startRedis(set, annotation, "node01", data);
-        List<String> command = new ArrayList<>(List.of("redis-cli", "--cluster-yes", "--cluster", "create"));
-        before.forEach(address -> command.add(address + ":6379"));
-        client.run(command.toArray(String[]::new)).orFail();
-        Await.until(
-                "a cluster",
-                LIMIT,
-                kubernetes::logs,
-                () -> before.stream()
-                        .allMatch(each -> redis(each, "cluster", "info").contains("cluster_state:ok")));
-        for (int key = 0; key < 10; key++) {
-            assertThat(redis(before.get(0), "set", "key" + key, "value" + key)).contains("OK");
-        }
-        kubernetes.kubectl("delete", "statefulset", set, "--cascade=foreground");
-        return startRedis(set, annotation, "node02", data);
-    }
-
-    private static List<String> startRedis(String set, String annotation, String node, Path data) throws IOException {
-        kubernetes.apply(STATEFUL_SET.formatted(
-                set, annotation, REDIS.formatted(node, data, RedisImage.NAME).indent(6)));
-        awaitReplicas(set);
-        List<String> addresses = IntStream.range(0, 3)
-                .mapToObj(ordinal -> field(set + "-" + ordinal, ".status.podIP"))
-                .toList();
-        Await.until(
-                "Redis",
-                LIMIT,
-                kubernetes::logs,
-                () -> addresses.stream().allMatch(each -> redis(each, "ping").contains("PONG")));
-        return addresses;
-    }
-
-    private static String redis(String address, String... command) {
-        return client.run(ObjectArrays.concat(new String[] {"redis-cli", "-c", "-h", address}, command, String.class))
-                .output();
     }
 
     /** The kubelet stays stopped, so that only the agent can cut the stale container off. */

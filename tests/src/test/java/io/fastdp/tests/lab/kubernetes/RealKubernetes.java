@@ -208,6 +208,14 @@ public final class RealKubernetes {
         kubectl(arguments.toArray(String[]::new));
     }
 
+    /** Waits until a StatefulSet's pods are ready. They must have the label {@code app} with its name. */
+    public void awaitReplicas(String set, int count) {
+        for (int ordinal = 0; ordinal < count; ordinal++) {
+            await("create", "pod", set + "-" + ordinal);
+        }
+        await("condition=Ready", "pod", "-l", "app=" + set);
+    }
+
     /** Waits until all connections have the verdicts that policies must have on them. */
     public void awaitVerdicts(ConnectionAttempts attempts) {
         List<ConnectionProbe> wrong = new ArrayList<>();

@@ -1,0 +1,98 @@
+package io.fastdp.agent;
+
+import io.fastdp.base.json.JsonRecord;
+import io.fastdp.controller.attach.PodRef;
+import io.fastdp.diagnostics.rpc.PeerRpc;
+import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.fixed.FixedAddresses;
+import io.fastdp.fixed.PodPolicies;
+import io.fastdp.fixed.pod.Grant;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.kubernetes.api.ApiServerClient;
+import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.policy.enforcement.PolicyControl;
+import io.fastdp.policy.model.NamespacedName;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+
+/** Connects {@link FixedAddresses} to network policies, and to the other nodes' agents. */
+final class FixedAddressAssembly {
+    static final RpcKind<Request, Response> KIND =
+            RpcKind.of("confirm-fixed-address", RpcKind.Access.MEMBERS, Request.class, Response.class);
+
+    private FixedAddressAssembly() {}
+
+    record Pod(String namespace, String name, String uid) implements JsonRecord {
+        static Pod of(PodRef pod) {
+            return new Pod(pod.namespace(), pod.name(), pod.uid());
+        }
+
+        PodRef toRef() {
+            return new PodRef(namespace, name, uid);
+        }
+    }
+
+    /** A {@link Grant}. */
+    record Request(String address, Pod pod, List<Pod> replaced) implements JsonRecord {}
+
+    /** @param claimant the holder of an explicit claim of the address */
+    record Response(Optional<String> claimant) implements JsonRecord {}
+
+    /** @param api present on Kubernetes */
+    static void start(
+            FixedAddresses fixed, Optional<ApiServerClient> api, Optional<PolicyControl> policies, PeerRpc rpc) {
+        fixed.start(api, new Policies(policies), (node, grant, timeout) -> send(rpc, node, grant, timeout));
+        rpc.register(KIND, (requester, request) -> handle(fixed, request));
+    }
+
+    private static CompletionStage<Optional<String>> send(PeerRpc rpc, PeerName node, Grant grant, Duration timeout) {
+        Request request = new Request(
+                grant.address().getHostAddress(),
+                Pod.of(grant.pod()),
+                grant.replaced().stream().map(Pod::of).toList());
+        return rpc.request(node, KIND.name(), KIND.arguments(request), timeout).thenCompose(result -> {
+            try {
+                return CompletableFuture.completedFuture(
+                        result.answerOrThrow(KIND).claimant());
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        });
+    }
+
+    private static Response handle(FixedAddresses fixed, Request request) throws IOException, InterruptedException {
+        try {
+            return new Response(fixed.confirm(new Grant(
+                    Cidr.parseAddress(request.address()),
+                    request.pod().toRef(),
+                    request.replaced().stream().map(Pod::toRef).collect(Collectors.toSet()))));
+        } catch (IllegalArgumentException | ExecutionException | TimeoutException e) {
+            throw new IOException("the address cannot be confirmed: " + e.getMessage(), e);
+        }
+    }
+
+    /** Does nothing on a node that enforces no policies. */
+    private record Policies(Optional<PolicyControl> control) implements PodPolicies {
+        @Override
+        public void setHolders(Map<InetAddress, Set<String>> uids) {
+            control.ifPresent(it -> it.setFixedAddresses(uids));
+        }
+
+        @Override
+        public CompletionStage<Void> forget(Set<PodRef> gone) {
+            control.ifPresent(it ->
+                    gone.forEach(pod -> it.forgetPod(new NamespacedName(pod.namespace(), pod.name()), pod.uid())));
+            return control.map(PolicyControl::sync).orElseGet(() -> CompletableFuture.completedFuture(null));
+        }
+    }
+}
