@@ -115,7 +115,7 @@ public final class ManagedTable implements Closeable {
         } else {
             replace(wanted);
         }
-        nft().rules(name).forEach((chain, rules) -> fingerprints.put(chain, rules.hashCode()));
+        nft().rules(name).forEach((chain, rules) -> fingerprints.put(chain, fingerprint(rules)));
     }
 
     /** Creates the table anew, in place of any table of this name. */
@@ -245,11 +245,23 @@ public final class ManagedTable implements Closeable {
 
     private boolean hasRules(TableContent expected) throws NetlinkException {
         Map<String, List<NftRule>> found = nft().rules(name);
-        Map<String, Integer> hashes = Map.copyOf(Maps.transformValues(found, List::hashCode));
+        Map<String, Integer> hashes = Map.copyOf(Maps.transformValues(found, ManagedTable::fingerprint));
         hashes.forEach(fingerprints::putIfAbsent);
         return expected.chains.keySet().containsAll(found.keySet())
                 && expected.hasRuleCounts(found)
                 && hashes.equals(fingerprints);
+    }
+
+    /** A rule's own counter changes with the traffic, so it is left out. */
+    private static int fingerprint(List<NftRule> rules) {
+        return Lists.transform(
+                        rules,
+                        rule -> new NftRule(
+                                rule.expressions().stream()
+                                        .filter(each -> !each.name().equals("counter"))
+                                        .toList(),
+                                rule.comment()))
+                .hashCode();
     }
 
     private boolean hasChains(TableContent expected) throws NetlinkException {

@@ -84,6 +84,21 @@ class ManagedTableKernelTest {
     }
 
     @Test
+    void countedPacketsAreNoChange() throws IOException {
+        table.write(new TableContent()
+                .chain(
+                        NftChain.at(NftHook.INPUT, 0, false, "input"),
+                        List.of(NftRule.builder().count().accept())));
+        assertThat(table.repair()).isFalse();
+
+        host.run("sh", "-c", "ip link set lo up && ping -c1 127.0.0.1");
+        run("add table inet other");
+
+        assertThat(run("list table TABLE")).contains("counter packets 2");
+        assertThat(table.repair()).isFalse();
+    }
+
+    @Test
     void writeSucceedsAfterAnUnnoticedFlush() throws IOException {
         run("flush ruleset");
 

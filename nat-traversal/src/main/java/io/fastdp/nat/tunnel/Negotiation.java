@@ -157,8 +157,10 @@ final class Negotiation {
         if (tunnel != null) {
             tunnel.reconcile(member.address(), actions);
             // A new connection outside the tunnel may yet turn out to pass ESP.
-            boolean waits = !hasCarried && member.reach() == Reach.UNDECIDED;
-            if (tunnel.isUp() && wanted == Need.CONNECTION && !waits) {
+            boolean mayPassEsp = member.reach() == Reach.UNDECIDED;
+            // If both ends dialled a new tunnel, the second connection could replace the first.
+            boolean leaderDials = !leads && preparedAttempt != 0;
+            if (tunnel.isUp() && wanted == Need.CONNECTION && (hasCarried || !(mayPassEsp || leaderDials))) {
                 actions.dialled().add(member.address());
             }
         }

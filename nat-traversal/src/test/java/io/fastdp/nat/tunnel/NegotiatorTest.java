@@ -32,6 +32,21 @@ class NegotiatorTest {
     }
 
     @Test
+    void onlyOneEndDialsANewTunnel() {
+        simulation.add(Router.NONE, true);
+        Node one = simulation.add(Router.STRICT, true);
+        Node other = simulation.add(Router.STRICT, true);
+
+        for (int step = 0; step < 100 && !one.connected.containsKey(other); step++) {
+            assertThat(one.dialled.contains(other.tunnelAddress) && other.dialled.contains(one.tunnelAddress))
+                    .isFalse();
+            simulation.advance(Duration.ofMillis(100));
+        }
+
+        assertThat(one.connected).containsKey(other);
+    }
+
+    @Test
     void pairThatEspServesGetsNoTunnel() {
         Node one = simulation.add(Router.NONE, true);
         Node other = simulation.add(Router.NONE, true);

@@ -75,9 +75,16 @@ final class ReceivedPacketHandler {
         }
         switch (opener.open(bytes, start, end)) {
             case OPENED -> {
+                link.markOpened();
                 return true;
             }
-            case FORGED -> state.counts().dropAndLog(SleeveDrop.FORGED, link.peer());
+            case FORGED -> {
+                if (link.hasOpened()) {
+                    state.counts().dropAndLog(SleeveDrop.FORGED, link.peer());
+                } else {
+                    state.counts().drop(SleeveDrop.FORGED);
+                }
+            }
             case REPLAYED -> state.counts().drop(SleeveDrop.REPLAYED);
         }
         return false;

@@ -25,6 +25,7 @@ final class SleeveLink {
     private final ChannelQueue mayFragment;
     private Duration nextTick = SleevePath.NEVER;
     private @Nullable PathSources sources;
+    private boolean hasOpened;
 
     SleeveLink(PeerName self, SleeveSetup setup) {
         this.setup = setup;
@@ -39,6 +40,15 @@ final class SleeveLink {
         headerLength = PacketFormat.headerLength(sealed);
         dontFragment = new ChannelQueue(this, true, self, sealer);
         mayFragment = new ChannelQueue(this, false, self, sealer);
+    }
+
+    /** Whether the peer has used this connection's key. Until then, it may still send with that of the one before. */
+    boolean hasOpened() {
+        return hasOpened;
+    }
+
+    void markOpened() {
+        hasOpened = true;
     }
 
     SleeveSetup setup() {

@@ -97,23 +97,23 @@ public final class Agent {
      *
      * @param apiServer URL
      */
-    public static Agent launchInPod(Node node, String apiServer) {
-        Agent agent = new Agent(
-                node,
-                node.start(
-                        "agent",
-                        "env",
-                        "INIT_CONTAINER=true",
-                        "EXPECT_NPC=0",
-                        "DIRECT_ROUTING=" + Environment.routesDirectly(),
-                        "EBPF=" + Environment.cachesConnections(),
-                        "HOSTNAME=" + node.name(),
-                        "FASTDP_KUBE_API=" + apiServer,
-                        "DB_PREFIX=" + node.lab().directory(node.name()).resolve("weave"),
-                        Environment.program().toString(),
-                        "kube-launch",
-                        "--name=" + node.peerName(),
-                        "--cni-socket=" + node.lab().directory(node.name()).resolve("cni.sock")));
+    public static Agent launchInPod(Node node, String apiServer, String... variables) {
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "INIT_CONTAINER=true",
+                "EXPECT_NPC=0",
+                "DIRECT_ROUTING=" + Environment.routesDirectly(),
+                "EBPF=" + Environment.cachesConnections(),
+                "HOSTNAME=" + node.name(),
+                "FASTDP_KUBE_API=" + apiServer,
+                "DB_PREFIX=" + node.lab().directory(node.name()).resolve("weave")));
+        command.addAll(List.of(variables));
+        command.addAll(List.of(
+                Environment.program().toString(),
+                "kube-launch",
+                "--name=" + node.peerName(),
+                "--cni-socket=" + node.lab().directory(node.name()).resolve("cni.sock")));
+        Agent agent = new Agent(node, node.start("agent", command.toArray(String[]::new)));
         // An agent exits if it cannot list the nodes within 30 s, and no kubelet restarts it here. Several agents
         // that start together on one emulated CPU take longer than that.
         if (Environment.isEmulated()) {

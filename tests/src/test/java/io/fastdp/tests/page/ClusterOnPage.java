@@ -32,6 +32,8 @@ import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.HopFilter;
 import io.fastdp.multicast.group.LocalMembers;
 import io.fastdp.multicast.group.Subscription;
+import io.fastdp.nat.NatStatus;
+import io.fastdp.nat.tunnel.Obstacle;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.enforcement.PolicyStatus;
@@ -43,6 +45,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,12 +63,18 @@ public final class ClusterOnPage implements StubAgent {
     private static final Duration PERIOD = Duration.ofSeconds(15);
 
     private final List<String> nickNames;
-    private final boolean snoops;
+    private final Feature feature;
     private final AgentStatus status;
 
-    private ClusterOnPage(List<String> nickNames, boolean snoops) {
+    private enum Feature {
+        NONE,
+        SNOOPING,
+        NAT_TRAVERSAL
+    }
+
+    private ClusterOnPage(List<String> nickNames, Feature feature) {
         this.nickNames = List.copyOf(nickNames);
-        this.snoops = snoops;
+        this.feature = feature;
         this.status = make();
     }
 
@@ -80,12 +89,17 @@ public final class ClusterOnPage implements StubAgent {
                 IntStream.rangeClosed(1, nodes)
                         .mapToObj(i -> i <= first.size() ? first.get(i - 1) : "worker-" + i)
                         .toList(),
-                false);
+                Feature.NONE);
     }
 
     /** The same with multicast snooping, which the nodes 2 to 6 lack. */
     ClusterOnPage withSnooping() {
-        return new ClusterOnPage(nickNames, true);
+        return new ClusterOnPage(nickNames, Feature.SNOOPING);
+    }
+
+    /** The same with a tunnel to node 2, and with none to the relayed node. */
+    ClusterOnPage withNatTraversal() {
+        return new ClusterOnPage(nickNames, Feature.NAT_TRAVERSAL);
     }
 
     /** Its first agent's pages, with a doctor, and an hour behind them. */
@@ -205,9 +219,12 @@ public final class ClusterOnPage implements StubAgent {
                 new AgentStatus.Features(
                         Optional.empty(),
                         Optional.empty(),
-                        snoops ? Optional.of(snooping()) : Optional.empty(),
+                        feature == Feature.SNOOPING ? Optional.of(snooping()) : Optional.empty(),
                         Optional.empty(),
-                        Optional.empty(),
+                        Optional.of(new NatStatus(
+                                        Optional.empty(),
+                                        Map.of(PeerName.parse(name(CUT_OFF)), Obstacle.SYMMETRIC_NAT)))
+                                .filter(any -> feature == Feature.NAT_TRAVERSAL),
                         Optional.empty()),
                 Optional.empty(),
                 Optional.of(enforced()));
@@ -230,6 +247,10 @@ public final class ClusterOnPage implements StubAgent {
                                 "the peer no longer receives our frames (UDP blocked, or the path's MTU is"
                                         + " smaller than ours?)")
                         : Map.of("name", "fastdp", "mtu", 1410, "encrypted", true);
+        if (node == 2 && feature == Feature.NAT_TRAVERSAL) {
+            attributes = new HashMap<>(attributes);
+            attributes.put("wireguard", address(node));
+        }
         String overlay = node == BLOCKED ? "none" : slow ? "sleeve" : "fastdp";
         return new ConnectionReport(
                 address(node),
@@ -371,7 +392,9 @@ public final class ClusterOnPage implements StubAgent {
                     after ? 1 : 0,
                     after ? 2 : 0,
                     Optional.of(new MetricsSample.Traffic(received, sent)),
-                    snoops ? Optional.of(new CopyCounts(0, sent / 4, 0, sent * 3)) : Optional.empty(),
+                    feature == Feature.SNOOPING
+                            ? Optional.of(new CopyCounts(0, sent / 4, 0, sent * 3))
+                            : Optional.empty(),
                     blocked,
                     0,
                     Duration.ofMillis(i * 60L + i * i % 37),

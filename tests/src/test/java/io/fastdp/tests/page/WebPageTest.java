@@ -170,6 +170,18 @@ class WebPageTest {
     }
 
     @Test
+    void natTraversalNamesTunnelsAndWhyANodeHasNone() throws IOException {
+        browser.emulateScreen(1280, 1100, false);
+        try (ClusterOnPage.Served nat = ClusterOnPage.of(70).withNatTraversal().serve()) {
+            browser.open(nat.address());
+
+            assertThat(browser.evaluate("document.body.textContent").asText())
+                    .contains("Through WireGuard to 10.0.0.2:6783", "NAT traversalon; 1 node through WireGuard")
+                    .containsPattern("Relayed by worker-2.*No WireGuard tunnel: .* as symmetric NAT does");
+        }
+    }
+
+    @Test
     void theKeyboardReachesAllThatCanBeOpenedInTheOrderOfThePage() {
         browser.emulateScreen(1280, 900, false);
         browser.open(cluster.address());

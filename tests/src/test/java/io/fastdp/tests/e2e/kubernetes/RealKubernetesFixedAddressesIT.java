@@ -270,13 +270,13 @@ class RealKubernetesFixedAddressesIT {
             assertThat(servers.stream().map(RealKubernetesFixedAddressesIT::echoRequests))
                     .isEqualTo(received);
             heir.awaitPing(client, kubernetes::logs);
-            assertThat(kubernetes.kubectl("-n", "kube-system", "logs", "-l", "name=weave-net", "--tail=-1"))
-                    .doesNotContain("has not confirmed");
         } finally {
             kubernetes.onNode(1, "kill -CONT $(pidof kubelet)");
             reconnectAgent(1);
             reconnectAgent(3);
         }
+        assertThat(kubernetes.kubectl("-n", "kube-system", "logs", "-l", "name=weave-net", "--tail=-1"))
+                .doesNotContain("has not confirmed");
     }
 
     /** Calls the plugin for a further interface of a pod on node 1, as Multus does. */

@@ -9,6 +9,8 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.nat.NatCluster;
+import io.fastdp.tests.lab.nat.RouterCapture;
+import io.fastdp.tests.lab.nat.Sites;
 import io.fastdp.tests.lab.nat.Sites.Router;
 import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
@@ -30,6 +32,7 @@ class BehindNatIT {
             cluster.sites().publicNode(1, false);
             cluster.sites().home(2, Router.STRICT);
             cluster.sites().housemate(3, 2);
+            RouterCapture capture = RouterCapture.start(cluster.lab(), Sites.router(2));
             for (int number = 1; number <= 3; number++) {
                 cluster.launch(number);
             }
@@ -40,6 +43,11 @@ class BehindNatIT {
                     .as("passes the public node")
                     .isFalse();
 
+            Await.until(
+                    "cleartext, which shows that captures detect it",
+                    Lab.COMMAND_LIMIT,
+                    cluster::describe,
+                    capture::hasCleartext);
             cluster.awaitLine(1, 2, "sleeve .* reason=NAT between the nodes does not pass VXLAN");
             assertThat(DoctorRuns.findings(cluster.doctor(1)))
                     .startsWith(DoctorRuns.HEALTHY)

@@ -1,9 +1,9 @@
 package io.fastdp.tests.e2e.nat;
 
+import static io.fastdp.tests.lab.nat.NatCluster.DEVICE;
 import static io.fastdp.tests.lab.nat.NatCluster.FLAG;
 import static io.fastdp.tests.lab.nat.NatCluster.PASSWORD;
 import static io.fastdp.tests.lab.nat.NatCluster.VXLAN_DEVICES;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
@@ -12,7 +12,6 @@ import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.nat.NatCluster;
@@ -25,9 +24,6 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -47,11 +43,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Thorough
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TwoHomesIT {
-    private static final String DEVICE = "vethwe-wg";
-    /** A part of the payload of ping. */
-    private static final String CLEARTEXT = "&'()*+,-./01234567";
-
-    private static final List<Path> CAPTURES = new ArrayList<>();
     private static NatCluster cluster;
 
     @BeforeAll
@@ -60,27 +51,10 @@ class TwoHomesIT {
         cluster.sites().publicNode(1, false);
         cluster.sites().home(2, Router.STRICT);
         cluster.sites().behindCarrier(3, Router.OPEN);
-        capture(Sites.INTERNET, "site1");
-        capture(Sites.router(2), "lan");
-        capture("home3", "lan");
+        cluster.capture(Sites.INTERNET, Sites.router(2), "home3");
         cluster.launch(1, FLAG, PASSWORD);
         cluster.launch(2, FLAG, PASSWORD);
         cluster.launch(3, FLAG, PASSWORD, VXLAN_DEVICES);
-    }
-
-    private static void capture(String router, String device) {
-        Path file = cluster.lab().directory("captures").resolve(router);
-        CAPTURES.add(file);
-        RunningCommand tcpdump = cluster.lab()
-                .start(
-                        router,
-                        "capture",
-                        List.of("tcpdump", "-Z", "root", "-Ui", device, "-s", "200", "-w", file.toString()));
-        Await.until(
-                "a capture",
-                Lab.COMMAND_LIMIT,
-                tcpdump::errors,
-                () -> tcpdump.errors().contains("listening"));
     }
 
     @BeforeEach
@@ -92,12 +66,8 @@ class TwoHomesIT {
     }
 
     @AfterEach
-    void noRouterHasSeenCleartext() throws IOException {
-        for (Path file : CAPTURES) {
-            String captured = Files.readString(file, ISO_8859_1);
-            assertThat(captured.length()).as("bytes in %s", file).isGreaterThan(1000);
-            assertThat(captured.contains(CLEARTEXT)).as("cleartext in %s", file).isFalse();
-        }
+    void noRouterHasSeenCleartext() {
+        cluster.assertNoCleartext();
     }
 
     @AfterAll
@@ -159,7 +129,12 @@ class TwoHomesIT {
         awaitDirectPath();
         Sites.run(Sites.INTERNET, "ip link set site1 down");
         try {
-            cluster.awaitLine(2, 1, "held");
+            // The path is held or not, depending on whether the connection or the heartbeats time out first.
+            Await.until(
+                    "the loss of node 1",
+                    Lab.COMMAND_LIMIT,
+                    cluster::describe,
+                    () -> !cluster.line(2, 1).contains("established"));
             ping.awaitAnswers(100, cluster::describe);
         } finally {
             Sites.run(Sites.INTERNET, "ip link set site1 up");
@@ -282,12 +257,19 @@ class TwoHomesIT {
 
     @Test
     @Order(6)
-    void newPublicAddressIsFollowed() {
+    void newMappingsPortsAndAddressesAreFollowed() {
+        cluster.sites().forgetMappings(2);
+        cluster.pod(3).awaitPing(cluster.pod(2), cluster::describe);
         cluster.sites().readdress(2, "198.18.2.77");
 
         cluster.awaitLine(3, 2, "established .* wireguard=198.18.2.77:");
         awaitDirectPath();
         assertThat(cluster.pingWithoutAgents(2, 3)).as("passes the public node").isFalse();
+
+        cluster.sites().changePorts(2);
+
+        cluster.awaitLine(1, 2, "established .* wireguard=198.18.2.77:20");
+        cluster.pod(3).awaitPing(cluster.pod(2), cluster::describe);
     }
 
     @Test

@@ -2,6 +2,9 @@ package io.fastdp.tests.lab.nat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.route.LinkIndex;
+import io.fastdp.netlink.wireguard.WireGuardNetlink;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
@@ -14,9 +17,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Agents and pods on the nodes of {@link Sites}. Nodes are known by their numbers, and all others dial node 1. */
 public final class NatCluster implements AutoCloseable {
+    public static final String DEVICE = "vethwe-wg";
     public static final String FLAG = "--nat-traversal";
     public static final String PASSWORD = "--password=a-long-enough-password";
     public static final String VXLAN_DEVICES = "--no-openvswitch";
@@ -26,6 +31,7 @@ public final class NatCluster implements AutoCloseable {
     private final Map<Integer, Agent> agents = new TreeMap<>();
     private final Map<Integer, List<String>> arguments = new TreeMap<>();
     private final Map<Integer, TestPod> pods = new TreeMap<>();
+    private final List<RouterCapture> captures = new ArrayList<>();
     private String firstPeer = Sites.publicAddress(1);
 
     public Lab lab() {
@@ -61,10 +67,35 @@ public final class NatCluster implements AutoCloseable {
 
     /** Starts a node's agent as it was started last. */
     public Agent relaunch(int number) {
-        Agent agent = node(number).launch(List.of(), arguments.get(number).toArray(String[]::new));
+        add(number, node(number).launch(List.of(), arguments.get(number).toArray(String[]::new)));
+        return agent(number);
+    }
+
+    /** Adds an agent that the test has started in another way, and waits until it is ready. */
+    public void add(int number, Agent agent) {
         agents.put(number, agent);
         agent.awaitReady();
-        return agent;
+    }
+
+    /** Starts capturing on these routers, for {@link #assertNoCleartext}. */
+    public void capture(String... routers) {
+        Stream.of(routers).forEach(router -> captures.add(RouterCapture.start(lab, router)));
+    }
+
+    public void assertNoCleartext() {
+        assertThat(captures).isNotEmpty().noneMatch(RouterCapture::hasCleartext);
+    }
+
+    /** The number of peers of a node's WireGuard device, according to its kernel. */
+    public int wireGuardPeers(int number) {
+        LinkIndex link = Lab.routing(
+                node(number).name(),
+                route -> route.links().get(DEVICE).orElseThrow().index());
+        return node(number).inside(() -> {
+            try (WireGuardNetlink wireGuard = WireGuardNetlink.open(NetlinkKernel.host())) {
+                return wireGuard.get(link).peers().size();
+            }
+        });
     }
 
     /** The node's pod, which is made at the first call. */
