@@ -28,6 +28,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,9 @@ class NatTraversalBench {
     private static final Goal QUICK = Goal.atMost(10);
     private static final double PING_INTERVAL = 0.1;
     private static final int HAND_BUILT_PORT = 51_820;
+    private static final DateTimeFormatter LOG_PREFIX =
+            DateTimeFormatter.ofPattern("'INFO: 'uuuu/MM/dd HH:mm:ss.SSSSSS");
+    private static final int LOG_PREFIX_LENGTH = 32;
 
     /** Nodes 2 and 3 have the flag. Nodes 4 and 5 share their homes and lack it, so node 1 relays them over sleeve. */
     @Test
@@ -69,18 +74,29 @@ class NatTraversalBench {
         Await.pause(Duration.ofSeconds(10));
         cluster.sites().unblock();
         cluster.node(3).fastdp("connect", Sites.publicAddress(1)).orFail();
-        Await.until(
-                "the introducer",
-                Lab.COMMAND_LIMIT,
-                joining::log,
-                () -> joining.log().contains("connection added"));
-        Duration time = Await.until(
-                "the tunnel",
-                Lab.COMMAND_LIMIT,
-                joining::log,
-                () -> joining.log().contains("(node02)]: connection fully established"));
-        record("from the connection to the introducer until the path is direct", seconds(time));
+        LocalDateTime connected = awaitLogged(joining, "connection added");
+        LocalDateTime direct = awaitLogged(joining, "(node02)]: connection fully established");
+        LocalDateTime inKernel = awaitLogged(joining, "(node02)] using fastdp");
+        record(
+                "from the connection to the introducer until the path is direct",
+                seconds(Duration.between(connected, direct)));
+        Figures.record(
+                Subject.CHANGES,
+                "NAT traversal: from the connection to the introducer until the kernel carries that path",
+                seconds(Duration.between(connected, inKernel)),
+                "s");
         cluster.awaitTunnel(2, 3);
+    }
+
+    /** Returns the time of the first line with this text. Polling would round it up to a whole second. */
+    private static LocalDateTime awaitLogged(Agent agent, String text) {
+        Await.until(text, Lab.COMMAND_LIMIT, agent::log, () -> agent.log().contains(text));
+        String line = agent.log()
+                .lines()
+                .filter(each -> each.contains(text))
+                .findFirst()
+                .orElseThrow();
+        return LocalDateTime.parse(line.substring(0, LOG_PREFIX_LENGTH), LOG_PREFIX);
     }
 
     private static void measureOutage(NatCluster cluster, String fault, Runnable cause, Runnable repair) {

@@ -240,12 +240,12 @@ class RealKubernetesFixedAddressesIT {
         kubernetes.await("jsonpath={.status.podIP}=10.47.0.26", "pod", "unknown");
     }
 
-    /** Node 1 still announces the old pod, and the watches of nodes 1 and 3 still list it. */
+    /** The watches of nodes 1 and 3 still list the old pod, and the agent of node 3 also reads its gossip late. */
     @Test
     void watchesThatLagDoNotLendTheOldPodsLabelsToTheNewOne() throws IOException {
         TestPod old = run("trusted", "10.47.0.60", 1);
         TestPod bystander = run("bystander", "", 2);
-        List<TestPod> servers = List.of(run("vault", "", 1), run("safe", "", 3));
+        List<TestPod> servers = List.of(run("safe", "", 3), run("vault", "", 1));
         kubernetes.kubectl("label", "pod", "vault", "safe", "--overwrite", "app=vault");
         kubernetes.apply(
                 RealKubernetesIT.WEB_FOR_CLIENT.replace("web", "vault").replace("app: client", "app: trusted"));
@@ -262,8 +262,17 @@ class RealKubernetesFixedAddressesIT {
                     .map(RealKubernetesFixedAddressesIT::echoRequests)
                     .toList();
 
+            kubernetes
+                    .onNode(3, "kill -STOP $(pidof java); (sleep 4; kill -CONT $(pidof java)) >/dev/null 2>&1 &")
+                    .orFail();
             TestPod heir = run("untrusted", "10.47.0.60", 2);
 
+            assertThat(kubernetes
+                            .onNode(3, "grep State /proc/$(pidof java)/status")
+                            .orFail()
+                            .output())
+                    .as("the agent that the pod must have waited for")
+                    .doesNotContain("stopped");
             for (TestPod server : servers) {
                 assertThat(heir.reaches(server)).as("reaches %s", server).isFalse();
             }

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,10 +28,11 @@ import org.junit.jupiter.api.Test;
 @FullKernel
 @Thorough
 class NatDeploymentsIT {
-    private final NatCluster cluster = new NatCluster();
+    private NatCluster cluster;
 
     @BeforeEach
     void buildSites() {
+        cluster = new NatCluster();
         cluster.sites().publicNode(1, false);
         cluster.sites().home(2, Router.STRICT);
         cluster.sites().home(3, Router.STRICT);
@@ -50,15 +52,17 @@ class NatDeploymentsIT {
             api.putNode("node01", Sites.publicAddress(1));
             api.putNode("node02", "192.168.1.10");
             api.putNode("node03", "192.168.1.10");
+            // No agent is ready before a majority runs.
+            List<Agent> agents = Stream.of(1, 2, 3)
+                    .map(number -> Agent.launchInPod(
+                            cluster.node(number),
+                            api.uri().toString(),
+                            "NAT_TRAVERSAL=1",
+                            "WEAVE_PASSWORD=a-long-enough-password",
+                            "KUBE_PEERS=" + Sites.publicAddress(1)))
+                    .toList();
             for (int number = 1; number <= 3; number++) {
-                cluster.add(
-                        number,
-                        Agent.launchInPod(
-                                cluster.node(number),
-                                api.uri().toString(),
-                                "NAT_TRAVERSAL=1",
-                                "WEAVE_PASSWORD=a-long-enough-password",
-                                "KUBE_PEERS=" + Sites.publicAddress(1)));
+                cluster.add(number, agents.get(number - 1));
             }
 
             cluster.awaitTunnel(2, 3);

@@ -20,17 +20,20 @@ import org.junit.jupiter.api.Test;
 /** Kernels carry the traffic in each layout of NAT, beside that of {@link TwoHomesIT}. */
 @FullKernel
 class NatLayoutsIT {
-    private final NatCluster cluster = new NatCluster();
+    private NatCluster cluster;
 
     @BeforeEach
     void capture() {
+        cluster = new NatCluster();
         cluster.capture(Sites.INTERNET);
     }
 
     @AfterEach
     void noRouterHasSeenCleartext() {
-        try (cluster) {
+        try {
             cluster.assertNoCleartext();
+        } finally {
+            cluster.close();
         }
     }
 

@@ -268,7 +268,7 @@ class TwoHomesIT {
 
         cluster.sites().changePorts(2);
 
-        cluster.awaitLine(1, 2, "established .* wireguard=198.18.2.77:20");
+        cluster.awaitLine(1, 2, "established .* wireguard=\\S+:20\\d{3}");
         cluster.pod(3).awaitPing(cluster.pod(2), cluster::describe);
     }
 
