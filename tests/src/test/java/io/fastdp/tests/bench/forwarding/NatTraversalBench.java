@@ -67,7 +67,7 @@ class NatTraversalBench {
         }
     }
 
-    /** The agent starts first, and logs are polled instead of the API, because all nodes share one emulated CPU. */
+    /** The agent starts first, and logs are polled instead of the API, because all nodes share the emulated CPUs. */
     private static void measureIntroduction(NatCluster cluster) {
         cluster.sites().block(1, 3);
         Agent joining = cluster.launch(3, FLAG, PASSWORD);
