@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.doctor;
 
+import com.google.common.collect.Lists;
+import io.fastdp.base.text.Abridged;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.routing.FailureCause;
 import io.fastdp.diagnostics.report.AgentReport;
@@ -41,14 +43,14 @@ final class NatAdvice {
     }
 
     private static String names(List<NatReport.Waiting> nodes) {
-        String named = nodes.stream()
-                .limit(NAMED)
-                .map(node -> node.nickName()
-                        + node.relay()
-                                .map(relay -> " (relayed by " + relay + ")")
-                                .orElse(" (over sleeve)"))
-                .collect(Collectors.joining(", "));
-        return nodes.size() > NAMED ? named + " and " + (nodes.size() - NAMED) + " more" : named;
+        return Abridged.join(
+                Lists.transform(
+                        nodes,
+                        node -> node.nickName()
+                                + node.relay()
+                                        .map(relay -> " (relayed by " + relay + ")")
+                                        .orElse(" (over sleeve)")),
+                NAMED);
     }
 
     private static Optional<Finding> withoutFlag(AgentReport report) {

@@ -194,8 +194,7 @@ public final class AttachmentService {
 
     /** Assigns an address for an interface that another program makes. */
     public Transaction<Cidr> assign(String identifier, RequestedAddress wanted) {
-        Transaction<Cidr> transaction = new Transaction<>();
-        return transaction.commitAfter(assign(transaction, wanted, identifier));
+        return assign(identifier, wanted, Optional.empty(), "");
     }
 
     /** Assigns an address for an interface that another CNI plugin makes, perhaps in a pod. */

@@ -2,6 +2,7 @@ package io.fastdp.tests.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -98,10 +99,20 @@ public final class Agent {
      * @param apiServer URL
      */
     public static Agent launchInPod(Node node, String apiServer, String... variables) {
+        Agent agent = startInPod(node, apiServer, ObjectArrays.concat("EXPECT_NPC=0", variables));
+        // An agent exits if it cannot list the nodes within 30 s, and no kubelet restarts it here. Several agents
+        // that start together on one emulated CPU take longer than that.
+        if (Environment.isEmulated()) {
+            agent.awaitAnswer();
+        }
+        return agent;
+    }
+
+    /** Starts {@code kube-launch} with the DaemonSet's variables and further ones, and returns before it runs. */
+    public static Agent startInPod(Node node, String apiServer, String... variables) {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "INIT_CONTAINER=true",
-                "EXPECT_NPC=0",
                 "DIRECT_ROUTING=" + Environment.routesDirectly(),
                 "EBPF=" + Environment.cachesConnections(),
                 "HOSTNAME=" + node.name(),
@@ -113,13 +124,7 @@ public final class Agent {
                 "kube-launch",
                 "--name=" + node.peerName(),
                 "--cni-socket=" + node.lab().directory(node.name()).resolve("cni.sock")));
-        Agent agent = new Agent(node, node.start("agent", command.toArray(String[]::new)));
-        // An agent exits if it cannot list the nodes within 30 s, and no kubelet restarts it here. Several agents
-        // that start together on one emulated CPU take longer than that.
-        if (Environment.isEmulated()) {
-            agent.awaitAnswer();
-        }
-        return agent;
+        return new Agent(node, node.start("agent", command.toArray(String[]::new)));
     }
 
     /** Waits until this many connections are established over the overlay, and returns the elapsed time. */

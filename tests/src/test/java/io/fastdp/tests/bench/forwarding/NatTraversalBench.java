@@ -3,11 +3,8 @@ package io.fastdp.tests.bench.forwarding;
 import static io.fastdp.tests.lab.nat.NatCluster.FLAG;
 import static io.fastdp.tests.lab.nat.NatCluster.PASSWORD;
 
-import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.wireguard.WireGuardKey;
-import io.fastdp.netlink.wireguard.WireGuardNetlink;
 import io.fastdp.netlink.wireguard.WireGuardPeer;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
@@ -138,7 +135,7 @@ class NatTraversalBench {
         List<Node> nodes = List.of(cluster.node(2), cluster.node(3));
         List<TestPod> pods = List.of(staticPod(nodes.get(0), 2, 3), staticPod(nodes.get(1), 3, 2));
         List<WireGuardKey> keys = nodes.stream()
-                .map(node -> withDevice(node, (wireGuard, link) -> {
+                .map(node -> NatCluster.withWireGuard(node, "wg0", (wireGuard, link) -> {
                     wireGuard.generateKey(link, new SecureRandom());
                     wireGuard.setPort(link, HAND_BUILT_PORT);
                     return wireGuard.get(link).publicKey().orElseThrow();
@@ -151,7 +148,7 @@ class NatTraversalBench {
                     List.of(IpPrefix.parse("192.0.2." + other + "/32")),
                     Optional.of(new InetSocketAddress(Sites.publicAddress(other), HAND_BUILT_PORT)),
                     Duration.ofSeconds(20));
-            withDevice(nodes.get(own), (wireGuard, link) -> {
+            NatCluster.withWireGuard(nodes.get(own), "wg0", (wireGuard, link) -> {
                 wireGuard.put(link, peer);
                 return peer;
             });
@@ -173,20 +170,6 @@ class NatTraversalBench {
                 ip -n %3$s address add %4$s dev eth0
                 """.formatted(own, other, pod, pod.cidr()));
         return pod;
-    }
-
-    private interface DeviceCall<T> {
-        T at(WireGuardNetlink wireGuard, LinkIndex link) throws IOException;
-    }
-
-    private static <T> T withDevice(Node node, DeviceCall<T> call) {
-        LinkIndex link = Lab.routing(
-                node.name(), route -> route.links().get("wg0").orElseThrow().index());
-        return node.inside(() -> {
-            try (WireGuardNetlink wireGuard = WireGuardNetlink.open(NetlinkKernel.host())) {
-                return call.at(wireGuard, link);
-            }
-        });
     }
 
     private static double seconds(Duration time) {

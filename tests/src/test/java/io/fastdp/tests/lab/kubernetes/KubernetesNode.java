@@ -8,7 +8,6 @@ import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -18,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -95,21 +93,7 @@ public final class KubernetesNode implements Closeable {
      * @param variables of its environment beside the usual ones
      */
     public Agent launch(String... variables) {
-        List<String> command = new ArrayList<>(List.of(
-                "env",
-                "INIT_CONTAINER=true",
-                "DIRECT_ROUTING=" + Environment.routesDirectly(),
-                "EBPF=" + Environment.cachesConnections(),
-                "HOSTNAME=" + node.name(),
-                "FASTDP_KUBE_API=" + api.uri(),
-                "DB_PREFIX=" + lab.directory(node.name()).resolve("weave")));
-        command.addAll(List.of(variables));
-        command.addAll(List.of(
-                Environment.program().toString(),
-                "kube-launch",
-                "--name=" + node.peerName(),
-                "--cni-socket=" + socket()));
-        agent = Agent.of(node, node.start("agent", command.toArray(String[]::new)));
+        agent = Agent.startInPod(node, api.uri().toString(), variables);
         return agent;
     }
 

@@ -11,6 +11,7 @@ import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,12 +89,23 @@ public final class NatCluster implements AutoCloseable {
 
     /** The number of peers of a node's WireGuard device, according to its kernel. */
     public int wireGuardPeers(int number) {
+        return withWireGuard(
+                node(number),
+                DEVICE,
+                (wireGuard, link) -> wireGuard.get(link).peers().size());
+    }
+
+    /** Reads or configures one WireGuard device. */
+    public interface WireGuardCall<T> {
+        T at(WireGuardNetlink wireGuard, LinkIndex link) throws IOException;
+    }
+
+    public static <T> T withWireGuard(Node node, String device, WireGuardCall<T> call) {
         LinkIndex link = Lab.routing(
-                node(number).name(),
-                route -> route.links().get(DEVICE).orElseThrow().index());
-        return node(number).inside(() -> {
+                node.name(), route -> route.links().get(device).orElseThrow().index());
+        return node.inside(() -> {
             try (WireGuardNetlink wireGuard = WireGuardNetlink.open(NetlinkKernel.host())) {
-                return wireGuard.get(link).peers().size();
+                return call.at(wireGuard, link);
             }
         });
     }
