@@ -592,6 +592,19 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>released-6ae3d3f6</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/../tests/released/6ae3d3f6/${project.artifactId}.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
       </plugins>
