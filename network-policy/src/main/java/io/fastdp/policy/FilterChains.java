@@ -44,6 +44,7 @@ final class FilterChains {
     static final int ICMPV6 = 58;
     static final int TCP = 6;
     private static final int TCP_SYN = 2;
+    private static final int TCP_ACK = 16;
     private static final int OWN_ADDRESS = 2; // RTN_LOCAL of linux/rtnetlink.h
 
     /** For pods that policies isolate in the other direction only. */
@@ -98,10 +99,11 @@ final class FilterChains {
             Rule evaluate = Rule.of(NftVerdict.jump(opened(type)));
             // A packet returns from the jump only if it fell off the end of a pod's chain.
             Rule undecided = Rule.of(NftVerdict.goTo(unknown(type)));
-            chains.add(
-                    Chain.at(NftHook.FORWARD, priority, type.toString(), List.of(established(), evaluate, undecided)));
+            List<Rule> forward = new ArrayList<>(established());
+            forward.addAll(List.of(evaluate, undecided));
+            chains.add(Chain.at(NftHook.FORWARD, priority, type.toString(), forward));
             Match isOwn = Match.is(Field.SOURCE_TYPE, OWN_ADDRESS);
-            List<Rule> output = new ArrayList<>(List.of(established()));
+            List<Rule> output = new ArrayList<>(established());
             if (type == PolicyType.EGRESS) {
                 // Each tunnel packet gets here, since its outer flow has no replies. The set spares it a route lookup.
                 network.forEach((family, set) -> output.add(Rule.of(
@@ -148,9 +150,21 @@ final class FilterChains {
         return type + "-new";
     }
 
-    private static Rule established() {
-        return Rule.of(
-                NftVerdict.ACCEPT, new Match.Bits(Field.CONNECTION_STATE, Field.ESTABLISHED | Field.RELATED, true));
+    /**
+     * Rules that accept the packets of tracked connections, except a SYN. Conntrack calls a SYN established if it still
+     * has the entry of an earlier connection between the same ports.
+     */
+    private static List<Rule> established() {
+        Match established = new Match.Bits(Field.CONNECTION_STATE, Field.ESTABLISHED, true);
+        return List.of(
+                Rule.of(NftVerdict.ACCEPT, new Match.IsNot(Field.PROTOCOL, TCP), established),
+                Rule.of(NftVerdict.ACCEPT, established, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_SYN, false)),
+                Rule.of(NftVerdict.ACCEPT, established, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_ACK, true)),
+                Rule.of(NftVerdict.ACCEPT, new Match.Bits(Field.CONNECTION_STATE, Field.RELATED, true)));
+    }
+
+    private static Match hasFlag(int flag, boolean is) {
+        return new Match.Bits(Field.TCP_FLAGS, flag, is);
     }
 
     private List<Rule> dispatch(PolicyType type, Collection<IpVersion> families, Map<IpVersion, String> own) {
@@ -224,7 +238,7 @@ final class FilterChains {
     }
 
     private static Rule nonSyn(NftVerdict verdict) {
-        return Rule.of(verdict, Match.is(Field.PROTOCOL, TCP), new Match.Bits(Field.TCP_FLAGS, TCP_SYN, false));
+        return Rule.of(verdict, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_SYN, false));
     }
 
     /** Rules for packets that are not logged as a blocked connection. */

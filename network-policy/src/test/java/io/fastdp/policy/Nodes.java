@@ -117,11 +117,15 @@ final class Nodes {
 
     /** The reason for refusing a packet that the host sends, or forwards as if it had sent it; empty if it passes. */
     Optional<String> refusalOfOutput(String node, AttemptedConnection flow, boolean ownSource) {
+        return refusalOfOutput(node, flow, ownSource, NEW);
+    }
+
+    Optional<String> refusalOfOutput(String node, AttemptedConnection flow, boolean ownSource, int connectionState) {
         return pass(
                 node,
                 NftHook.OUTPUT,
                 packet(flow)
-                        .with(Field.CONNECTION_STATE, NEW)
+                        .with(Field.CONNECTION_STATE, connectionState)
                         .with(Field.TCP_FLAGS, TCP_SYN)
                         .with(Field.SOURCE_TYPE, ownSource ? RTN_LOCAL : RTN_UNICAST));
     }

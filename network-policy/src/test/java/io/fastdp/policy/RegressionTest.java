@@ -55,6 +55,27 @@ class RegressionTest {
     }
 
     @Test
+    void synIsJudgedEvenIfConntrackHasAnEarlierConnection() {
+        put("p", "{'podSelector': {}, 'ingress': [{'ports': [{'port': 80}]}]}");
+        Nodes.Ends ends = scene.ends("y/a", "x/a");
+
+        for (int port : new int[] {80, 81}) {
+            AttemptedConnection flow =
+                    new AttemptedConnection(scene.address("y/a", false), scene.address("x/a", false), TCP, port);
+
+            assertThat(scene.nodes.refusal(flow, ends, Field.ESTABLISHED, true).isEmpty())
+                    .isEqualTo(port == 80);
+            assertThat(scene.nodes
+                            .refusalOfOutput(ends.destinationNode(), flow, false, Field.ESTABLISHED)
+                            .isEmpty())
+                    .as("through IPVS")
+                    .isEqualTo(port == 80);
+            assertThat(scene.nodes.refusal(flow, ends, Field.ESTABLISHED, false))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void rangeOfPortsIsOpenToItsEnd() {
         put("p", "{'ingress': [{'ports': [{'port': 80, 'endPort': 90}]}]}");
 

@@ -2,7 +2,7 @@ package io.fastdp.policy.table;
 
 import java.util.List;
 
-/** A match condition of an nftables rule: set membership, a range of values, or a bit test. Immutable. */
+/** A match condition of an nftables rule: set membership, a comparison, or a bit test. Immutable. */
 public sealed interface Match {
     /** The concatenation of these fields is an element of a set. */
     record In(List<Field> key, String set) implements Match {
@@ -13,6 +13,9 @@ public sealed interface Match {
 
     /** The field is within an inclusive range. */
     record Between(Field field, int first, int last) implements Match {}
+
+    /** The field has another value. */
+    record IsNot(Field field, int number) implements Match {}
 
     /** Any of these bits is set in the field, or none is. */
     record Bits(Field field, int mask, boolean any) implements Match {}

@@ -102,6 +102,8 @@ public final class RuleEncoder {
             } else {
                 builder.between(field.field(), first, field.value(between.last()), true);
             }
+        } else if (match instanceof Match.IsNot other) {
+            builder.equal(other.field().field(), other.field().value(other.number()), false);
         } else if (match instanceof Match.Bits bits) {
             builder.anyBit(bits.field().field(), bits.field().value(bits.mask()), bits.any());
         } else {

@@ -151,6 +151,10 @@ public final class PacketFilter {
                     && between.first() <= number(between.field(), value)
                     && number(between.field(), value) <= between.last();
         }
+        if (match instanceof Match.IsNot other) {
+            FieldValue value = packet.fields.get(other.field());
+            return value != null && number(other.field(), value) != other.number();
+        }
         Match.Bits bits = (Match.Bits) match;
         FieldValue value = packet.fields.get(bits.field());
         return value != null && ((number(bits.field(), value) & bits.mask()) != 0) == bits.any();
