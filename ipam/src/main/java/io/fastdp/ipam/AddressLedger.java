@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -38,6 +39,7 @@ final class AddressLedger {
     private final AddressSpace space = new AddressSpace();
     private final UnconfirmedRanges unconfirmedRanges = new UnconfirmedRanges();
     private final SplitBrainPeers splitBrainPeers = new SplitBrainPeers();
+    private final AddressQuarantine quarantine = new AddressQuarantine();
     private final TreeSet<Long> strays = new TreeSet<>();
     /** Identifiers whose addresses have changed since the last save; may contain duplicates. */
     private final List<String> touched = new ArrayList<>();
@@ -81,6 +83,10 @@ final class AddressLedger {
 
     SplitBrainPeers splitBrainPeers() {
         return splitBrainPeers;
+    }
+
+    AddressQuarantine quarantine() {
+        return quarantine;
     }
 
     PeerName self() {
@@ -202,7 +208,9 @@ final class AddressLedger {
         if (within.size() == 1) {
             return space.donation(within);
         }
-        return splitBrainPeers.isEmpty() ? space.donation(usable(within)) : Optional.empty();
+        return splitBrainPeers.isEmpty()
+                ? space.donation(quarantine.subtractFrom(usable(within))).or(() -> space.donation(usable(within)))
+                : Optional.empty();
     }
 
     /** Whether a new container could have this address of ours. */
@@ -215,9 +223,11 @@ final class AddressLedger {
         return Spans.size(unconfirmedRanges.stale()) + (splitBrainPeers.isEmpty() ? 0 : space.size() - space.used());
     }
 
-    /** Takes the lowest free address in the span that is not excluded. */
+    /** Takes the lowest free address in the span that is not excluded. Quarantined addresses come last. */
     Optional<Cidr> allocate(Span within, String identifier, boolean container, int prefixLength) {
-        Optional<Cidr> found = space.allocate(usable(within)).stream()
+        OptionalLong preferred = space.allocate(quarantine.subtractFrom(usable(within)));
+        OptionalLong taken = preferred.isPresent() ? preferred : space.allocate(usable(within));
+        Optional<Cidr> found = taken.stream()
                 .mapToObj(address -> new Cidr(Ipv4.ofLong(address), prefixLength))
                 .findFirst();
         found.ifPresent(address -> {
@@ -284,6 +294,7 @@ final class AddressLedger {
             outside--;
         } else if (!strays.remove(address)) {
             space.free(address);
+            quarantine.onReleased(address);
             if (outdated || unconfirmedRanges.isSavedStateUnconfirmed()) {
                 // Only unconfirmed records say that we own it; other peers may have allocated it since.
                 withhold(List.of(Span.ofAddress(address)), PeerName.UNKNOWN, now);

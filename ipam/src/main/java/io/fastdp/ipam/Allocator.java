@@ -125,6 +125,7 @@ public final class Allocator implements AllocatorLogic {
             tick(now, clock);
         } else if (event instanceof Start start) {
             startup.start(start, now);
+            quarantineIfSeparated();
         } else {
             notice(event, now);
         }
@@ -140,6 +141,7 @@ public final class Allocator implements AllocatorLogic {
         if (event instanceof PeersReachable reachable) {
             Set<PeerName> before = peers.reachable();
             takeover.meet(reachable.peers(), now);
+            quarantineIfSeparated();
             if (!before.containsAll(reachable.peers())) {
                 exchange.askForStrays(now);
                 if (!requests.pending().isEmpty()) {
@@ -162,10 +164,23 @@ public final class Allocator implements AllocatorLogic {
         }
     }
 
+    /** Returns whether the owner of some range is unreachable. */
+    private boolean quarantineIfSeparated() {
+        boolean separated = ledger.ring().entries().stream()
+                .anyMatch(entry -> !entry.peer().isUnknown() && !peers.isReachable(entry.peer()));
+        if (separated) {
+            ledger.quarantine().onPeerUnreachable();
+        }
+        return separated;
+    }
+
     private void tick(Instant now, long clock) {
         clashes.prune(now);
         if (requests.isShutDown()) {
             return;
+        }
+        if (!quarantineIfSeparated()) {
+            ledger.quarantine().onConnectedTick();
         }
         election.tick();
         takeover.tick(now, clock);

@@ -89,10 +89,30 @@ final class ClaimRequestHandler {
      * it, and a node without that address starts no pods.
      */
     private boolean isNewUse(WaitingClaim waiting, long number) {
-        return waiting.claim().request() != Request.NO_REPLY
-                && !waiting.isAnswered()
+        return !waiting.isAnswered()
                 && !waiting.claim().identifier().equals(AddressAssignments.HOST)
                 && ledger.assignments().ownerOf(number).isEmpty();
+    }
+
+    /** The identifier under which the claim's address is recorded. */
+    static String identifierOf(Claim claim) {
+        return claim.identifier().equals(NO_ID) ? claim.address().address().getHostAddress() : claim.identifier();
+    }
+
+    /**
+     * Fails a new claim if its address was granted to another identifier whose claim still waits for the ring. Returns
+     * whether it did.
+     */
+    boolean refuseDuplicate(WaitingClaim waiting, List<WaitingClaim> earlier) {
+        Claim claim = waiting.claim();
+        Optional<String> other = earlier.stream()
+                .filter(WaitingClaim::isAnswered)
+                .map(WaitingClaim::claim)
+                .filter(each -> each.address().address().equals(claim.address().address()))
+                .map(ClaimRequestHandler::identifierOf)
+                .findFirst()
+                .filter(owner -> !isRepeated(claim, owner));
+        return other.isPresent() && failInUse(waiting, other.get());
     }
 
     /** Fails the claim because the peer that owns the address uses it. */
@@ -107,9 +127,7 @@ final class ClaimRequestHandler {
         if (owner.isEmpty()) {
             return record(waiting);
         }
-        boolean same =
-                owner.get().equals(claim.identifier()) || claim.identifier().equals(NO_ID);
-        if (same) {
+        if (isRepeated(claim, owner.get())) {
             return done(waiting);
         }
         if (dead.test(owner.get())) {
@@ -136,8 +154,7 @@ final class ClaimRequestHandler {
 
     private boolean inUse(WaitingClaim waiting, long number, String owner, Instant now) {
         Claim claim = waiting.claim();
-        boolean anonymous = claim.identifier().equals(NO_ID);
-        if (anonymous || owner.equals(claim.identifier())) {
+        if (isRepeated(claim, owner)) {
             return done(waiting);
         }
         if (claim.request() == Request.NO_REPLY && ledger.isOutdated()) {
@@ -145,19 +162,28 @@ final class ClaimRequestHandler {
             ledger.release(owner, number, now);
             return record(waiting);
         }
-        String text = "address " + claim.address();
+        return failInUse(waiting, owner);
+    }
+
+    private static boolean isRepeated(Claim claim, String owner) {
+        return claim.identifier().equals(NO_ID) || owner.equals(claim.identifier());
+    }
+
+    private boolean failInUse(WaitingClaim waiting, String owner) {
+        Cidr address = waiting.claim().address();
+        String text = "address " + address;
         return fail(
                 waiting,
-                owner.equals(Ipv4.format(number)) ? text + " already in use" : text + " is already owned by " + owner);
+                owner.equals(address.address().getHostAddress())
+                        ? text + " already in use"
+                        : text + " is already owned by " + owner);
     }
 
     private boolean ours(WaitingClaim waiting, long number) {
-        Claim claim = waiting.claim();
         if (!ledger.canPlace(number)) {
             return fail(waiting, "Address " + Ipv4.format(number) + " is not free to claim");
         }
-        boolean inUseAlready = claim.request() == Request.NO_REPLY;
-        if (!inUseAlready && !ledger.isAvailable(number)) {
+        if (!waiting.isAnswered() && !ledger.isAvailable(number)) {
             return false;
         }
         return record(waiting);
@@ -174,12 +200,12 @@ final class ClaimRequestHandler {
             }
             replyDone(waiting);
         }
-        if (claim.request() == Request.NO_REPLY) {
+        if (waiting.isAnswered()) {
             // The address is in use here already, so it is recorded, and requested from its owner until that peer gives
             // it.
             return record(waiting);
         }
-        if (asked || claim.noErrorOnUnknown()) {
+        if (asked) {
             return false;
         }
         boolean exhausted = counts && waiting.failedSend() > MAX_FAILED_SENDS;
@@ -192,8 +218,7 @@ final class ClaimRequestHandler {
 
     private boolean record(WaitingClaim waiting) {
         Claim claim = waiting.claim();
-        String identifier =
-                claim.identifier().equals(NO_ID) ? claim.address().address().getHostAddress() : claim.identifier();
+        String identifier = identifierOf(claim);
         ledger.place(identifier, claim.container(), claim.address());
         outbox.debug(() -> "Claimed " + claim.address() + " for " + identifier);
         return done(waiting);

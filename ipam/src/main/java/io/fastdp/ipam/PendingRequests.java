@@ -25,7 +25,7 @@ final class PendingRequests {
             return claim;
         }
 
-        /** Whether no reply is due: it was sent, or none is wanted. */
+        /** Whether success was reported, or no reply is wanted. Either way, the address is in use already. */
         boolean isAnswered() {
             return answered || claim.request() == Request.NO_REPLY;
         }

@@ -138,7 +138,7 @@ final class RequestHandler {
 
     private void claim(Claim claim, Instant now) {
         WaitingClaim waiting = new WaitingClaim(claim);
-        if (!claims.attempt(waiting, now, false)) {
+        if (!claims.refuseDuplicate(waiting, pending.claims()) && !claims.attempt(waiting, now, false)) {
             pending.add(waiting);
         }
     }
@@ -158,11 +158,24 @@ final class RequestHandler {
             outbox.debug(new Freed(number, free.identifier()));
             outbox.reply(free.request(), new Done());
             offerFree(now);
+        } else if (withdrawClaims(free.identifier(), Span.ofAddress(number))) {
+            outbox.reply(free.request(), new Done());
         } else {
             outbox.reply(
                     free.request(),
                     new Failed("Free: address " + Ipv4.format(number) + " not found for " + free.identifier()));
         }
+    }
+
+    /** Removes the claims that were granted before there was a ring, and returns whether there were any. */
+    private boolean withdrawClaims(String identifier, Span within) {
+        return !pending.claims().isEmpty()
+                && !pending.takeClaims(waiting -> waiting.isAnswered()
+                                && ClaimRequestHandler.identifierOf(waiting.claim())
+                                        .equals(identifier)
+                                && within.contains(
+                                        Ipv4.toLong(waiting.claim().address().address())))
+                        .isEmpty();
     }
 
     private void observe(ContainerObserved observed, Instant now) {
@@ -192,6 +205,7 @@ final class RequestHandler {
 
     private void delete(Delete delete, Instant now) {
         containers.forget(delete.identifier());
+        boolean withdrawn = withdrawClaims(delete.identifier(), ledger.universe());
         List<Cidr> had = ledger.releaseAll(delete.identifier(), now);
         for (Cidr address : had) {
             long number = Ipv4.toLong(address.address());
@@ -200,7 +214,9 @@ final class RequestHandler {
         }
         outbox.reply(
                 delete.request(),
-                had.isEmpty() ? new Failed("Delete: no addresses for " + delete.identifier(), true) : new Done());
+                had.isEmpty() && !withdrawn
+                        ? new Failed("Delete: no addresses for " + delete.identifier(), true)
+                        : new Done());
         if (!had.isEmpty()) {
             offerFree(now);
         }

@@ -94,7 +94,6 @@ final class RingReceiver {
         boolean fresh = first
                 && isUntouched(updated.ring())
                 && election.accepted(updated.ring().seeds());
-        boolean strayed = ledger.hasStrays();
         ledger.adopt(updated.ring());
         long owned = Spans.size(ledger.ring().ownedSpans());
         if (first) {
@@ -107,7 +106,8 @@ final class RingReceiver {
         } else if (!first) {
             withholdGains(before, updated.gained(), direct, now);
         }
-        if (!strayed && ledger.hasStrays()) {
+        if (ledger.strays().stream()
+                .anyMatch(stray -> !before.ownerOf(stray).equals(ledger.ring().ownerOf(stray)))) {
             exchange.askForStrays(now);
         }
         Set<PeerName> owners = ledger.ring().shares().keySet();
