@@ -110,7 +110,7 @@ final class DirectRoutingCheck implements Check {
             case WEAVE_NPC ->
                 "remove weave-npc and --expect-npc, and let the agent enforce network policies" + OR_TURN_OFF;
             case KERNEL_ERROR ->
-                "run `modprobe -a nf_tables nft_fwd_netdev sch_ingress cls_u32 act_mirred`, or use a"
+                "run `modprobe -a nf_tables nft_fwd_netdev nft_ct sch_ingress cls_u32 act_mirred`, or use a"
                         + " kernel that has these modules; the agent retries by itself" + OR_TURN_OFF;
             case NO_PROBE_ADDRESS ->
                 "run `fastdp status ipam` to see whether the range is full or its owners are unreachable";

@@ -24,13 +24,11 @@ import java.util.stream.Stream;
  */
 public final class DirectRoutingSets {
     private final IpVersion version;
-    private final boolean sendsMasqueraded;
     /** The elements of each set, by its name. */
     private final Map<String, List<NftElement>> sets;
 
-    private DirectRoutingSets(IpVersion version, boolean sendsMasqueraded, Map<String, List<NftElement>> sets) {
+    private DirectRoutingSets(IpVersion version, Map<String, List<NftElement>> sets) {
         this.version = version;
-        this.sendsMasqueraded = sendsMasqueraded;
         this.sets = sets;
     }
 
@@ -44,7 +42,7 @@ public final class DirectRoutingSets {
                 }
             }
             return sets.containsKey(ReceiveRules.sources(version).name())
-                    ? Optional.of(new DirectRoutingSets(version, nft.tables().contains(DirectTables.BRIDGE), sets))
+                    ? Optional.of(new DirectRoutingSets(version, sets))
                     : Optional.empty();
         } catch (NetlinkException e) {
             if (NftErrors.isAbsent(e)) {
@@ -56,7 +54,7 @@ public final class DirectRoutingSets {
 
     /** Whether the kernel decides before it masquerades a container's packet, and so sends that directly too. */
     public boolean sendsMasqueraded() {
-        return sendsMasqueraded;
+        return sets.containsKey(SendRules.EXITS.name());
     }
 
     /** Whether the agent has lately renewed the permission to send directly. */

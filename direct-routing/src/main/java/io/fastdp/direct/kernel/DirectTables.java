@@ -26,14 +26,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the nftables tables of direct routing. One table has all rules, except with {@link ExitHook#POSTROUTING}, whose
- * rules for sending need the family {@code bridge}. Not thread-safe.
+ * Writes the nftables tables of direct routing. The one of the family {@code bridge} exists only if it is needed, for
+ * sending with {@link ExitHook#POSTROUTING} or for {@link UplinkBridgeRules}. Not thread-safe.
  */
 final class DirectTables {
     static final TableName DEVICES = AgentTable.DIRECT.in(NftFamily.NETDEV);
@@ -42,7 +41,8 @@ final class DirectTables {
     private final NftNetlink nft;
     private final NodeSettings node;
     private final ManagedTable onDevices;
-    private final Optional<ManagedTable> onBridge;
+    private final ManagedTable onBridge;
+    private boolean hasBridgeTable;
 
     private Map<String, PathId> counters = Map.of();
     private boolean isAdopted;
@@ -52,22 +52,31 @@ final class DirectTables {
         this.nft = nft;
         this.node = node;
         this.onDevices = new ManagedTable(nft, AgentTable.DIRECT, NftFamily.NETDEV);
-        this.onBridge = Optional.of(new ManagedTable(nft, AgentTable.DIRECT_ON_BRIDGE, NftFamily.BRIDGE))
-                .filter(table -> node.exitHook() == ExitHook.POSTROUTING);
+        this.onBridge = new ManagedTable(nft, AgentTable.DIRECT_ON_BRIDGE, NftFamily.BRIDGE);
     }
 
     /** Commits the differences from the last write. */
     void write(Devices devices, Map<PathId, Agreement> agreed, AddressPlan plan) throws NetlinkException {
         TableContent main = Rules.tableWithLease();
-        TableContent sending = onBridge.isPresent() ? Rules.tableWithLease() : main;
+        boolean sendsOnBridge = node.exitHook() == ExitHook.POSTROUTING;
+        TableContent bridge = sendsOnBridge ? Rules.tableWithLease() : new TableContent();
         ReceiveRules.addTo(main, node, devices, agreed.values(), plan);
         ProbeRules.addTo(main, node, devices);
-        SendRules.addTo(sending, node, devices, agreed, plan);
+        SendRules.addTo(sendsOnBridge ? bridge : main, node, devices, agreed, plan);
         write(onDevices, main);
-        if (onBridge.isPresent()) {
-            ProbeRules.addToBridge(sending, node);
-            write(onBridge.get(), sending);
+        if (sendsOnBridge) {
+            ProbeRules.addToBridge(bridge, node);
         }
+        if (!devices.uplinkPorts().isEmpty()) {
+            UplinkBridgeRules.addTo(bridge, node, devices, agreed.values(), plan);
+        }
+        boolean needsBridgeTable = sendsOnBridge || !devices.uplinkPorts().isEmpty();
+        if (needsBridgeTable) {
+            write(onBridge, bridge);
+        } else if (hasBridgeTable || !isAdopted) {
+            onBridge.remove();
+        }
+        hasBridgeTable = needsBridgeTable;
         counters = Maps.uniqueIndex(agreed.keySet(), SendRules::counter);
         isAdopted = true;
     }
@@ -84,20 +93,20 @@ final class DirectTables {
 
     /** Whether no other program has changed the tables. Of the other nodes' containers, only a sample is checked. */
     boolean isIntact() throws NetlinkException {
-        return onDevices.isIntact() && (onBridge.isEmpty() || onBridge.get().isIntact());
+        return onDevices.isIntact() && (!hasBridgeTable || onBridge.isIntact());
     }
 
     /** Undoes the changes of other programs, and returns whether there were any. */
     boolean repair() throws NetlinkException {
         boolean repaired = onDevices.repair();
-        return (onBridge.isPresent() && onBridge.get().repair()) || repaired;
+        return onBridge.repair() || repaired;
     }
 
     TrafficCounts traffic() throws NetlinkException {
         Map<PathId, PacketCount> sent = new HashMap<>();
         PacketCount received = PacketCount.ZERO;
         long refused = 0;
-        for (TableName table : onBridge.isPresent() ? List.of(DEVICES, BRIDGE) : List.of(DEVICES)) {
+        for (TableName table : hasBridgeTable ? List.of(DEVICES, BRIDGE) : List.of(DEVICES)) {
             for (NftCounter counter : nft.counters(table)) {
                 PacketCount count = new PacketCount(counter.packets(), counter.octets());
                 PathId path = counters.get(counter.name());

@@ -73,12 +73,6 @@ public final class SegmentLookup {
         if (link.isOfKind("bond")) {
             return route.links().bondMode(link.index()).orElse(0) >= FIRST_ADAPTIVE_BOND_MODE;
         }
-        if (link.isOfKind("vlan")
-                && link.details().peer().isPresent()
-                && link.details().peerNamespaceId().isEmpty()) {
-            Optional<Link> parent = route.links().get(link.details().peer().get());
-            return parent.isPresent() && variesSourceMac(route, parent.get());
-        }
         if (link.isOfKind("bridge")) {
             for (Link port : route.links().portsOf(link.index())) {
                 if (variesSourceMac(route, port)) {
@@ -86,6 +80,18 @@ public final class SegmentLookup {
                 }
             }
         }
-        return false;
+        Optional<Link> parent = parentOf(route, link);
+        return parent.isPresent() && variesSourceMac(route, parent.get());
+    }
+
+    /** The interface on which a link is stacked, if that is in the same network namespace. */
+    static Optional<Link> parentOf(RouteNetlink route, Link link) throws NetlinkException {
+        Optional<LinkIndex> parent = link.details().peer();
+        boolean isStacked = link.isOfKind("vlan") || link.isOfKind("macvlan") || link.isOfKind("ipvlan");
+        return isStacked
+                        && parent.isPresent()
+                        && link.details().peerNamespaceId().isEmpty()
+                ? route.links().get(parent.get())
+                : Optional.empty();
     }
 }

@@ -44,7 +44,9 @@ final class SendRules {
     /** The most ports that a Linux bridge can have. */
     private static final int MAX_PORTS = 1024;
 
-    private static final NftSet EXITS = NftSet.of("exits", FieldType.INTERFACE_INDEX);
+    /** Exists only with {@link ExitHook#POSTROUTING}. */
+    static final NftSet EXITS = NftSet.of("exits", FieldType.INTERFACE_INDEX);
+
     private static final String DIVERT = "divert";
 
     private SendRules() {}

@@ -24,7 +24,7 @@ public enum AgentTable {
     PROBES("fastdp-probes", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
     SECONDARY("fastdp-secondary", Scope.ISOLATION, Protection.AUDIT, INET, BRIDGE),
     DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
-    /** Stands in for the egress hook on kernels that lack it. */
+    /** Stands in for the egress hook on kernels that lack it, and keeps conntrack off an uplink that is a bridge. */
     DIRECT_ON_BRIDGE("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
     /** Only the releases up to 0.5.0 create these tables. */
     FORMER_DIRECT("fastdp-direct", Scope.DATA_PATH, Protection.AUDIT, IP, IP6),
