@@ -5,6 +5,7 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.direct.kernel.DirectKernel;
+import io.fastdp.direct.kernel.HostIpsec;
 import io.fastdp.direct.path.AddressPlanner;
 import io.fastdp.direct.path.ContainerRanges;
 import io.fastdp.direct.path.DirectPaths;
@@ -147,19 +148,21 @@ public final class DirectRouting implements Closeable {
                 config.ipam().range().orElseThrow().network(), config.ipam().ipv6());
         try (RouteNetlink route = RouteNetlink.open(kernel);
                 NftNetlink nft = NftNetlink.open(kernel);
+                HostIpsec ipsec = HostIpsec.open(kernel, config.mesh().port());
                 DirectKernel installed =
                         DirectKernel.install(route, nft, config.datapath().bridge(), ranges, probeAddress)) {
             DirectPaths paths = new DirectPaths(ranges, probeAddress, new SecureRandom().nextLong());
             DirectSession session = new DirectSession(
                     host,
                     offers,
-                    new NeighbourFinder(config.mesh()),
+                    new NeighbourFinder(config.mesh(), ipsec::covers),
                     installed,
                     paths,
                     new AddressPlanner(host.state().self(), ranges, installed.adoptedSources(), now()),
                     totals,
                     this::now);
             while (closed.getCount() > 0 && usableProbeAddress().equals(Optional.of(probeAddress))) {
+                ipsec.refresh(now());
                 if (!session.tick()) {
                     LOG.info("Reinstalling direct routing, because its port or the bridge has changed");
                     return;

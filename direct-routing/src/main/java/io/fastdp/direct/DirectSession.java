@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,11 @@ final class DirectSession {
 
     private static final int SOURCE_PORTS = 32;
 
+    /** The reasons that can end a direct path whose probes are answered, as the log words them. */
+    private static final Map<TunnelReason, String> OBSTACLES = Map.of(
+            TunnelReason.STATEFUL_FILTER, "a stateful filter between the nodes would break direct connections",
+            TunnelReason.HOST_IPSEC, "direct packets would bypass an IPsec policy of this host");
+
     private final DirectRoutingHost host;
     private final OfferChannel offers;
     private final NeighbourFinder neighbours;
@@ -56,6 +62,7 @@ final class DirectSession {
     private TrafficCounts traffic = TrafficCounts.NONE;
     private Map<PathId, Agreement> agreed = Map.of();
     private Set<PathId> direct = Set.of();
+    private Set<DirectPaths.State> obstructed = Set.of();
     private AddressPlan plan = AddressPlan.EMPTY;
     /** The revision of the paths with which the kernel was last programmed. */
     private long revision = -1;
@@ -170,6 +177,7 @@ final class DirectSession {
         lost.forEach(path -> LOG.warn(
                 "Direct routing to {} has fallen back to the tunnel, because probes get no reply",
                 describe(path, state)));
+        logObstacles(state);
         for (PathId path : Sets.difference(direct, before)) {
             Optional.ofNullable(agreed.get(path))
                     .ifPresent(agreement -> LOG.info(
@@ -177,6 +185,18 @@ final class DirectSession {
                             describe(path, state),
                             agreement.segment().name()));
         }
+    }
+
+    private void logObstacles(ForwardingState state) {
+        Set<DirectPaths.State> before = obstructed;
+        obstructed = paths.states().stream()
+                .filter(each -> each.tunnelled().filter(OBSTACLES::containsKey).isPresent())
+                .collect(Collectors.toSet());
+        Sets.difference(obstructed, before)
+                .forEach(each -> LOG.warn(
+                        "Packets to {} use the tunnel, because {}",
+                        describe(each.id(), state),
+                        OBSTACLES.get(each.tunnelled().orElseThrow())));
     }
 
     private static String describe(PathId path, ForwardingState state) {

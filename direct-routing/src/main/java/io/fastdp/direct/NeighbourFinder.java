@@ -3,6 +3,7 @@ package io.fastdp.direct;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
+import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.direct.path.DirectPaths.Neighbour;
 import io.fastdp.direct.path.Segment;
 import io.fastdp.mesh.peer.PeerName;
@@ -11,6 +12,7 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Derives from the forwarding state which peers are connected, whether their connections are encrypted, and on which
@@ -18,10 +20,13 @@ import java.util.Optional;
  */
 final class NeighbourFinder {
     private final MeshOptions mesh;
+    private final Predicate<VxlanPath> hostIpsec;
     private final Map<InetAddress, Optional<Segment>> segments = new HashMap<>();
 
-    NeighbourFinder(MeshOptions mesh) {
+    /** @param hostIpsec whether another program's IPsec policy covers a tunnel */
+    NeighbourFinder(MeshOptions mesh, Predicate<VxlanPath> hostIpsec) {
         this.mesh = mesh;
+        this.hostIpsec = hostIpsec;
     }
 
     /** Looks up this host's interface on the segment of an address. */
@@ -59,7 +64,7 @@ final class NeighbourFinder {
                 // While one connection replaces another, the newer one counts.
                 found.merge(
                         peer,
-                        new Neighbour(connection.connection(), encrypted, segment),
+                        new Neighbour(connection.connection(), encrypted, hostIpsec.test(connection.link()), segment),
                         (one, other) -> one.connection() > other.connection() ? one : other);
             }
         }

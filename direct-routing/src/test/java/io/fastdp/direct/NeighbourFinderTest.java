@@ -34,15 +34,17 @@ class NeighbourFinderTest {
     private int lookups;
 
     private static NeighbourFinder finder(boolean password, String... trusted) {
-        return new NeighbourFinder(new MeshOptions(
-                Optional.empty(),
-                6783,
-                password ? Optional.of(Secret.of("secret")) : Optional.empty(),
-                Arrays.stream(trusted).map(IpPrefix::parse).toList(),
-                Optional.empty(),
-                Duration.ofHours(1),
-                2,
-                new MeshOptions.Targets(List.of(), false, true, 0)));
+        return new NeighbourFinder(
+                new MeshOptions(
+                        Optional.empty(),
+                        6783,
+                        password ? Optional.of(Secret.of("secret")) : Optional.empty(),
+                        Arrays.stream(trusted).map(IpPrefix::parse).toList(),
+                        Optional.empty(),
+                        Duration.ofHours(1),
+                        2,
+                        new MeshOptions.Targets(List.of(), false, true, 0)),
+                tunnel -> false);
     }
 
     private static NeighbourConnection prepared(long number, String address) {
@@ -72,7 +74,7 @@ class NeighbourFinderTest {
     void passwordRequiresEncryptionOutsideTheTrustedSubnets(boolean password, String address, boolean encrypted)
             throws IOException {
         assertThat(find(finder(password, "192.0.2.0/24"), confirmed(1, address)))
-                .containsOnly(Map.entry(PEER, new Neighbour(1, encrypted, SEGMENT)));
+                .containsOnly(Map.entry(PEER, new Neighbour(1, encrypted, false, SEGMENT)));
     }
 
     @Test
@@ -120,7 +122,7 @@ class NeighbourFinderTest {
     @Test
     void newerOfTwoConnectionsCounts() throws IOException {
         assertThat(find(finder(true, "192.0.2.0/24"), confirmed(2, "198.51.100.2"), confirmed(1, "192.0.2.2")))
-                .containsOnly(Map.entry(PEER, new Neighbour(2, true, SEGMENT)));
+                .containsOnly(Map.entry(PEER, new Neighbour(2, true, false, SEGMENT)));
     }
 
     @Test

@@ -21,6 +21,7 @@ public enum KernelFeature {
     NFTABLES_EGRESS(
             "the egress hook of nftables",
             "nft 'add table netdev t; add chain netdev t c { type filter hook egress device lo priority 0; }'"),
+    IPSEC_POLICIES("IPsec policies", "ip xfrm policy list"),
     IPTABLES_NFT("iptables-nft", "iptables-nft -t nat -A OUTPUT -m conntrack --ctstate NEW"),
     IPTABLES_LEGACY("iptables-legacy", "iptables-legacy -w -t nat -A OUTPUT -m conntrack --ctstate NEW"),
     TC_DROP(

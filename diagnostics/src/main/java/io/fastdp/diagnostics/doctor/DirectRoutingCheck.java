@@ -23,7 +23,8 @@ import java.util.Set;
  */
 final class DirectRoutingCheck implements Check {
     /** These are normal for some peers of a cluster with several sites, and are reported only if they apply to all. */
-    private static final Set<TunnelReason> BY_DESIGN = Set.of(TunnelReason.ENCRYPTED, TunnelReason.OTHER_SEGMENT);
+    private static final Set<TunnelReason> BY_DESIGN =
+            Set.of(TunnelReason.ENCRYPTED, TunnelReason.HOST_IPSEC, TunnelReason.OTHER_SEGMENT);
 
     private static final String OR_TURN_OFF = "; or remove --direct-routing";
     private static final int MAX_EVIDENCE = 5;
@@ -61,9 +62,10 @@ final class DirectRoutingCheck implements Check {
                 .toList();
     }
 
-    /** The IP version counts only for the reason that can differ between the two paths to a peer. */
+    /** The IP version counts only for the reasons that can differ between the two paths to a peer. */
     private static Cause cause(TunnelReason reason, Path path) {
-        return new Cause(reason, reason == TunnelReason.PROBES_LOST && path.ipv6());
+        return new Cause(
+                reason, (reason == TunnelReason.PROBES_LOST || reason == TunnelReason.STATEFUL_FILTER) && path.ipv6());
     }
 
     private static List<Finding> unavailable(DirectRoutingReport routing, AgentReport report) {
@@ -123,6 +125,12 @@ final class DirectRoutingCheck implements Check {
             case NOT_OFFERED ->
                 "start the other node's agent with --direct-routing, and upgrade it if it is older; otherwise run `fastdp doctor` there";
             case FORWARDING_OFF -> "restart the agent, which is of an earlier release that needs IP forwarding";
+            case STATEFUL_FILTER ->
+                "let the firewall of the hypervisor or the network pass all packets within the containers' range,"
+                        + " including those that its connection tracking considers invalid" + OR_TURN_OFF;
+            case HOST_IPSEC ->
+                "if container traffic may cross the nodes' network unencrypted, exempt the nodes' addresses from"
+                        + " the policies that `ip xfrm policy` lists on both nodes" + OR_TURN_OFF;
             case PROBING -> "wait a few seconds";
             case PROBES_LOST ->
                 "let the network carry container addresses: turn off the cloud's source/destination check or port"

@@ -23,6 +23,8 @@ public final class TunnelReasonText {
             case FORWARDING_OFF -> "IP forwarding is off";
             case PROBING -> "the first probes are under way";
             case PROBES_LOST -> "probes get no reply";
+            case STATEFUL_FILTER -> "a stateful filter is between the nodes";
+            case HOST_IPSEC -> "an IPsec policy of this host covers the peer";
         };
     }
 }

@@ -32,6 +32,8 @@ class DirectRoutingCheckTest {
         "encrypted, --trusted-subnets",
         "other_segment, one Ethernet segment",
         "not_offered, other node's agent with --direct-routing",
+        "stateful_filter, connection tracking",
+        "host_ipsec, ip xfrm policy",
         "forwarding_off, restart the agent",
         "probes_lost, source/destination check"
     })

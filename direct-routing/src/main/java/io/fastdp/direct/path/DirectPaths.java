@@ -41,11 +41,12 @@ public final class DirectPaths {
      * A peer with a mesh connection.
      *
      * @param connection identifies the connection within this agent
+     * @param hostIpsec whether another program's IPsec policy covers the tunnel to the peer
      * @param segment the interface on the peer's segment, if there is one
      */
-    public record Neighbour(long connection, boolean encrypted, Optional<Segment> segment) {
+    public record Neighbour(long connection, boolean encrypted, boolean hostIpsec, Optional<Segment> segment) {
         private Optional<Segment> usableSegment() {
-            return encrypted ? Optional.empty() : segment;
+            return encrypted || hostIpsec ? Optional.empty() : segment;
         }
     }
 
@@ -65,14 +66,27 @@ public final class DirectPaths {
 
     private static final class Path {
         private final Agreement agreement;
-        private final long token;
+        private final Offer offer;
+        private final FilterCheck filter;
         private final PathMonitor monitor = new PathMonitor();
         /** From the peer's latest probe or reply. */
         private Digests digests = new Digests(0, 0);
 
-        Path(Agreement agreement, long token) {
+        Path(Agreement agreement, Offer offer) {
             this.agreement = agreement;
-            this.token = token;
+            this.offer = offer;
+            this.filter = new FilterCheck(offer.answersTcp());
+        }
+
+        boolean isDirect() {
+            return monitor.isDirect() && filter.isClear();
+        }
+
+        Optional<TunnelReason> whyNot() {
+            if (!monitor.isDirect() || filter.isClear()) {
+                return monitor.whyNot();
+            }
+            return Optional.of(filter.isFiltered() ? TunnelReason.STATEFUL_FILTER : TunnelReason.PROBING);
         }
     }
 
@@ -145,14 +159,14 @@ public final class DirectPaths {
             if (offer.has(ipv6)) {
                 InetAddress address = ranges.address(offer.probeAddress(), ipv6);
                 PathId id = new PathId(from, ipv6);
-                paths.put(id, new Path(new Agreement(segment.get(), offer.mac(), address), offer.token()));
+                paths.put(id, new Path(new Agreement(segment.get(), offer.mac(), address), offer));
                 byProbeAddress.put(address, id);
             }
         }
     }
 
     /**
-     * Returns the offers to send now: replies, and retries to peers whose paths are not all direct. Offers can be lost or
+     * Returns the offers to send now: replies, and retries to peers whose paths are not all proven. Offers can be lost or
      * outdated, and only answered probes show that both agents have the current ones.
      */
     public Map<PeerName, Offer> offers(Duration now) {
@@ -175,6 +189,7 @@ public final class DirectPaths {
                                 probeAddress,
                                 versions.contains(false),
                                 versions.contains(true),
+                                true,
                                 asks));
             }
         }));
@@ -182,7 +197,7 @@ public final class DirectPaths {
         return due;
     }
 
-    /** Whether a peer has agreed paths, and all of them are direct. */
+    /** Whether a peer has agreed paths, and answers the probes of all of them. */
     private boolean isSettled(PeerName peer) {
         boolean agreed = false;
         for (boolean ipv6 : versions) {
@@ -206,7 +221,7 @@ public final class DirectPaths {
     /** Makes a probe of a direct path due soon, to exchange the digests. */
     public void refresh(PathId id) {
         Path path = paths.get(id);
-        if (path != null && path.monitor.isDirect()) {
+        if (path != null && path.isDirect()) {
             path.monitor.refresh();
         }
     }
@@ -219,10 +234,10 @@ public final class DirectPaths {
     public List<PathId> expire(Duration now, Map<PeerName, Integer> tunnelLosses) {
         List<PathId> lost = new ArrayList<>();
         paths.forEach((id, path) -> {
-            boolean wasDirect = path.monitor.isDirect();
+            boolean wasDirect = path.isDirect();
             path.monitor.expire(now, tunnelLosses.getOrDefault(id.peer(), 0));
-            revision += wasDirect == path.monitor.isDirect() ? 0 : 1;
-            if (wasDirect && !path.monitor.isDirect()) {
+            revision += wasDirect == path.isDirect() ? 0 : 1;
+            if (wasDirect && !path.isDirect()) {
                 lost.add(id);
             }
         });
@@ -237,16 +252,20 @@ public final class DirectPaths {
     public List<Probe> probes(Duration now, Function<PeerName, Digests> digests) {
         List<Probe> due = new ArrayList<>();
         paths.forEach((id, path) -> {
-            if (path.monitor.isDue(now)) {
-                due.add(probe(id, path, false, path.monitor.probe(now), digests.apply(id.peer())));
+            if (path.monitor.isDue(now) || (path.monitor.isDirect() && path.filter.isUndecided())) {
+                Digests current = digests.apply(id.peer());
+                due.add(probe(id, path, Probe.Kind.ORDINARY, false, path.monitor.probe(now), current));
+                path.filter
+                        .probes(now)
+                        .forEach(kind -> due.add(probe(id, path, kind, false, Probe.UNNUMBERED, current)));
             }
         });
         return due;
     }
 
-    private Probe probe(PathId id, Path path, boolean reply, long sequence, Digests digests) {
+    private Probe probe(PathId id, Path path, Probe.Kind kind, boolean reply, long sequence, Digests digests) {
         InetAddress source = ranges.address(probeAddress, id.ipv6());
-        return new Probe(source, path.agreement.probeAddress(), reply, path.token, sequence, digests);
+        return new Probe(source, path.agreement.probeAddress(), reply, path.offer.token(), sequence, digests, kind);
     }
 
     /** Handles a probe or a reply that has arrived, and returns the reply to send. */
@@ -256,15 +275,22 @@ public final class DirectPaths {
         if (id == null || path == null || probe.token() != token) {
             return Optional.empty();
         }
-        boolean wasDirect = path.monitor.isDirect();
+        Optional<TunnelReason> before = path.whyNot();
         if (probe.reply()) {
-            path.monitor.reply(probe.sequence());
+            path.filter.reply(probe.kind());
         }
-        revision += wasDirect == path.monitor.isDirect() && path.digests.equals(probe.digests()) ? 0 : 1;
-        path.digests = probe.digests();
-        return probe.reply()
+        if (probe.kind() == Probe.Kind.ORDINARY) {
+            if (probe.reply()) {
+                path.monitor.reply(probe.sequence());
+            }
+            revision += path.digests.equals(probe.digests()) ? 0 : 1;
+            path.digests = probe.digests();
+        }
+        revision += before.equals(path.whyNot()) ? 0 : 1;
+        // A peer that cannot detect a stateful filter keeps the tunnel only if its probes get no reply.
+        return probe.reply() || !(path.offer.answersTcp() || path.filter.isClear())
                 ? Optional.empty()
-                : Optional.of(probe(id, path, true, probe.sequence(), digests.apply(id.peer())));
+                : Optional.of(probe(id, path, probe.kind(), true, probe.sequence(), digests.apply(id.peer())));
     }
 
     /** The agreement with the peer that has this probe address. */
@@ -295,7 +321,7 @@ public final class DirectPaths {
     public Map<PathId, Digests> direct() {
         Map<PathId, Digests> direct = new HashMap<>();
         paths.forEach((id, path) -> {
-            if (path.monitor.isDirect()) {
+            if (path.isDirect()) {
                 direct.put(id, path.digests);
             }
         });
@@ -315,11 +341,14 @@ public final class DirectPaths {
     private Optional<TunnelReason> whyNot(PathId id, Neighbour neighbour) {
         Path path = paths.get(id);
         if (path != null) {
-            return path.monitor.whyNot();
+            return path.whyNot();
         }
         if (neighbour.encrypted()) {
             return Optional.of(TunnelReason.ENCRYPTED);
         }
-        return Optional.of(neighbour.segment().isPresent() ? TunnelReason.NOT_OFFERED : TunnelReason.OTHER_SEGMENT);
+        if (neighbour.segment().isEmpty()) {
+            return Optional.of(TunnelReason.OTHER_SEGMENT);
+        }
+        return Optional.of(neighbour.hostIpsec() ? TunnelReason.HOST_IPSEC : TunnelReason.NOT_OFFERED);
     }
 }

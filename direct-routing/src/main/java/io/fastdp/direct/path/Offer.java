@@ -15,22 +15,33 @@ import java.util.Optional;
  * @param probeAddress the container address that the offering node uses for probes
  * @param hasIpv4 whether the node's containers have IPv4 addresses
  * @param hasIpv6 the same for IPv6
+ * @param answersTcp whether the agent answers TCP probes, and so looks for a stateful filter itself
  * @param wantsReply whether the peer must answer with its own offer
  */
 public record Offer(
-        long token, MacAddress mac, Inet4Address probeAddress, boolean hasIpv4, boolean hasIpv6, boolean wantsReply) {
+        long token,
+        MacAddress mac,
+        Inet4Address probeAddress,
+        boolean hasIpv4,
+        boolean hasIpv6,
+        boolean answersTcp,
+        boolean wantsReply) {
     /** The releases that sent version 1 routed packets through the host, and ignore this version. */
     private static final byte VERSION = 2;
 
     private static final int WANTS_REPLY = 1;
     private static final int NO_IPV4 = 2;
     private static final int NO_IPV6 = 4;
+    private static final int ANSWERS_TCP = 8;
     private static final int BYTES = 2 + Long.BYTES + MacAddress.BYTES + Integer.BYTES;
 
     public byte[] encode() {
         ByteBuffer out = ByteBuffer.allocate(BYTES)
                 .put(VERSION)
-                .put((byte) ((wantsReply ? WANTS_REPLY : 0) | (hasIpv4 ? 0 : NO_IPV4) | (hasIpv6 ? 0 : NO_IPV6)))
+                .put((byte) ((wantsReply ? WANTS_REPLY : 0)
+                        | (hasIpv4 ? 0 : NO_IPV4)
+                        | (hasIpv6 ? 0 : NO_IPV6)
+                        | (answersTcp ? ANSWERS_TCP : 0)))
                 .putLong(token);
         mac.writeTo(out);
         return out.put(probeAddress.getAddress()).array();
@@ -48,12 +59,13 @@ public record Offer(
                 InetSocketName.toAddress(in.getInt()),
                 (payload[1] & NO_IPV4) == 0,
                 (payload[1] & NO_IPV6) == 0,
+                (payload[1] & ANSWERS_TCP) != 0,
                 (payload[1] & WANTS_REPLY) != 0);
         return offer.mac.isGroup() || offer.mac.isZero() ? Optional.empty() : Optional.of(offer);
     }
 
     Offer wantingReply(boolean wanted) {
-        return new Offer(token, mac, probeAddress, hasIpv4, hasIpv6, wanted);
+        return new Offer(token, mac, probeAddress, hasIpv4, hasIpv6, answersTcp, wanted);
     }
 
     boolean has(boolean ipv6) {

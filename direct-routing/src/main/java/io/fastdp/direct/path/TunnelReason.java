@@ -23,5 +23,9 @@ public enum TunnelReason {
     /** The first probes are under way. */
     PROBING,
     /** All or many probes get no reply. The network drops packets with container addresses. */
-    PROBES_LOST
+    PROBES_LOST,
+    /** The network drops out-of-state packets, so it would break connections of which a part takes the tunnel. */
+    STATEFUL_FILTER,
+    /** Another program's IPsec policy on this node covers the tunnel to the peer, and would not cover direct packets. */
+    HOST_IPSEC
 }

@@ -7,6 +7,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the protocol among three nodes. Every run also checks that receivers accept for as long as peers may send. */
@@ -27,6 +28,7 @@ class DirectPathsSimulationTest {
         network.offersSent = 0;
         network.updates = 0;
         network.probesSent = 0;
+        network.filterProbesSent = 0;
 
         for (int second = 0; second < 60; second++) {
             network.run(1);
@@ -36,6 +38,37 @@ class DirectPathsSimulationTest {
         assertThat(network.offersSent).isZero();
         assertThat(network.updates).isZero();
         // Each of 3 nodes sends a probe on each of 4 paths every 10 s, and gets a reply.
+        assertThat(network.probesSent).isLessThanOrEqualTo(3 * 4 * 6 * 2);
+        assertThat(network.filterProbesSent).isEqualTo(2 * network.probesSent);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SYN_ACK", "ACK"})
+    void filterInOneDirectionMovesBothIntoTheTunnelUntilItIsRemoved(Probe.Kind dropped) {
+        network.filtered.put(new SimulatedSegment.Direction(a, b), dropped);
+        network.run(14);
+
+        assertThat(a.reasons(b)).containsOnly(Optional.of(TunnelReason.STATEFUL_FILTER));
+        assertThat(b.reasons(a)).containsOnly(Optional.of(TunnelReason.STATEFUL_FILTER));
+        assertThat(a.versionsSentTo(c)).isEqualTo(2);
+
+        network.filtered.clear();
+        network.run(11);
+        assertThat(network.isAllDirect()).isTrue();
+    }
+
+    @Test
+    void pathBehindAFilterIsNeverDirectAndIsProbedRarely() {
+        network.filtered.put(new SimulatedSegment.Direction(a, b), Probe.Kind.SYN_ACK);
+        a.restartSession();
+
+        for (int tick = 0; tick < 40; tick++) {
+            network.run(DirectPaths.TICK);
+            assertThat(a.versionsSentTo(b)).isZero();
+        }
+        network.probesSent = 0;
+        network.run(60);
+
         assertThat(network.probesSent).isLessThanOrEqualTo(3 * 4 * 6 * 2);
     }
 

@@ -27,8 +27,8 @@ class DirectPathsTest {
     private static final Inet4Address THEIRS = Cidr.parseAddress("10.40.0.1");
     private static final Optional<Segment> SEGMENT =
             Optional.of(new Segment(new LinkIndex(2), "eth0", MacAddress.of(1)));
-    private static final Neighbour NEIGHBOUR = new Neighbour(1, false, SEGMENT);
-    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, false, true);
+    private static final Neighbour NEIGHBOUR = new Neighbour(1, false, false, SEGMENT);
+    private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, false, true, true);
     private static final Digests THEIR_DIGESTS = new Digests(1, 2);
     private static final Digests OUR_DIGESTS = new Digests(3, 4);
     private static final Probe PROBE = new Probe(THEIRS, OWN, false, TOKEN, 5, THEIR_DIGESTS);
@@ -60,9 +60,9 @@ class DirectPathsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, ENCRYPTED", "false, OTHER_SEGMENT"})
-    void unsuitablePeerGetsNoOfferAndNoAgreement(boolean encrypted, TunnelReason reason) {
-        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, encrypted ? SEGMENT : Optional.empty())));
+    @CsvSource({"true, true, ENCRYPTED", "false, true, HOST_IPSEC", "false, false, OTHER_SEGMENT"})
+    void unsuitablePeerGetsNoOfferAndNoAgreement(boolean encrypted, boolean hostIpsec, TunnelReason reason) {
+        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, hostIpsec, hostIpsec ? SEGMENT : Optional.empty())));
 
         paths.offered(PEER, OFFER);
 
@@ -77,8 +77,9 @@ class DirectPathsTest {
         Duration now = Duration.ZERO;
         for (int proof = 0; proof < PathMonitor.PROOFS; proof++) {
             now = now.plus(DirectPaths.TICK);
-            long sequence = paths.probes(now, peer -> OUR_DIGESTS).get(0).sequence();
-            received(new Probe(THEIRS, OWN, true, TOKEN, sequence, THEIR_DIGESTS));
+            for (Probe sent : paths.probes(now, peer -> OUR_DIGESTS)) {
+                received(new Probe(THEIRS, OWN, true, TOKEN, sent.sequence(), THEIR_DIGESTS, sent.kind()));
+            }
         }
         assertThat(paths.direct()).containsOnly(Map.entry(PATH, THEIR_DIGESTS));
         long revision = paths.revision();
@@ -99,7 +100,7 @@ class DirectPathsTest {
     void segmentOfAPeerWithoutAnAgreementIsReported(boolean encrypted) {
         long before = paths.revision();
 
-        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, SEGMENT)));
+        paths.connected(Map.of(PEER, new Neighbour(1, encrypted, false, SEGMENT)));
 
         assertThat(paths.segments()).containsExactly(SEGMENT.orElseThrow());
         assertThat(paths.revision()).isGreaterThan(before);
@@ -117,7 +118,7 @@ class DirectPathsTest {
     void offerOfAForeignOrOurOwnAddressIsIgnored(String address) {
         paths.connected(Map.of(PEER, NEIGHBOUR));
 
-        paths.offered(PEER, new Offer(22, OFFER.mac(), Cidr.parseAddress(address), true, true, true));
+        paths.offered(PEER, new Offer(22, OFFER.mac(), Cidr.parseAddress(address), true, true, true, true));
 
         assertThat(reasons()).startsWith(TunnelReason.NOT_OFFERED);
     }
@@ -126,7 +127,7 @@ class DirectPathsTest {
     void agreementEndsWithItsConnection() {
         agree();
 
-        paths.connected(Map.of(PEER, new Neighbour(2, false, SEGMENT)));
+        paths.connected(Map.of(PEER, new Neighbour(2, false, false, SEGMENT)));
 
         assertThat(paths.agreed()).isEmpty();
         assertThat(received(PROBE)).isEmpty();
@@ -150,7 +151,7 @@ class DirectPathsTest {
         paths.offered(PEER, OFFER);
 
         assertThat(paths.offers(DirectPaths.TICK))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, false)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, true, false)));
         assertThat(paths.offers(DirectPaths.TICK.multipliedBy(2))).isEmpty();
     }
 
@@ -160,7 +161,7 @@ class DirectPathsTest {
         paths.offers(Duration.ZERO);
 
         assertThat(paths.offers(Duration.ofSeconds(2)))
-                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, true)));
+                .containsOnly(Map.entry(PEER, new Offer(TOKEN, MacAddress.of(1), OWN, true, true, true, true)));
     }
 
     @Test
@@ -181,10 +182,34 @@ class DirectPathsTest {
         PeerName duplicate = PeerName.of(3);
         agree();
         paths.connected(Map.of(PEER, NEIGHBOUR, duplicate, NEIGHBOUR));
-        paths.offered(duplicate, new Offer(33, MacAddress.of(3), THEIRS, true, true, false));
+        paths.offered(duplicate, new Offer(33, MacAddress.of(3), THEIRS, true, true, true, false));
 
         paths.connected(Map.of(PEER, NEIGHBOUR));
 
         assertThat(received(PROBE).map(Probe::token)).contains(OFFER.token());
+    }
+
+    @Test
+    void earlierReleaseGetsRepliesOnlyWhileTruncatedProbesPass() {
+        paths.connected(Map.of(PEER, NEIGHBOUR));
+        paths.offered(PEER, new Offer(22, OFFER.mac(), THEIRS, true, false, false, true));
+        assertThat(received(PROBE)).isEmpty();
+
+        answerForTwentySeconds(Duration.ZERO, Probe.Kind.ORDINARY, Probe.Kind.TRUNCATED);
+        assertThat(paths.direct()).containsOnlyKeys(PATH);
+        assertThat(received(PROBE)).isPresent();
+
+        answerForTwentySeconds(Duration.ofSeconds(20), Probe.Kind.ORDINARY);
+        assertThat(reasons()).startsWith(TunnelReason.STATEFUL_FILTER);
+        assertThat(received(PROBE)).isEmpty();
+    }
+
+    private void answerForTwentySeconds(Duration start, Probe.Kind... kinds) {
+        for (Duration now = start; now.compareTo(start.plusSeconds(20)) < 0; now = now.plus(DirectPaths.TICK)) {
+            paths.probes(now, peer -> OUR_DIGESTS).stream()
+                    .filter(sent -> List.of(kinds).contains(sent.kind()))
+                    .forEach(sent ->
+                            received(new Probe(THEIRS, OWN, true, TOKEN, sent.sequence(), THEIR_DIGESTS, sent.kind())));
+        }
     }
 }

@@ -22,6 +22,7 @@ class OfferTest {
             Cidr.parseAddress("10.32.0.1"),
             true,
             true,
+            false,
             true);
 
     private static Optional<Offer> decode(String hex) {
@@ -38,15 +39,23 @@ class OfferTest {
     @ParameterizedTest
     @CsvSource({"02, false, true", "04, true, false", "06, false, false"})
     void flagsExcludeIpVersions(String flags, boolean ipv4, boolean ipv6) {
-        Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), ipv4, ipv6, false);
+        Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), ipv4, ipv6, false, false);
 
         assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo("02" + flags + BYTES.substring(4));
         assertThat(Offer.decode(offer.encode())).contains(offer);
     }
 
     @Test
+    void flagAnnouncesTcpProbes() {
+        Offer offer = new Offer(OFFER.token(), OFFER.mac(), OFFER.probeAddress(), true, true, true, false);
+
+        assertThat(HexFormat.of().formatHex(offer.encode())).isEqualTo("0208" + BYTES.substring(4));
+        assertThat(Offer.decode(offer.encode())).contains(offer);
+    }
+
+    @Test
     void fieldsAndFlagsOfLaterReleasesAreIgnored() {
-        assertThat(decode("02f8" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
+        assertThat(decode("02f0" + BYTES.substring(4) + "cafe")).contains(OFFER.wantingReply(false));
     }
 
     @Test

@@ -54,6 +54,40 @@ class ProbeTest {
         assertThat(decode(IPV6_BYTES)).contains(IPV6);
     }
 
+    /** These packets were computed from RFC 791 and 9293. */
+    @ParameterizedTest
+    @CsvSource({
+        "SYN_ACK, false, 4500002800004000400626870a2000010a280001c0000009010203040506070850120400c76b0000",
+        "ACK, true, 4500002800004000400626870a2000010a280001c0030009010203040506070850100400c76a0000"
+    })
+    void wireFormatOfTcpProbesIsFixed(Probe.Kind kind, boolean reply, String bytes) {
+        Probe probe = outOfState(IPV4, kind, reply);
+
+        assertThat(HexFormat.of().formatHex(probe.encode(1400, 1))).isEqualTo(bytes);
+        assertThat(decode(bytes)).contains(probe);
+    }
+
+    @Test
+    void truncatedKindClaimsOneByteMoreThanItHasAndHasAnOrdinaryReply() {
+        byte[] packet = outOfState(IPV4, Probe.Kind.TRUNCATED, false).encode(1400, 1);
+        Probe reply = new Probe(
+                IPV4.destination(),
+                IPV4.source(),
+                true,
+                TOKEN,
+                ByteBuffer.wrap(packet).getLong(38),
+                DIGESTS);
+
+        assertThat(ByteBuffer.wrap(packet).getShort(24)).isEqualTo((short) (packet.length - 20 + 1));
+        assertThat(Probe.decode(ByteBuffer.wrap(reply.encode(1400, 1))).map(Probe::kind))
+                .contains(Probe.Kind.TRUNCATED);
+    }
+
+    private static Probe outOfState(Probe ends, Probe.Kind kind, boolean reply) {
+        return new Probe(
+                ends.source(), ends.destination(), reply, TOKEN, Probe.UNNUMBERED, new Probe.Digests(0, 0), kind);
+    }
+
     @Test
     void checksumsAreCorrectForAnyContentAndSize() {
         Random random = new Random(1);
@@ -125,7 +159,11 @@ class ProbeTest {
 
     @Test
     void corruptedInputIsDecodedOrRefused() {
-        int accepted = Fuzzing.run(1, List.of(IPV4.encode(0, 1), IPV6.encode(0, 1)), IOException.class, input -> {
+        List<byte[]> seeds = List.of(
+                IPV4.encode(0, 1),
+                IPV6.encode(0, 1),
+                outOfState(IPV6, Probe.Kind.ACK, false).encode(0, 1));
+        int accepted = Fuzzing.run(1, seeds, IOException.class, input -> {
             Probe probe = Probe.decode(ByteBuffer.wrap(input)).orElseThrow(IOException::new);
             assertThat(Probe.decode(ByteBuffer.wrap(probe.encode(0, 1)))).contains(probe);
         });

@@ -41,6 +41,9 @@ final class SimulatedSegment {
 
     final List<Node> nodes = new ArrayList<>();
     final Set<Direction> broken = new HashSet<>();
+    /** The kind of probe that a stateful filter drops in a direction. */
+    final Map<Direction, Probe.Kind> filtered = new HashMap<>();
+
     final Random random;
     double probeLoss;
     /** The share of the tunnels' heartbeats that is lost. */
@@ -52,6 +55,7 @@ final class SimulatedSegment {
 
     int offersSent;
     int probesSent;
+    int filterProbesSent;
     /** How often an agent has programmed its kernel. */
     int updates;
 
@@ -152,7 +156,8 @@ final class SimulatedSegment {
             nodes.forEach(this::sendHeartbeat);
             paths.expire(now, tunnelLosses);
             Map<PeerName, Neighbour> neighbours = new HashMap<>();
-            nodes.forEach(peer -> neighbours.put(peer.name, new Neighbour(connection, false, Optional.of(segment))));
+            nodes.forEach(
+                    peer -> neighbours.put(peer.name, new Neighbour(connection, false, false, Optional.of(segment))));
             neighbours.remove(name);
             paths.connected(neighbours);
             waiting.forEach(paths::offered);
@@ -185,12 +190,18 @@ final class SimulatedSegment {
         }
 
         private void send(Probe probe) {
-            probesSent++;
+            if (probe.kind() == Probe.Kind.ORDINARY) {
+                probesSent++;
+            } else {
+                filterProbesSent++;
+            }
             Node to = nodes.stream()
                     .filter(each -> each.address.equals(ContainerRanges.allocated(probe.destination())))
                     .findFirst()
                     .orElseThrow();
-            if (!broken.contains(new Direction(this, to)) && random.nextDouble() >= probeLoss) {
+            if (!broken.contains(new Direction(this, to))
+                    && filtered.get(new Direction(this, to)) != probe.kind()
+                    && random.nextDouble() >= probeLoss) {
                 to.receive(new PathId(name, probe.isIpv6()), probe);
             }
         }

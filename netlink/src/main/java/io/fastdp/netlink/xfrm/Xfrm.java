@@ -4,6 +4,7 @@ package io.fastdp.netlink.xfrm;
 final class Xfrm {
     static final int AF_INET = 2;
     static final int AF_INET6 = 10;
+    static final int IPPROTO_UDP = 17;
     static final int IPPROTO_ESP = 50;
 
     static final int XFRM_MSG_NEWSA = 0x10;
@@ -20,10 +21,14 @@ final class Xfrm {
     static final int XFRMNLGRP_POLICY = 4;
 
     static final int XFRMA_TMPL = 5;
+    static final int XFRMA_SEC_CTX = 8;
     static final int XFRMA_SRCADDR = 13;
     static final int XFRMA_ALG_AEAD = 18;
+    static final int XFRMA_MARK = 21;
     static final int XFRMA_REPLAY_ESN_VAL = 23;
+    static final int XFRMA_IF_ID = 31;
 
+    static final int XFRM_POLICY_ALLOW = 0;
     static final int XFRM_MODE_TRANSPORT = 0;
     static final int XFRM_STATE_ESN = 128;
 

@@ -2,6 +2,11 @@ package io.fastdp.netlink.xfrm;
 
 import static io.fastdp.netlink.xfrm.Xfrm.*;
 import static io.fastdp.netlink.xfrm.Xfrm.AF_INET6;
+import static io.fastdp.netlink.xfrm.Xfrm.IPPROTO_UDP;
+import static io.fastdp.netlink.xfrm.Xfrm.XFRMA_IF_ID;
+import static io.fastdp.netlink.xfrm.Xfrm.XFRMA_MARK;
+import static io.fastdp.netlink.xfrm.Xfrm.XFRMA_SEC_CTX;
+import static io.fastdp.netlink.xfrm.Xfrm.XFRM_POLICY_ALLOW;
 
 import io.fastdp.netlink.AttributeReader;
 import io.fastdp.netlink.AttributeWriter;
@@ -14,7 +19,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -30,7 +37,6 @@ final class XfrmCodec {
     private static final int REPLAY_WINDOW = 256;
 
     private static final long UNLIMITED = -1;
-    private static final int IPPROTO_UDP = 17;
     private static final int ANY_ALGORITHM = -1;
     private static final int WHOLE_PORT = 0xffff;
 
@@ -49,12 +55,15 @@ final class XfrmCodec {
     // struct xfrm_selector
     private static final int SELECTOR_SOURCE = 16;
     private static final int SELECTOR_PORT = 32;
+    private static final int SELECTOR_SOURCE_PORT = 36;
     private static final int SELECTOR_FAMILY = 40;
     private static final int SELECTOR_PREFIXES = 42;
     private static final int SELECTOR_PROTOCOL = 44;
+    private static final int SELECTOR_INTERFACE = 48;
     // struct xfrm_userpolicy_info
     private static final int POLICY_PRIORITY = 152;
     private static final int POLICY_DIRECTION = 160;
+    private static final int POLICY_ACTION = 161;
     // struct xfrm_user_tmpl
     private static final int TMPL_PROTOCOL = 20;
     private static final int TMPL_REQ_ID = 44;
@@ -192,30 +201,74 @@ final class XfrmCodec {
                 template = attributes.buffer();
             }
         }
+        Optional<InstalledPolicy.Selector> selector = readSelector(info)
+                .filter(it ->
+                        it.protocol() == IPPROTO_UDP && it.destinationPorts().mask() == WHOLE_PORT);
         if (direction.isEmpty()
                 || template == null
-                || !selectsOnePort(info)
+                || selector.isEmpty()
                 || template.get(TMPL_PROTOCOL) != IPPROTO_ESP) {
             return Optional.empty();
         }
-        int octets = addressOctets(info.getShort(SELECTOR_FAMILY));
         return Optional.of(new Policy(
                 direction.get(),
-                new Network(
-                        address(info, SELECTOR_SOURCE, octets), Byte.toUnsignedInt(info.get(SELECTOR_PREFIXES + 1))),
-                new Network(address(info, 0, octets), Byte.toUnsignedInt(info.get(SELECTOR_PREFIXES))),
-                Short.toUnsignedInt(bigEndian(info).getShort(SELECTOR_PORT)),
+                selector.get().source(),
+                selector.get().destination(),
+                selector.get().destinationPorts().value(),
                 template.get(TMPL_OPTIONAL) != 0,
                 template.getInt(TMPL_REQ_ID)));
     }
 
-    private static boolean selectsOnePort(ByteBuffer selector) {
-        int bits = addressOctets(selector.getShort(SELECTOR_FAMILY)) * Byte.SIZE;
-        return bits > 0
-                && Byte.toUnsignedInt(selector.get(SELECTOR_PREFIXES)) <= bits
-                && Byte.toUnsignedInt(selector.get(SELECTOR_PREFIXES + 1)) <= bits
-                && selector.get(SELECTOR_PROTOCOL) == IPPROTO_UDP
-                && selector.getShort(SELECTOR_PORT + 2) == (short) WHOLE_PORT;
+    /** A policy of any kind, unless it is for forwarded packets, one socket or an XFRM interface. */
+    static Optional<InstalledPolicy> readInstalledPolicy(ByteBuffer payload) {
+        ByteBuffer info = struct(payload, USERPOLICY_INFO, "xfrm_userpolicy_info");
+        Optional<Direction> direction = direction(info.get(POLICY_DIRECTION));
+        Optional<InstalledPolicy.Selector> selector = readSelector(info);
+        if (direction.isEmpty() || selector.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean cleartext = info.get(POLICY_ACTION) == XFRM_POLICY_ALLOW;
+        boolean conditional = info.getInt(SELECTOR_INTERFACE) != 0;
+        List<Integer> reqIds = new ArrayList<>();
+        AttributeReader attributes = AttributeReader.of(info.duplicate().position(USERPOLICY_INFO));
+        while (attributes.next()) {
+            if (attributes.type() == XFRMA_IF_ID) {
+                return Optional.empty();
+            }
+            conditional |= attributes.type() == XFRMA_MARK || attributes.type() == XFRMA_SEC_CTX;
+            if (attributes.type() == XFRMA_TMPL) {
+                ByteBuffer templates = attributes.buffer();
+                for (int at = 0; at + USER_TMPL <= attributes.length(); at += USER_TMPL) {
+                    reqIds.add(templates.getInt(at + TMPL_REQ_ID));
+                    // An optional template transforms outbound packets whenever it has an association.
+                    cleartext &= direction.get() == Direction.IN && templates.get(at + TMPL_OPTIONAL) != 0;
+                }
+            }
+        }
+        long priority = Integer.toUnsignedLong(info.getInt(POLICY_PRIORITY));
+        return Optional.of(
+                new InstalledPolicy(direction.get(), selector.get(), priority, cleartext, conditional, reqIds));
+    }
+
+    private static Optional<InstalledPolicy.Selector> readSelector(ByteBuffer selector) {
+        int octets = addressOctets(selector.getShort(SELECTOR_FAMILY));
+        int destinationBits = Byte.toUnsignedInt(selector.get(SELECTOR_PREFIXES));
+        int sourceBits = Byte.toUnsignedInt(selector.get(SELECTOR_PREFIXES + 1));
+        if (octets == 0 || Math.max(sourceBits, destinationBits) > octets * Byte.SIZE) {
+            return Optional.empty();
+        }
+        return Optional.of(new InstalledPolicy.Selector(
+                new Network(address(selector, SELECTOR_SOURCE, octets), sourceBits),
+                new Network(address(selector, 0, octets), destinationBits),
+                Byte.toUnsignedInt(selector.get(SELECTOR_PROTOCOL)),
+                ports(selector, SELECTOR_SOURCE_PORT),
+                ports(selector, SELECTOR_PORT)));
+    }
+
+    private static InstalledPolicy.Ports ports(ByteBuffer selector, int at) {
+        ByteBuffer in = bigEndian(selector);
+        return new InstalledPolicy.Ports(
+                Short.toUnsignedInt(in.getShort(at)), Short.toUnsignedInt(in.getShort(at + Short.BYTES)));
     }
 
     private static Optional<Direction> direction(int number) {

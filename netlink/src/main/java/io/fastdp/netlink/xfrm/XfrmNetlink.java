@@ -25,7 +25,7 @@ import java.util.List;
  * Every method blocks until the kernel has answered, and throws {@link NetlinkException} with its error.
  *
  * <p>Listings contain only the kinds of association and policy that this package can create, whichever program created
- * them. There is no method that flushes all associations or policies.
+ * them. The exception is {@link #installedPolicies}. There is no method that flushes all associations or policies.
  */
 public final class XfrmNetlink implements Closeable {
     private final TableSocket socket;
@@ -91,6 +91,14 @@ public final class XfrmNetlink implements Closeable {
         return socket.dump(
                 new TableSocket.Query<>(
                         "list IPsec policies", XFRM_MSG_GETPOLICY, XFRM_MSG_NEWPOLICY, XfrmCodec::readPolicy),
+                new AttributeWriter());
+    }
+
+    /** Policies of all kinds for this host's own packets, except those of single sockets and of XFRM interfaces. */
+    public List<InstalledPolicy> installedPolicies() throws NetlinkException {
+        return socket.dump(
+                new TableSocket.Query<>(
+                        "list IPsec policies", XFRM_MSG_GETPOLICY, XFRM_MSG_NEWPOLICY, XfrmCodec::readInstalledPolicy),
                 new AttributeWriter());
     }
 

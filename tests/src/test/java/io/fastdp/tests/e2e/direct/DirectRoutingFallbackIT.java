@@ -19,6 +19,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Traffic moves into the tunnel while the switch drops pod addresses, and back afterwards. Connections survive. */
 @AnyKernel
@@ -65,6 +67,33 @@ class DirectRoutingFallbackIT {
             assertThat(filter.dropped()).isPositive();
             cluster.await(DIRECT);
         }
+        cluster.await(DIRECT, from, to);
+    }
+
+    /** The switch tracks connections, as the firewall of a hypervisor does. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ct state invalid", "ct state new tcp flags ack / syn,ack"})
+    void statefulFilterKeepsBothIpVersionsInTheTunnel(String dropped) {
+        TestPod from = cluster.pod(1).withDerivedIpv6(Lab.IPV6_RANGE);
+        TestPod to = cluster.pod(2).withDerivedIpv6(Lab.IPV6_RANGE);
+        cluster.await(DIRECT);
+        cluster.await(DIRECT, from, to);
+
+        Lab.shell("""
+                sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1
+                nft 'table inet hypervisor { chain forward { type filter hook forward priority 0;
+                    ip saddr %1$s %3$s drop; ip6 saddr %2$s %3$s drop; }; }'
+                """.formatted(DirectCluster.RANGE, Lab.IPV6_RANGE, dropped)).orFail();
+        try {
+            cluster.await(TUNNEL);
+            cluster.await(TUNNEL, from, to);
+            cluster.assertStaysInTunnel(cluster.pod(1), cluster.pod(2));
+            assertThat(cluster.agent(1).connections()).contains("stateful filter");
+            assertThat(cluster.agent(2).connections()).contains("stateful filter");
+        } finally {
+            Lab.shell("nft delete table inet hypervisor").orFail();
+        }
+        cluster.await(DIRECT);
         cluster.await(DIRECT, from, to);
     }
 

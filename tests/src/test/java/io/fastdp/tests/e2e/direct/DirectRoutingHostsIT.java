@@ -169,6 +169,25 @@ class DirectRoutingHostsIT {
         }
     }
 
+    /** The policy is optional, so that the tunnel works without keys, and on kernels without ESP. */
+    @Test
+    void ipsecPolicyOfOneHostKeepsBothDirectionsInTheTunnel() {
+        try (DirectCluster cluster = DirectCluster.start(2)) {
+            String policy = "src %s dst %s dir out"
+                    .formatted(cluster.node(1).address(), cluster.node(2).address());
+            cluster.await(DIRECT);
+
+            Lab.ip("-n %s xfrm policy add %s tmpl proto esp level use", cluster.node(1), policy);
+
+            cluster.await(TUNNEL);
+            cluster.assertStaysInTunnel(cluster.pod(1), cluster.pod(2));
+            assertThat(cluster.agent(1).connections()).contains("IPsec policy");
+
+            Lab.ip("-n %s xfrm policy delete %s", cluster.node(1), policy);
+            cluster.await(DIRECT);
+        }
+    }
+
     private static DirectCluster start(Consumer<Node> prepare, String... flags) {
         return DirectCluster.start(Lab.open(), 2, prepare, flags);
     }
