@@ -12,6 +12,7 @@ import io.fastdp.controller.neighbour.BridgeEndpoint;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
+import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  * them after a failover. Immutable.
  *
  * @param peers the peers that can be reached
+ * @param lost those of them that the mesh has lost
  * @param learned the peers of MAC addresses that were learned from frames rather than announced; used only on the VXLAN
  *     data path, where the bridge's port {@code vethwe-bridge} does not learn them itself
  * @param tunnels the VXLAN device of each peer that has one; all other peers are behind the bridge's port
@@ -34,12 +36,13 @@ import java.util.stream.Stream;
 public record ReachableEndpoints(
         EndpointTable table,
         Set<PeerName> peers,
+        Set<PeerName> lost,
         Map<MacAddress, PeerName> learned,
         Map<PeerName, LinkIndex> tunnels,
         MacAddress bridge) {
     /** No endpoints. */
     public static final ReachableEndpoints NONE =
-            new ReachableEndpoints(EndpointTable.EMPTY, Set.of(), Map.of(), Map.of(), MacAddress.ZERO);
+            new ReachableEndpoints(EndpointTable.EMPTY, Set.of(), Set.of(), Map.of(), Map.of(), MacAddress.ZERO);
 
     /** The reachable endpoints of a state, without their tunnel ports yet. */
     public static ReachableEndpoints of(ForwardingState state, boolean withLearned) {
@@ -49,13 +52,17 @@ public record ReachableEndpoints(
         return new ReachableEndpoints(
                 state.endpoints(),
                 state.routingTable().peers().keySet(),
+                Sets.difference(
+                                state.held().byName().keySet(),
+                                state.live().peers().keySet())
+                        .immutableCopy(),
                 learned,
                 Map.of(),
                 MacAddress.of(state.self().value()));
     }
 
     ReachableEndpoints behind(Map<PeerName, LinkIndex> ports) {
-        return new ReachableEndpoints(table, peers, learned, ports, bridge);
+        return new ReachableEndpoints(table, peers, lost, learned, ports, bridge);
     }
 
     List<BridgeEndpoint> all() {
@@ -69,6 +76,10 @@ public record ReachableEndpoints(
         Set<PeerName> otherwise = new HashSet<>(Sets.symmetricDifference(peers, before.peers));
         Sets.symmetricDifference(tunnels.entrySet(), before.tunnels.entrySet())
                 .forEach(port -> otherwise.add(port.getKey()));
+        otherwise.addAll(Sets.symmetricDifference(lost, before.lost));
+        if (!table.local().equals(before.table.local())) {
+            otherwise.addAll(lost);
+        }
         Set<MacAddress> changed = table.changedSince(before.table, otherwise);
         changed.addAll(learned.keySet());
         changed.addAll(before.learned.keySet());
@@ -89,12 +100,32 @@ public record ReachableEndpoints(
     }
 
     private Stream<BridgeEndpoint> remoteAmong(Set<MacAddress> macs) {
+        Set<InetAddress> own = lost.isEmpty() ? Set.of() : ownAddresses();
         return macs.stream()
                 .flatMap(mac -> endpoint(mac).stream())
                 .filter(endpoint ->
                         peers.contains(endpoint.peer()) && !table.local().containsKey(endpoint.mac()))
-                .map(endpoint -> new BridgeEndpoint(
-                        endpoint.mac(), endpoint.addresses(), tunnels.getOrDefault(endpoint.peer(), LinkIndex.NONE)));
+                .map(endpoint -> onBridge(endpoint, own));
+    }
+
+    /** A lost peer's claim on an address of this node is stale, and its entry would hide the local owner. */
+    private BridgeEndpoint onBridge(Endpoint endpoint, Set<InetAddress> own) {
+        LinkIndex port = tunnels.getOrDefault(endpoint.peer(), LinkIndex.NONE);
+        return lost.contains(endpoint.peer())
+                ? new BridgeEndpoint(
+                        endpoint.mac(), Sets.difference(endpoint.addresses(), own), port, BridgeEndpoint.Location.HELD)
+                : new BridgeEndpoint(endpoint.mac(), endpoint.addresses(), port);
+    }
+
+    /** The addresses of the bridge, and those of local containers that do not float. */
+    private Set<InetAddress> ownAddresses() {
+        Set<InetAddress> own = new HashSet<>();
+        table.local().forEach((mac, endpoint) -> {
+            BridgeEndpoint here = BridgeEndpoint.ofLocal(mac, endpoint.addresses());
+            boolean isBridge = mac.equals(bridge) || endpoint.origin() == LocalEndpoint.Origin.BRIDGE;
+            own.addAll(Sets.filter(here.addresses(), address -> isBridge || !here.mayFloat(address)));
+        });
+        return own;
     }
 
     private Optional<Endpoint> endpoint(MacAddress mac) {

@@ -14,16 +14,25 @@ import java.util.Set;
  *     it
  * @param port the bridge port that leads to a container on another node: the VXLAN device of its peer, or
  *     {@link LinkIndex#NONE} for {@code vethwe-bridge}
- * @param local whether it is on this node. It then gets only neighbour entries, and {@code port} has no meaning
  */
-public record BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkIndex port, boolean local) {
+public record BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkIndex port, Location location) {
+    /** The kind of node that has the endpoint. */
+    public enum Location {
+        /** This node. The endpoint gets only neighbour entries, and its port has no meaning. */
+        LOCAL,
+        /** A peer in the mesh. */
+        REMOTE,
+        /** A peer that the mesh has lost, and that therefore cannot withdraw an address. */
+        HELD
+    }
+
     public BridgeEndpoint {
         addresses = Set.copyOf(addresses);
     }
 
     /** Creates an endpoint on another node. */
     public BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkIndex port) {
-        this(mac, addresses, port, false);
+        this(mac, addresses, port, Location.REMOTE);
     }
 
     /** Creates an endpoint on another node that is reached through the router port. */
@@ -33,19 +42,19 @@ public record BridgeEndpoint(MacAddress mac, Set<InetAddress> addresses, LinkInd
 
     /** Returns an endpoint on this node. */
     public static BridgeEndpoint ofLocal(MacAddress mac, Set<InetAddress> addresses) {
-        return new BridgeEndpoint(mac, addresses, LinkIndex.NONE, true);
+        return new BridgeEndpoint(mac, addresses, LinkIndex.NONE, Location.LOCAL);
     }
 
     /**
      * Whether a program may have added this address, as for failover, and may move it. That holds for all of the
      * endpoint's addresses except its only one and those from which its MAC address is derived.
      */
-    boolean mayFloat(InetAddress address) {
+    public boolean mayFloat(InetAddress address) {
         return addresses.size() > 1 && !Attachment.isDerived(mac, address);
     }
 
     /** Returns this endpoint with only the addresses that {@linkplain #mayFloat may float}. */
     public BridgeEndpoint floating() {
-        return new BridgeEndpoint(mac, Sets.filter(addresses, this::mayFloat), port, local);
+        return new BridgeEndpoint(mac, Sets.filter(addresses, this::mayFloat), port, location);
     }
 }

@@ -25,14 +25,15 @@ record NeighbourTable(
     /**
      * Builds the entries. A contested address gets one only for a remote endpoint on which it is not {@linkplain
      * BridgeEndpoint#mayFloat floating}; among several, the lower MAC wins, so that all nodes choose alike. Otherwise
-     * ARP finds the owner, because after a failover one of the claims is that of a dead node.
+     * ARP finds the owner, because after a failover one of the claims is that of a dead node. A held peer never wins,
+     * because its address may have been allocated again.
      */
     static NeighbourTable of(Collection<BridgeEndpoint> endpoints) {
         Map<InetAddress, MacAddress> neighbours = new HashMap<>(2 * endpoints.size());
         Map<MacAddress, LinkIndex> remote = new HashMap<>(2 * endpoints.size());
         Set<InetAddress> contested = new HashSet<>();
         for (BridgeEndpoint endpoint : endpoints) {
-            if (!endpoint.local()) {
+            if (endpoint.location() != BridgeEndpoint.Location.LOCAL) {
                 remote.put(endpoint.mac(), endpoint.port());
             }
             for (InetAddress address : endpoint.addresses()) {
@@ -45,7 +46,9 @@ record NeighbourTable(
             contested.forEach(neighbours::remove);
             for (BridgeEndpoint endpoint : endpoints) {
                 for (InetAddress address : endpoint.addresses()) {
-                    if (contested.contains(address) && !endpoint.local() && !endpoint.mayFloat(address)) {
+                    if (contested.contains(address)
+                            && endpoint.location() == BridgeEndpoint.Location.REMOTE
+                            && !endpoint.mayFloat(address)) {
                         neighbours.merge(address, endpoint.mac(), (a, b) -> a.compareTo(b) <= 0 ? a : b);
                     }
                 }

@@ -46,6 +46,18 @@ class NeighbourTableTest {
     }
 
     @Test
+    void aHeldPeerNeverWinsAContestedAddress() {
+        BridgeEndpoint held = new BridgeEndpoint(LOW, Set.of(ip(5)), LinkIndex.NONE, BridgeEndpoint.Location.HELD);
+        BridgeEndpoint pod = new BridgeEndpoint(HIGH, Set.of(ip(5)));
+        BridgeEndpoint withTwoAddresses = new BridgeEndpoint(HIGH, Set.of(ip(5), ip(6)));
+
+        assertThat(NeighbourTable.of(List.of(held)).neighbours()).isEqualTo(Map.of(ip(5), LOW));
+        assertThat(NeighbourTable.of(List.of(held, pod)).neighbours()).isEqualTo(Map.of(ip(5), HIGH));
+        assertThat(NeighbourTable.of(List.of(held, withTwoAddresses)).neighbours())
+                .containsOnlyKeys(ip(6));
+    }
+
+    @Test
     void aFloatingAddressThatTwoEndpointsClaimIsLeftToArp() {
         BridgeEndpoint dead = new BridgeEndpoint(macOf(1), Set.of(ip(1), ip(5)));
         BridgeEndpoint remote = new BridgeEndpoint(macOf(2), Set.of(ip(2), ip(5)));
