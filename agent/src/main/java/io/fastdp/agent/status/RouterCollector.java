@@ -114,8 +114,11 @@ public record RouterCollector(
         Duration now = clock.get();
         List<HeldPeer> held = new ArrayList<>();
         state.held().byName().forEach((name, peer) -> {
+            if (peer.isConnected(state)) {
+                return;
+            }
             PeerName via = peer.entry().nextHop();
-            Duration left = peer.releaseAt(state.live()).minus(now);
+            Duration left = peer.releaseAt(state).minus(now);
             held.add(new HeldPeer(
                     name.toString(),
                     nickNames.getOrDefault(name, ""),

@@ -60,7 +60,7 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
     private static Map<PeerName, String> paths(ForwardingState state) {
         Map<PeerName, String> all = new LinkedHashMap<>();
         NeighbourPaths links = state.links();
-        Set<PeerName> held = state.held().byName().keySet();
+        Set<PeerName> held = links.kept().keySet();
         for (PeerName peer : links.neighbours()) {
             links.nextHop(peer)
                     .map(way -> way.inKernel()

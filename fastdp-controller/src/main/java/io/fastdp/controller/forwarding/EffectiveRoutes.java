@@ -1,10 +1,14 @@
 package io.fastdp.controller.forwarding;
 
+import com.google.common.collect.Streams;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
+import io.fastdp.controller.forwarding.routing.RoutingTableBuilder;
+import io.fastdp.mesh.MeshView;
+import io.fastdp.mesh.peer.PeerName;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +20,8 @@ final class EffectiveRoutes {
     private final RoutingTable live;
     private final HeldPeers held;
     private final Optional<TopologyChange> change;
+    private final SuspectPeers suspects;
+    private final DrainingRelays draining;
 
     /** The live routes without the broadcast hops that must wait for the end of the change. */
     private final RoutingTable loopFree;
@@ -24,13 +30,20 @@ final class EffectiveRoutes {
     private volatile @Nullable RoutingTable combined;
 
     EffectiveRoutes(RoutingTable live, HeldPeers held) {
-        this(live, held, Optional.empty());
+        this(live, held, Optional.empty(), SuspectPeers.NONE, DrainingRelays.NONE);
     }
 
-    private EffectiveRoutes(RoutingTable live, HeldPeers held, Optional<TopologyChange> change) {
+    private EffectiveRoutes(
+            RoutingTable live,
+            HeldPeers held,
+            Optional<TopologyChange> change,
+            SuspectPeers suspects,
+            DrainingRelays draining) {
         this.live = live;
         this.held = held;
         this.change = change;
+        this.suspects = suspects;
+        this.draining = draining;
         this.loopFree = change.map(it -> it.withoutReversedHops(live)).orElse(live);
     }
 
@@ -42,11 +55,25 @@ final class EffectiveRoutes {
         return held;
     }
 
+    /** See {@link SuspectPeers}. */
+    boolean isSuspect(PeerName peer) {
+        return suspects.names().contains(peer);
+    }
+
+    /** Whether the mesh reaches a peer that is not suspect. */
+    boolean isConfirmed(PeerName peer) {
+        return live.peers().containsKey(peer) && !isSuspect(peer);
+    }
+
+    DrainingRelays draining() {
+        return draining;
+    }
+
     /** The mesh and the held peers combined. */
     RoutingTable routingTable() {
         RoutingTable known = combined;
         if (known == null) {
-            known = held.over(loopFree);
+            known = held.without(peer -> peer.isBypassed(this)).over(loopFree, this::isConfirmed);
             combined = known;
         }
         return known;
@@ -68,30 +95,51 @@ final class EffectiveRoutes {
     /**
      * Replaces the mesh's view.
      *
-     * @param changing whether the view has a connection that only one end reports
+     * @param disconnected the neighbours whose paths are kept
      */
-    EffectiveRoutes withLive(RoutingTable next, boolean changing, Duration now) {
-        Optional<TopologyChange> current = changing
+    EffectiveRoutes withLive(MeshView view, Set<PeerName> disconnected, Duration now) {
+        RoutingTable next = RoutingTableBuilder.of(view, live.self());
+        SuspectPeers found = suspects.in(view, disconnected);
+        Optional<TopologyChange> current = view.routes().hasOneSidedConnection()
                 ? changeAt(now)
                         .or(() -> Optional.of(new TopologyChange(routingTable(), now.plus(TopologyChange.TIMEOUT))))
                 : Optional.empty();
-        return next.equals(live) && current.equals(change) ? this : new EffectiveRoutes(next, held, current);
+        return next.equals(live) && current.equals(change) && found.names().equals(suspects.names())
+                ? withSameTable(found, draining)
+                : new EffectiveRoutes(next, held, current, found, draining);
+    }
+
+    /** Updates the draining relays, given the routes from before an event. */
+    EffectiveRoutes drainingFrom(EffectiveRoutes before, Duration now) {
+        DrainingRelays next = draining.after(before.routingTable(), routingTable(), held, now);
+        return next.equals(draining) ? this : withSameTable(suspects, next);
+    }
+
+    private EffectiveRoutes withSameTable(SuspectPeers nextSuspects, DrainingRelays nextDraining) {
+        EffectiveRoutes next = new EffectiveRoutes(live, held, change, nextSuspects, nextDraining);
+        next.combined = combined;
+        return next;
     }
 
     /** Ends a change of the topology that has timed out. */
     EffectiveRoutes expire(Duration now) {
-        return changeAt(now).equals(change) ? this : new EffectiveRoutes(live, held);
+        return changeAt(now).equals(change)
+                ? this
+                : new EffectiveRoutes(live, held, Optional.empty(), suspects, draining);
     }
 
     /** When the routes may change without another event. */
     Optional<Duration> nextChange(Duration now) {
-        return Stream.concat(change.map(TopologyChange::expiry).stream(), held.nextChange(now).stream())
+        return Streams.concat(
+                        change.map(TopologyChange::expiry).stream(),
+                        held.nextChange(now).stream(),
+                        draining.until().values().stream().filter(at -> at.compareTo(now) > 0))
                 .min(Duration::compareTo);
     }
 
     /** Replaces the held peers. */
     EffectiveRoutes withHeld(HeldPeers next) {
-        return next.equals(held) ? this : new EffectiveRoutes(live, next, change);
+        return next.equals(held) ? this : new EffectiveRoutes(live, next, change, suspects, draining);
     }
 
     @Override
@@ -100,12 +148,14 @@ final class EffectiveRoutes {
                 || (other instanceof EffectiveRoutes that
                         && live.equals(that.live)
                         && loopFree.equals(that.loopFree)
-                        && held.equals(that.held));
+                        && held.equals(that.held)
+                        && draining.equals(that.draining)
+                        && suspects.names().equals(that.suspects.names()));
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(live, loopFree, held);
+        return Objects.hash(live, loopFree, held, draining, suspects.names());
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The complete forwarding state of a node, from which its flows and other kernel state are derived. Immutable; the
@@ -58,7 +59,7 @@ public record ForwardingState(
         for (NeighbourPaths.Kept path : paths) {
             links = links.keeping(path);
         }
-        HeldPeers held = HeldPeers.NONE.hold(routes, routes, routes.peers().values(), Duration.ZERO, HeldPeers.PREFER);
+        HeldPeers held = HeldPeers.NONE.hold(routes, routes, routes.peers().values(), Duration.ZERO, true);
         return new ForwardingState(
                 self,
                 ports,
@@ -76,6 +77,11 @@ public record ForwardingState(
     /** Peers that are held although the mesh lost them. */
     public HeldPeers held() {
         return mesh.held();
+    }
+
+    /** The routes that this node has stopped relaying, but on which frames may still arrive. */
+    public Set<RoutingTable.Relay> drainingRelays() {
+        return mesh.draining().until().keySet();
     }
 
     /** The peer of a MAC address, as announced or as learnt. */

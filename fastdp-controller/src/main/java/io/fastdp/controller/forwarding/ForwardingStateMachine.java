@@ -18,7 +18,6 @@ import io.fastdp.controller.forwarding.path.SleeveState;
 import io.fastdp.controller.forwarding.plan.FlowPlanner;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.forwarding.routing.RoutingTable.PeerEntry;
-import io.fastdp.controller.forwarding.routing.RoutingTableBuilder;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
@@ -113,22 +112,16 @@ public final class ForwardingStateMachine {
 
     /** When the next {@link AgentEvent.Tick} is needed if no other event comes first. */
     public static Optional<Duration> nextWake(ForwardingState state, Duration now) {
-        Optional<Duration> heartbeat = state.links().nextWake();
-        return Stream.concat(heartbeat.stream(), state.mesh().nextChange(now).stream())
+        return Stream.concat(state.links().nextWake().stream(), state.mesh().nextChange(now).stream())
                 .min(Duration::compareTo);
     }
 
     private Transition onMeshChanged(AgentEvent.MeshChanged event) {
-        RoutingTable effective = state.routingTable();
-        RoutingTable live = RoutingTableBuilder.of(event.view(), state.live().self());
-        List<PeerEntry> lost = effective.peers().values().stream()
-                .filter(entry -> live.peer(entry.name()).isEmpty())
-                .filter(entry -> !state.held().byName().containsKey(entry.name()))
-                .filter(entry -> !state.endpoints().departed().contains(entry.name()))
-                .toList();
-        ForwardingState next = state.withMesh(
-                        state.mesh().withLive(live, event.view().routes().hasOneSidedConnection(), now))
-                .withHeld(state.held().hold(effective, state.mesh().settled(now), lost, now, Duration.ZERO))
+        EffectiveRoutes routes =
+                state.mesh().withLive(event.view(), state.links().kept().keySet(), now);
+        ForwardingState next = state.withMesh(routes)
+                .withHeld(state.held()
+                        .afterMeshChange(state.mesh(), routes, state.endpoints().departed(), now))
                 .withLearning(state.learning().withoutDetours());
         return Transition.to(settle(next));
     }
@@ -307,8 +300,8 @@ public final class ForwardingStateMachine {
     private ForwardingState stopped(NeighbourConnection neighbour, CloseReason reason) {
         NeighbourPaths rest = state.links().without(neighbour, now);
         PeerName peer = neighbour.link().peer();
-        boolean kernelForwards = reason == CloseReason.REMOTE_CLOSED || reason == CloseReason.DUPLICATE;
-        if (!(kernelForwards || reason == CloseReason.TIMEOUT)
+        boolean closed = reason == CloseReason.REMOTE_CLOSED || reason == CloseReason.DUPLICATE;
+        if (!(closed || reason == CloseReason.TIMEOUT)
                 || state.endpoints().departed().contains(peer)
                 || neighbour.carrier() != Carrier.FASTDP
                 || rest.isEstablished(peer)) {
@@ -320,14 +313,7 @@ public final class ForwardingStateMachine {
                 .filter(entry -> !state.endpoints().departed().contains(entry.name()))
                 .toList();
         return state.withLinks(rest.keeping(new NeighbourPaths.Kept(neighbour.link(), neighbour.encryptsVxlan())))
-                // The node that timed out may be dead, so any detour is preferred.
-                .withHeld(state.held()
-                        .hold(
-                                effective,
-                                state.mesh().settled(now),
-                                behind,
-                                now,
-                                kernelForwards ? HeldPeers.PREFER : Duration.ZERO));
+                .withHeld(state.held().hold(effective, state.mesh().settled(now), behind, now, closed));
     }
 
     private Transition onFrameMissed(AgentEvent.FrameMissed event) {
@@ -437,18 +423,26 @@ public final class ForwardingStateMachine {
         return state.withLinks(state.links().with(neighbour));
     }
 
-    /** Releases held peers that need not be held, and the kept paths that no held peer needs. */
+    /** Releases held peers that need not be held, and the paths and relays that no peer needs. */
     private ForwardingState settle(ForwardingState from) {
+        ForwardingState next = release(from);
+        return next.withMesh(next.mesh().drainingFrom(state.mesh(), now));
+    }
+
+    private ForwardingState release(ForwardingState from) {
         if (from.held().byName().isEmpty()
-                && from.links().kept().isEmpty()
+                && from.links().disconnected().findAny().isEmpty()
                 && from.learning().unknownSenders().equals(UnknownSenderLimiter.NONE)) {
             return from; // the usual case, at every tick
         }
-        HeldPeers held = from.held().prune(from.live(), from.links(), now);
+        HeldPeers held = from.held().prune(from, now);
         Set<PeerName> needed = held.byName().values().stream()
                 .map(peer -> peer.entry().nextHop())
                 .collect(ImmutableSet.toImmutableSet());
-        NeighbourPaths links = from.links().keepingOnly(needed, now);
+        NeighbourPaths links = from.links()
+                .keepingOnly(needed, now)
+                .receivingOnlyFrom(
+                        Sets.union(from.live().peers().keySet(), held.byName().keySet()), now);
         return from.withHeld(held).withLinks(links);
     }
 }

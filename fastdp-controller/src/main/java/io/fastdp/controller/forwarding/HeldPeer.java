@@ -1,6 +1,7 @@
 package io.fastdp.controller.forwarding;
 
 import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ListMultimap;
@@ -9,6 +10,7 @@ import io.fastdp.controller.forwarding.routing.RoutingTable.PeerEntry;
 import io.fastdp.controller.forwarding.routing.RoutingTable.Relay;
 import io.fastdp.mesh.peer.PeerName;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * A peer that stays in the routing table although its agent is down, because its kernel is expected to keep forwarding.
@@ -19,6 +21,7 @@ import java.time.Duration;
  * @param broadcastSources the peers whose broadcasts we relayed to it
  * @param relays the unicast routes that this node relays and that involve the peer as source, destination, previous hop
  *     or next hop
+ * @param closed whether the connection to its next hop was closed, so that nothing suggests a fault of its old path
  * @param preferUntil until this time its old path is preferred, even if the mesh knows another path to it
  * @param forgetAt when it is removed from the routing table at the latest
  */
@@ -27,27 +30,89 @@ public record HeldPeer(
         boolean inOwnBroadcast,
         ImmutableSet<PeerName> broadcastSources,
         ImmutableList<Relay> relays,
+        boolean closed,
         Duration preferUntil,
         Duration forgetAt) {
 
     /** When the peer is released if nothing changes; this is earlier if the mesh knows another path to it. */
-    public Duration releaseAt(RoutingTable live) {
-        boolean known = live.peer(entry.name()).isPresent();
-        return known && preferUntil.compareTo(forgetAt) < 0 ? preferUntil : forgetAt;
+    public Duration releaseAt(ForwardingState state) {
+        PeerName name = entry.name();
+        Optional<PeerEntry> known = state.live().peer(name);
+        if (known.isEmpty() || known.get().nextHop().equals(entry.nextHop()) || isBypassed(state.mesh())) {
+            return forgetAt;
+        }
+        if (!state.mesh().isSuspect(name)) {
+            return leadsBack(state.live()) ? Duration.ZERO : Comparators.min(preferUntil, forgetAt);
+        }
+        return state.endpoints().announcing().contains(name) ? forgetAt : weaveNetDeadline();
     }
 
     /**
-     * The entry to forward by. Once the mesh has lost this peer's relay and reaches the peer on another path, the other
-     * nodes flood its broadcasts along the new tree. The old tree may point the opposite way, which would make a loop.
+     * Whether frames take the mesh's detour around a relay that has timed out. The old route is remembered while that
+     * relay is suspect, because this node may be the isolated one, and then nobody has learnt of the detour.
      */
-    PeerEntry entryOver(RoutingTable live) {
-        return live.peer(entry.name())
-                .filter(known -> live.peer(entry.nextHop()).isEmpty())
-                .map(entry::withBroadcastsOf)
-                .orElse(entry);
+    boolean isBypassed(EffectiveRoutes mesh) {
+        return !closed && mesh.isSuspect(entry.nextHop()) && mesh.isConfirmed(entry.name());
     }
 
-    static HeldPeer of(Context context, PeerEntry entry, Duration preferUntil, Duration forgetAt) {
+    /** Whether the old next hop now reaches the peer through this node, so that the old path may be a loop. */
+    private boolean leadsBack(RoutingTable live) {
+        return !entry.isNeighbour()
+                && live.relays().stream()
+                        .anyMatch(it -> it.destination().equals(entry.name())
+                                && it.from().equals(entry.nextHop()));
+    }
+
+    /** When a detour to a suspect peer of Weave Net is taken, as that needs a minute to notice a lost connection. */
+    Duration weaveNetDeadline() {
+        return forgetAt.minus(HeldPeers.LINGER).plus(HeldPeers.PREFER);
+    }
+
+    /**
+     * Whether the mesh reaches the peer on its old path. A connection must carry frames to the next hop, since the mesh's
+     * view may be older than the end of the old connection.
+     */
+    public boolean isConnected(ForwardingState state) {
+        return state.live()
+                        .peer(entry.name())
+                        .filter(it -> it.nextHop().equals(entry.nextHop()))
+                        .isPresent()
+                && state.links().isTakenOver(entry.nextHop());
+    }
+
+    /** Prefers the old path anew, because a returning agent opens its connections one by one. */
+    HeldPeer returned(Duration now) {
+        Duration until = now.plus(closed ? HeldPeers.PREFER : HeldPeers.CONVERGENCE);
+        return new HeldPeer(entry, inOwnBroadcast, broadcastSources, relays, closed, until, forgetAt);
+    }
+
+    /** Keeps the route and the broadcast trees, and adds the relays that other nodes may have begun to use. */
+    HeldPeer heldAgain(HeldPeer later) {
+        return new HeldPeer(
+                entry,
+                inOwnBroadcast,
+                broadcastSources,
+                later.relays,
+                closed || later.closed,
+                Comparators.max(preferUntil, later.preferUntil),
+                forgetAt);
+    }
+
+    /**
+     * The entry to forward by. Once the mesh reaches this peer on another path, the other nodes flood its broadcasts along
+     * the new tree. The old tree may point the opposite way, which would make a loop.
+     */
+    PeerEntry entryOver(RoutingTable live, boolean confirmed) {
+        Optional<PeerEntry> known = live.peer(entry.name());
+        if (known.isEmpty() || !confirmed) {
+            return entry;
+        }
+        return live.peer(entry.nextHop()).isEmpty()
+                ? entry.withBroadcastsOf(known.get())
+                : entry.withBroadcastTo(known.get().broadcastTo());
+    }
+
+    static HeldPeer of(Context context, PeerEntry entry, boolean closed, Duration now) {
         PeerName name = entry.name();
         Trees trees = context.settled.routes.peers().containsKey(name) ? context.settled : context.current;
         return new HeldPeer(
@@ -55,8 +120,9 @@ public record HeldPeer(
                 entry.isNeighbour() && trees.routes.ownBroadcastTo().contains(name),
                 entry.isNeighbour() ? ImmutableSet.copyOf(trees.sources.get(name)) : ImmutableSet.of(),
                 ImmutableList.copyOf(context.relays.get(name)),
-                preferUntil,
-                forgetAt);
+                closed,
+                closed ? now.plus(HeldPeers.PREFER) : now,
+                now.plus(HeldPeers.LINGER));
     }
 
     /** The broadcast trees of a routing table, with the peers whose broadcasts each neighbour gets from this node. */

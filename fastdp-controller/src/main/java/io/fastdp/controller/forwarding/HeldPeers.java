@@ -3,6 +3,7 @@ package io.fastdp.controller.forwarding;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
@@ -20,7 +21,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The peers that stay in the routing table for a grace period after the mesh has lost them. Immutable.
+ * The peers that stay in the routing table for a grace period after the mesh has lost them, or while they are
+ * {@linkplain SuspectPeers suspect} (ADR 7). Immutable.
  *
  * <p>The mesh drops a peer as soon as its agent's connections break, which also happens when the agent is upgraded or
  * killed, while its kernel continues to forward. So a peer is held until the mesh knows it again, another peer takes
@@ -29,37 +31,54 @@ import java.util.function.Predicate;
 public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
 
     /** How long a lost peer is held: longer than any upgrade of a node's agent takes. */
-    static final Duration LINGER = Duration.ofMinutes(5);
+    static final Duration LINGER = NeighbourPaths.HOLD_TIME;
 
     /**
-     * How long the direct path to a neighbour is preferred over a detour of the mesh after its agent closed the
-     * connection. Gossip of the loss arrives after about a second; the rest allows for a restart. After a timeout a
-     * detour is preferred at once, as the node may be dead; heartbeats do not show that, since the end that times out
-     * first stops sending them.
+     * How long the old path is preferred over a detour of the mesh after a connection was closed, and again after the
+     * peer's return. It allows for several attempts to reconnect.
      */
     static final Duration PREFER = Duration.ofSeconds(10);
+
+    /** How long any other old path is preferred after the peer's return, so that the relays of a detour are ready. */
+    static final Duration CONVERGENCE = Duration.ofSeconds(2);
 
     /** No peer is held. */
     static final HeldPeers NONE = new HeldPeers(ImmutableMap.of());
 
     /** @param settled the routes whose broadcast trees the peers keep; see {@link EffectiveRoutes#settled} */
     HeldPeers hold(
-            RoutingTable effective,
-            RoutingTable settled,
-            Collection<PeerEntry> entries,
-            Duration now,
-            Duration prefer) {
+            RoutingTable effective, RoutingTable settled, Collection<PeerEntry> entries, Duration now, boolean closed) {
         if (entries.isEmpty()) {
             return this;
         }
         Map<PeerName, HeldPeer> all = new LinkedHashMap<>(byName);
         HeldPeer.Context context = new HeldPeer.Context(effective, settled);
         for (PeerEntry entry : entries) {
-            HeldPeer before = all.get(entry.name());
-            Duration forgetAt = before == null ? now.plus(LINGER) : before.forgetAt();
-            all.put(entry.name(), HeldPeer.of(context, entry, now.plus(prefer), forgetAt));
+            all.merge(entry.name(), HeldPeer.of(context, entry, closed, now), HeldPeer::heldAgain);
         }
         return new HeldPeers(ImmutableMap.copyOf(all));
+    }
+
+    /** Holds the peers that a new view of the mesh has lost or made suspect, and notes those that have returned. */
+    HeldPeers afterMeshChange(EffectiveRoutes before, EffectiveRoutes next, Set<PeerName> departed, Duration now) {
+        List<PeerEntry> affected = before.routingTable().peers().values().stream()
+                .filter(entry -> !departed.contains(entry.name()) && mustHold(entry, before, next))
+                .toList();
+        Map<PeerName, HeldPeer> all =
+                new LinkedHashMap<>(hold(before.routingTable(), before.settled(now), affected, now, false).byName);
+        all.replaceAll((name, held) ->
+                before.live().peer(name).isEmpty() && next.live().peer(name).isPresent() ? held.returned(now) : held);
+        return new HeldPeers(ImmutableMap.copyOf(all));
+    }
+
+    private boolean mustHold(PeerEntry entry, EffectiveRoutes before, EffectiveRoutes next) {
+        PeerName name = entry.name();
+        if (next.live().peer(name).isPresent()) {
+            return next.isSuspect(name) && !before.isSuspect(name);
+        }
+        // A detour to a suspect peer is never held, because its relay may have chosen this node in turn.
+        boolean unproved = before.isSuspect(name) && !byName.containsKey(name) && !entry.isNeighbour();
+        return before.live().peer(name).isPresent() && !unproved;
     }
 
     HeldPeers without(Predicate<HeldPeer> given) {
@@ -75,23 +94,21 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
      * Releases every peer that the mesh knows again, whose short id another peer has taken, that returned with another
      * short id, that has no path, or whose time is up.
      *
-     * @param links the paths. On its old path a peer counts as known again only when a new connection carries frames to
-     * its next hop, since the mesh's view may be older than the end of the old connection. A peer that was behind a
-     * relay is released as soon as it is connected directly, because the relay then stops forwarding for it
+     * <p>A peer that was behind a relay is released as soon as it is connected directly, because the relay then stops
+     * forwarding for it.
      */
-    HeldPeers prune(RoutingTable live, NeighbourPaths links, Duration now) {
+    HeldPeers prune(ForwardingState state, Duration now) {
+        RoutingTable live = state.live();
+        NeighbourPaths links = state.links();
         if (byName.isEmpty()) {
             return this;
         }
         return without(held -> {
             PeerEntry entry = held.entry();
             Optional<PeerEntry> known = live.peer(entry.name());
-            boolean samePath = known.isPresent() && known.get().nextHop().equals(entry.nextHop());
-            boolean direct = known.filter(PeerEntry::isNeighbour).isPresent();
-            boolean back = samePath
-                    ? links.isTakenOver(entry.nextHop())
-                    : (direct && links.isTakenOver(entry.name()))
-                            || (known.isPresent() && now.compareTo(held.preferUntil()) >= 0);
+            boolean back = held.isConnected(state)
+                    ? !state.mesh().isSuspect(entry.name())
+                    : known.filter(PeerEntry::isNeighbour).isPresent() && links.isTakenOver(entry.name());
             boolean replaced = live.self().equals(entry.shortId())
                     || live.owner(entry.shortId())
                             .filter(owner -> !owner.name().equals(entry.name()))
@@ -106,7 +123,7 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
                     || replaced
                     || renumbered
                     || links.nextHop(entry.nextHop()).isEmpty()
-                    || now.compareTo(held.forgetAt()) >= 0;
+                    || now.compareTo(held.releaseAt(state)) >= 0;
         });
     }
 
@@ -116,26 +133,36 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
             return Optional.empty();
         }
         return byName.values().stream()
-                .flatMap(held -> List.of(held.preferUntil(), held.forgetAt()).stream())
+                .flatMap(held -> List.of(held.preferUntil(), held.weaveNetDeadline(), held.forgetAt()).stream())
                 .filter(at -> at.compareTo(now) > 0)
                 .min(Duration::compareTo);
     }
 
-    /** The mesh's current routing table, with the held peers added. */
-    RoutingTable over(RoutingTable live) {
+    /**
+     * The mesh's current routing table, with the held peers added. Broadcasts are relayed to a held peer along the trees
+     * that its kernel uses: the current ones if it is confirmed, and otherwise the old ones. A mixture could loop.
+     */
+    RoutingTable over(RoutingTable live, Predicate<PeerName> confirmed) {
         if (byName.isEmpty()) {
             return live;
         }
         Map<PeerName, PeerEntry> peers = new LinkedHashMap<>(live.peers());
         Set<PeerName> own = new LinkedHashSet<>(live.ownBroadcastTo());
-        byName.values().forEach(held -> peers.put(held.entry().name(), held.entryOver(live)));
+        byName.forEach((name, held) -> peers.put(name, held.entryOver(live, confirmed.test(name))));
+        Set<PeerName> absent = Set.copyOf(Sets.filter(byName.keySet(), name -> !confirmed.test(name)));
+        peers.replaceAll((name, entry) -> absent.contains(name)
+                ? entry
+                : entry.withBroadcastTo(
+                        Sets.difference(entry.broadcastTo(), absent).immutableCopy()));
         Map<RelayMatch, Relay> relays = new LinkedHashMap<>();
         for (HeldPeer held : byName.values()) {
             PeerName name = held.entry().name();
             if (held.inOwnBroadcast()) {
                 own.add(name);
             }
-            held.broadcastSources().forEach(source -> peers.computeIfPresent(source, (s, e) -> alsoTo(e, name)));
+            if (absent.contains(name)) {
+                held.broadcastSources().forEach(source -> peers.computeIfPresent(source, (s, e) -> alsoTo(e, name)));
+            }
             held.relays().forEach(relay -> addRelay(relay, peers, relays));
         }
         live.relays().forEach(relay -> relays.putIfAbsent(RelayMatch.of(relay), relay));

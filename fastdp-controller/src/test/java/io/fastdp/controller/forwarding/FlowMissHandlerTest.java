@@ -269,9 +269,9 @@ class FlowMissHandlerTest {
         scene.stop(2, CloseReason.LOCAL);
         scene.mesh("2-3 3-1");
 
-        scene.now = NeighbourPaths.GRACE_PERIOD.minusMillis(1);
+        scene.pass(NeighbourPaths.HOLD_TIME.minusMillis(1));
         assertThat(scene.missed(2, 2, 1, AT_2, HERE)).isEqualTo("frame -> br");
-        scene.now = NeighbourPaths.GRACE_PERIOD;
+        scene.pass(Duration.ofMillis(1));
         assertThat(scene.missed(2, 2, 1, AT_2, HERE)).startsWith("INFO Dropping VXLAN frames from 172.17.0.12");
     }
 

@@ -120,6 +120,7 @@ class HeldPeersTest {
                 br dst:02:00:00:00:02:01 -> T(1>2 to 3)
                 vx 1>2 from 3 -> br
                 vx 1>3 from 3 -> br
+                vx 2>1 from 2 dst:unicast* -> br
                 vx 2>1 from 3 dst:unicast* -> br""");
 
         scene.connect(2);
@@ -384,9 +385,10 @@ class HeldPeersTest {
         scene.stop(2, CloseReason.REMOTE_CLOSED);
         HeldPeer two = Objects.requireNonNull(scene.state.held().byName().get(ForwardingFixture.name(2)));
 
-        assertThat(two.releaseAt(scene.state.live())).isEqualTo(HeldPeers.PREFER);
+        scene.mesh("2-3 3-1");
+        assertThat(two.releaseAt(scene.state)).isEqualTo(HeldPeers.PREFER);
         scene.mesh("3-1");
-        assertThat(two.releaseAt(scene.state.live())).isEqualTo(HeldPeers.LINGER);
+        assertThat(two.releaseAt(scene.state)).isEqualTo(HeldPeers.LINGER);
     }
 
     @Test

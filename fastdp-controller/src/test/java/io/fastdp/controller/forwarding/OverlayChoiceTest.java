@@ -97,8 +97,19 @@ class OverlayChoiceTest {
         scene.now = scene.now.plusMinutes(5);
         on(new AgentEvent.Tick());
 
-        assertThat(scene.pass(Duration.ofSeconds(59))).doesNotContain("timed out");
+        assertThat(scene.pass(Duration.ofSeconds(79))).doesNotContain("timed out");
         assertThat(scene.pass(Duration.ofSeconds(1))).contains("fastdp timed out waiting for heartbeat");
+    }
+
+    @Test
+    void thePathToAHungAgentIsStillInUseWhenItsConnectionTimesOut() {
+        both();
+        scene.mesh("1-2");
+
+        scene.pass(Duration.ofSeconds(70));
+        scene.stop(2, CloseReason.TIMEOUT);
+
+        assertThat(scene.state.links().kept()).containsOnlyKeys(ForwardingFixture.name(2));
     }
 
     @Test

@@ -1,12 +1,17 @@
 package io.fastdp.controller.forwarding;
 
+import com.google.common.collect.Maps;
+import io.fastdp.controller.forwarding.path.CleartextAllowlist;
 import io.fastdp.controller.forwarding.plan.MatchBits;
+import io.fastdp.controller.forwarding.plan.TunnelPlan;
+import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowMatch;
 import io.fastdp.odp.TunnelKey;
 import io.fastdp.odp.VportNumber;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 
 /**
  * All agents of a random network, with the same topology, and their kernels as tables that match a frame's key and
@@ -31,6 +37,11 @@ public final class RandomNetwork {
     private record Entry(MatchBits match, List<Action> actions) {}
 
     private final Set<Integer> direct = new HashSet<>();
+
+    private final Map<Integer, Devices> withDevices = new TreeMap<>();
+    private BiPredicate<Integer, Integer> underlay = (from, to) -> true;
+
+    private record Devices(ForwardingState state, TunnelPlan plan, Set<InetAddress> senders) {}
 
     private record Arrival(int node, int mark, VportNumber inPort, Optional<TunnelKey> tunnel) {
         Arrival(int node, VportNumber inPort, Optional<TunnelKey> tunnel) {
@@ -77,6 +88,29 @@ public final class RandomNetwork {
         put(scene);
     }
 
+    /** Leaves the misses of a kernel unanswered. */
+    void freeze(int node) {
+        agents.remove(node);
+    }
+
+    /** Gives a node the VXLAN devices that its agent plans, in place of flows. */
+    void putDevices(ForwardingFixture scene) {
+        withDevices.put(
+                scene.self,
+                new Devices(
+                        scene.state,
+                        TunnelPlan.of(scene.state),
+                        CleartextAllowlist.ALL
+                                .among(scene.state.links())
+                                .hosts(Set.of())
+                                .addresses()));
+    }
+
+    /** Sets between which nodes packets pass. */
+    void underlay(BiPredicate<Integer, Integer> passes) {
+        underlay = passes;
+    }
+
     /** Traces a frame from a node's bridge until every copy has arrived. */
     public Walk send(int node, MacAddress source, MacAddress destination) {
         Walk walk = new Walk(new ArrayList<>(), new ArrayList<>());
@@ -87,7 +121,13 @@ public final class RandomNetwork {
             if (hops > MOST_HOPS) {
                 throw new AssertionError("the frame " + source + " > " + destination + " circles: " + queue);
             }
-            step(queue.remove(), source, destination, queue, walk);
+            Arrival at = queue.remove();
+            Devices devices = withDevices.get(at.node());
+            if (devices == null) {
+                step(at, source, destination, queue, walk);
+            } else {
+                stepThroughDevices(devices, at, destination, queue, walk);
+            }
         }
         return walk;
     }
@@ -120,6 +160,35 @@ public final class RandomNetwork {
         }
     }
 
+    private void stepThroughDevices(Devices node, Arrival at, MacAddress destination, Queue<Arrival> queue, Walk walk) {
+        Map<TunnelId, TunnelPlan.Tunnel> devices = node.plan().tunnels();
+        Set<TunnelId> sending;
+        if (at.tunnel().isEmpty()) {
+            sending = Maps.filterValues(
+                            devices,
+                            it -> destination.isGroup()
+                                    ? it.is(TunnelPlan.Role.BROADCASTS)
+                                    : it.is(TunnelPlan.Role.DELIVERS)
+                                            && node.state().peerOf(destination).equals(Optional.of(it.source())))
+                    .keySet();
+        } else {
+            TunnelKey key = at.tunnel().get();
+            TunnelPlan.Tunnel device = devices.get(TunnelId.of(key.id()));
+            if (device == null || !node.senders().contains(key.src())) {
+                walk.misses().add("peer " + at.node() + " refuses " + key);
+                return;
+            }
+            boolean delivers = device.is(TunnelPlan.Role.DELIVERS);
+            if (delivers) {
+                walk.delivered().add(at.node());
+            }
+            sending = delivers && !destination.isGroup() ? Set.of() : device.onward();
+        }
+        Maps.filterKeys(devices, sending::contains)
+                .forEach((id, device) -> device.remote()
+                        .ifPresent(remote -> transmit(at, id.reverse().value(), remote, queue)));
+    }
+
     /** The agent's actions for a frame that missed; none if the agent is dead. */
     private List<Action> missed(Arrival at, MacAddress source, MacAddress destination) {
         ForwardingFixture agent = agents.get(at.node());
@@ -142,16 +211,22 @@ public final class RandomNetwork {
         return actions;
     }
 
-    private static void output(
-            Arrival at, VportNumber port, Optional<TunnelKey> tunnel, Queue<Arrival> queue, Walk walk) {
+    private void output(Arrival at, VportNumber port, Optional<TunnelKey> tunnel, Queue<Arrival> queue, Walk walk) {
         if (port.equals(ForwardingFixture.BRIDGE) || port.equals(ForwardingFixture.POD)) {
             walk.delivered().add(at.node());
             return;
         }
         TunnelKey sent = tunnel.orElseThrow();
-        int to = sent.dst().getAddress()[3] - 10;
+        transmit(at, sent.id(), sent.dst(), queue);
+    }
+
+    private void transmit(Arrival at, long id, InetAddress remote, Queue<Arrival> queue) {
+        int to = remote.getAddress()[3] - 10;
+        if (!underlay.test(at.node(), to)) {
+            return;
+        }
         TunnelKey received = TunnelKey.builder()
-                .id(sent.id())
+                .id(id)
                 .src(ForwardingFixture.underlay(at.node()))
                 .dst(ForwardingFixture.underlay(to))
                 .build();

@@ -15,6 +15,7 @@ import io.fastdp.controller.forwarding.plan.FlowPlan;
 import io.fastdp.controller.forwarding.plan.FlowPlanner;
 import io.fastdp.controller.forwarding.plan.MatchBits;
 import io.fastdp.controller.forwarding.plan.SleevePlanner;
+import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.peer.PeerName;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Random events in random order: the flow table must stay valid. Failures show the seed and the events. */
@@ -446,6 +448,11 @@ class RandomWalkTest {
                     .anyMatch(peer -> state.links().nextHop(peer).orElse(null) instanceof NextHop.OverSleeve)) {
                 return; // its path in the kernel is not known to work, and not saved
             }
+            if (nextHops(state.routingTable())
+                    .anyMatch(peer -> state.links().nextHop(peer).isEmpty()
+                            && state.links().path(peer).isPresent())) {
+                return; // an outdated route over a receive-only path, which the next agent keeps like any saved path
+            }
             SavedState saved = SavedState.fromJson(
                     SavedState.of(state, EndpointClaims.NONE).toJson());
             ForwardingState resumed = ForwardingState.adopted(
@@ -453,6 +460,13 @@ class RandomWalkTest {
             ForwardingState same = resumed.withEndpoints(state.endpoints()).withLearning(state.learning());
 
             assertThat(withoutHeartbeats(FlowPlanner.plan(same))).containsExactlyElementsOf(withoutHeartbeats(plan));
+        }
+
+        private static Stream<PeerName> nextHops(RoutingTable routes) {
+            return Stream.concat(
+                    routes.ownBroadcastTo().stream(),
+                    routes.peers().values().stream()
+                            .flatMap(peer -> Stream.concat(Stream.of(peer.nextHop()), peer.broadcastTo().stream())));
         }
 
         private static List<String> withoutHeartbeats(FlowPlan plan) {

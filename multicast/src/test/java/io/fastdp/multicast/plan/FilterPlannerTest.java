@@ -1,5 +1,6 @@
 package io.fastdp.multicast.plan;
 
+import java.time.Duration;
 import static io.fastdp.controller.forwarding.ForwardingFixture.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -176,6 +177,8 @@ class FilterPlannerTest {
         mesh("1-2 1-3 1-5");
 
         mesh(SQUARE);
+        agent.pass(Duration.ofSeconds(2)); // The held route is preferred for this long.
+        plan();
         agent.now = agent.now.plus(DownstreamPeers.REROUTE_GRACE);
 
         assertThat(filter()).isEqualTo("2:[2, 4] 3:[3] 5:[5]");

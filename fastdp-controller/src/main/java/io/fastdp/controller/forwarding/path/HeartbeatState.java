@@ -46,6 +46,12 @@ public record HeartbeatState(
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /**
+     * The same for a peer that sends reports, whose silence means that its agent hangs. The mesh's read timeout of 60 s
+     * must come first: it keeps the path, whereas sleeve would need that agent.
+     */
+    private static final Duration ANSWERED_TIMEOUT = Duration.ofSeconds(80);
+
+    /**
      * Time in which an agent that has just started may lose or delay heartbeats, as many frames miss then. If its first report
      * is of none, this time begins again: a slow agent starts to handle a connection seconds after we have confirmed it.
      */
@@ -149,6 +155,10 @@ public record HeartbeatState(
                 unanswered);
     }
 
+    private Duration timeout() {
+        return answered() ? ANSWERED_TIMEOUT : TIMEOUT;
+    }
+
     private Duration interval() {
         if (!established && healthy) {
             return FAST;
@@ -168,7 +178,7 @@ public record HeartbeatState(
                 Optional.of(now),
                 established,
                 due,
-                now.plus(TIMEOUT),
+                now.plus(timeout()),
                 healthy || !answered(),
                 answers,
                 Math.min(unanswered + 1, 0xff));
@@ -191,7 +201,7 @@ public record HeartbeatState(
      * not at fault.
      */
     HeartbeatState extendedForStall(Duration now) {
-        Duration extended = Comparators.min(deadline.plus(now.minus(next)), now.plus(TIMEOUT));
+        Duration extended = Comparators.min(deadline.plus(now.minus(next)), now.plus(timeout()));
         return new HeartbeatState(confirmed, heardAt, established, next, extended, healthy, answers, unanswered);
     }
 
@@ -222,7 +232,8 @@ public record HeartbeatState(
         boolean good = healthy ? reports.streak() > -UNHEALTHY_AFTER : reports.streak() >= HEALTHY_AFTER;
         Duration soon = now.plus(ANSWERED);
         Duration due = next.compareTo(soon) < 0 ? next : soon;
-        return new HeartbeatState(confirmed, heardAt, established, due, now.plus(TIMEOUT), good, reports, unanswered);
+        return new HeartbeatState(
+                confirmed, heardAt, established, due, now.plus(ANSWERED_TIMEOUT), good, reports, unanswered);
     }
 
     /** Why the path is not used; meaningful only in that case. */

@@ -2,6 +2,7 @@ package io.fastdp.controller.forwarding.path;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import io.fastdp.controller.forwarding.path.NeighbourConnection.Carrier;
 import io.fastdp.mesh.peer.PeerName;
@@ -17,14 +18,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the path, VXLAN or sleeve (the user-space fallback), that frames take to each neighbour (directly connected
  * peer). For this it holds the data plane state of all connections. It also keeps the last path of each disconnected
- * peer that stays routable for a grace period, because that peer's kernel may still forward. Immutable.
+ * peer that stays routable for a grace period, because that peer's kernel may still forward.
+ *
+ * <p>A path on which this node stops sending becomes <i>receive-only</i>, because the other end decides for itself when
+ * to leave it (ADR 7). Immutable.
  */
 public final class NeighbourPaths {
     /**
@@ -46,20 +49,30 @@ public final class NeighbourPaths {
         }
     }
 
+    /** How long a peer may go on sending on a path without a connection. */
+    public static final Duration HOLD_TIME = Duration.ofMinutes(5);
+
+    private record ReceiveOnly(Kept path, Duration until) {}
+
     /** No paths. */
     public static final NeighbourPaths NONE =
-            new NeighbourPaths(ConnectionTable.NONE, ImmutableMap.of(), ImmutableMap.of());
+            new NeighbourPaths(ConnectionTable.NONE, ImmutableMap.of(), ImmutableMap.of(), ImmutableMap.of());
 
     private final ConnectionTable connections;
     private final ImmutableMap<PeerName, Kept> kept;
+    private final ImmutableMap<PeerName, ReceiveOnly> receiveOnly;
 
     /** Paths that have ended recently, with the time. */
     private final ImmutableMap<VxlanPath, Duration> left;
 
     private NeighbourPaths(
-            ConnectionTable connections, ImmutableMap<PeerName, Kept> kept, ImmutableMap<VxlanPath, Duration> left) {
+            ConnectionTable connections,
+            ImmutableMap<PeerName, Kept> kept,
+            ImmutableMap<PeerName, ReceiveOnly> receiveOnly,
+            ImmutableMap<VxlanPath, Duration> left) {
         this.connections = connections;
         this.kept = kept;
+        this.receiveOnly = receiveOnly;
         this.left = left;
     }
 
@@ -73,20 +86,35 @@ public final class NeighbourPaths {
         return kept;
     }
 
-    /** The paths of all connections that may use VXLAN, and the kept paths. */
+    /** The paths without a connection on which frames are accepted: the kept and the receive-only ones. */
+    public Stream<Kept> disconnected() {
+        return Stream.concat(
+                kept.values().stream(), receiveOnly.values().stream().map(ReceiveOnly::path));
+    }
+
+    private Optional<Kept> disconnected(PeerName peer) {
+        return Optional.ofNullable(kept.get(peer))
+                .or(() -> Optional.ofNullable(receiveOnly.get(peer)).map(ReceiveOnly::path));
+    }
+
+    /** The paths of all connections that may use VXLAN, and those without a connection. */
     public Stream<VxlanPath> vxlanPaths() {
         return Stream.concat(
                 connections.values().stream()
                         .filter(each -> each.excluded().isEmpty())
                         .map(NeighbourConnection::link),
-                kept.values().stream().map(Kept::link));
+                disconnected().map(Kept::link));
     }
 
     /**
      * The VXLAN path to a neighbour, whether it is used or not: that of a connection that has verified it, else the
-     * kept one, else that of a new connection.
+     * kept one, else that of a new connection, else the receive-only one.
      */
     public Optional<VxlanPath> path(PeerName neighbour) {
+        return sendingPath(neighbour).or(() -> disconnected(neighbour).map(Kept::link));
+    }
+
+    private Optional<VxlanPath> sendingPath(PeerName neighbour) {
         return first(neighbour, n -> n.carrier() == Carrier.FASTDP)
                 .or(() -> first(neighbour, n -> n.established() && n.excluded().isEmpty()))
                 .map(NeighbourConnection::link)
@@ -101,11 +129,11 @@ public final class NeighbourPaths {
     public Optional<NextHop> nextHop(PeerName neighbour) {
         boolean proved = first(neighbour, n -> n.carrier() == Carrier.FASTDP).isPresent();
         if (proved || usesKeptPath(neighbour)) {
-            return path(neighbour).map(NextHop.Tunnel::new);
+            return sendingPath(neighbour).map(NextHop.Tunnel::new);
         }
         return first(neighbour, n -> n.carrier() == Carrier.SLEEVE)
                 .<NextHop>map(n -> new NextHop.OverSleeve(n.connection()))
-                .or(() -> path(neighbour).map(NextHop.Tunnel::new));
+                .or(() -> sendingPath(neighbour).map(NextHop.Tunnel::new));
     }
 
     /** Whether the kept path of an earlier connection is still used, as no other connection has found it broken. */
@@ -155,14 +183,14 @@ public final class NeighbourPaths {
     /** Whether a path leads to an address. */
     public boolean leadTo(InetAddress remote) {
         return !connections.at(remote).isEmpty()
-                || kept.values().stream().anyMatch(path -> path.link().remote().equals(remote));
+                || disconnected().anyMatch(path -> path.link().remote().equals(remote));
     }
 
     /** The UDP ports on which VXLAN packets are sent or may still arrive. */
     public ImmutableSet<Integer> udpPorts(Duration now) {
         ImmutableSet.Builder<Integer> all = ImmutableSet.builder();
         connections.values().forEach(neighbour -> all.add(neighbour.link().udpPort()));
-        kept.values().forEach(path -> all.add(path.link().udpPort()));
+        disconnected().forEach(path -> all.add(path.link().udpPort()));
         Maps.filterValues(left, ended -> isFresh(ended, now)).keySet().forEach(link -> all.add(link.udpPort()));
         return all.build();
     }
@@ -173,10 +201,9 @@ public final class NeighbourPaths {
 
     /** Whether frames on the path to a neighbour are encrypted. */
     public boolean isEncrypted(PeerName neighbour) {
-        Kept path = kept.get(neighbour);
         return first(neighbour, NeighbourConnection::established)
                 .map(NeighbourConnection::encryptsVxlan)
-                .orElse(path != null && path.encrypted());
+                .orElseGet(() -> disconnected(neighbour).filter(Kept::encrypted).isPresent());
     }
 
     /** Whether a connection to a neighbour carries frames. */
@@ -199,7 +226,7 @@ public final class NeighbourPaths {
     public ImmutableSet<PeerName> neighbours() {
         ImmutableSet.Builder<PeerName> all = ImmutableSet.builder();
         connections.values().forEach(neighbour -> all.add(neighbour.link().peer()));
-        return all.addAll(kept.keySet()).build();
+        return all.addAll(kept.keySet()).addAll(receiveOnly.keySet()).build();
     }
 
     /** The connection with a handle, if it still exists. */
@@ -237,7 +264,9 @@ public final class NeighbourPaths {
 
     /** Whether both need the same flows; the progress of heartbeats does not matter. */
     public boolean forwardsLike(NeighbourPaths other) {
-        if (!kept.equals(other.kept) || connections.size() != other.connections.size()) {
+        if (!kept.equals(other.kept)
+                || !receiveOnly.equals(other.receiveOnly)
+                || connections.size() != other.connections.size()) {
             return false;
         }
         for (NeighbourConnection now : connections.changedSince(other.connections)) {
@@ -268,9 +297,14 @@ public final class NeighbourPaths {
                 .toList();
     }
 
-    /** When the first connection needs a tick. */
+    /** When the first connection needs a tick, or the first receive-only path expires. */
     public Optional<Duration> nextWake() {
-        return connections.nextWake();
+        return receiveOnly.isEmpty()
+                ? connections.nextWake()
+                : Stream.concat(
+                                connections.nextWake().stream(),
+                                receiveOnly.values().stream().map(ReceiveOnly::until))
+                        .min(Duration::compareTo);
     }
 
     /** The connections that need a tick. */
@@ -279,42 +313,85 @@ public final class NeighbourPaths {
     }
 
     public NeighbourPaths with(NeighbourConnection next) {
-        return new NeighbourPaths(connections.with(next), kept, left);
+        return new NeighbourPaths(connections.with(next), kept, receiveOnly, left);
     }
 
-    /** Removes a connection that has ended. */
+    /** Removes a connection that has ended. Its path becomes receive-only if the other end may have used it. */
     public NeighbourPaths without(NeighbourConnection gone, Duration now) {
-        return new NeighbourPaths(connections.without(gone.connection()), kept, leaving(Set.of(gone.link()), now));
+        boolean used = gone.excluded().isEmpty() && (gone.heard() || gone.established());
+        List<Kept> paths = used ? List.of(new Kept(gone.link(), gone.encryptsVxlan())) : List.of();
+        return new NeighbourPaths(
+                connections.without(gone.connection()),
+                kept,
+                receiving(paths, now),
+                leaving(List.of(gone.link()), now));
     }
 
     public NeighbourPaths keeping(Kept path) {
+        PeerName peer = path.link().peer();
         Map<PeerName, Kept> all = new LinkedHashMap<>(kept);
-        all.put(path.link().peer(), path);
-        return new NeighbourPaths(connections, ImmutableMap.copyOf(all), left);
+        all.put(peer, path);
+        return new NeighbourPaths(
+                connections,
+                ImmutableMap.copyOf(all),
+                ImmutableMap.copyOf(Maps.filterKeys(receiveOnly, other -> !other.equals(peer))),
+                left);
     }
 
-    /** Removes the kept paths to all other peers. */
+    /** Makes the kept paths to all other peers receive-only. */
     public NeighbourPaths keepingOnly(Collection<PeerName> peers, Duration now) {
         if (peers.containsAll(kept.keySet())) {
             return this;
         }
-        Map<PeerName, Kept> rest = new LinkedHashMap<>(kept);
-        rest.keySet().retainAll(peers);
-        Set<VxlanPath> gone = kept.values().stream()
-                .filter(path -> !rest.containsKey(path.link().peer()))
-                .map(Kept::link)
-                .collect(Collectors.toSet());
-        return new NeighbourPaths(connections, ImmutableMap.copyOf(rest), leaving(gone, now));
+        List<Kept> gone = kept.values().stream()
+                .filter(path -> !peers.contains(path.link().peer()))
+                .toList();
+        return new NeighbourPaths(
+                connections,
+                ImmutableMap.copyOf(Maps.filterKeys(kept, peers::contains)),
+                receiving(gone, now),
+                leaving(Lists.transform(gone, Kept::link), now));
     }
 
-    /** Removes encrypted kept paths to an address, because the kernel cannot encrypt. */
+    /** Removes the receive-only paths of all other peers, and those that have expired or have been replaced. */
+    public NeighbourPaths receivingOnlyFrom(Set<PeerName> peers, Duration now) {
+        ImmutableMap<PeerName, ReceiveOnly> rest = ImmutableMap.copyOf(Maps.filterValues(
+                receiveOnly,
+                it -> peers.contains(it.path().link().peer())
+                        && now.compareTo(it.until()) < 0
+                        && !isReplaced(it.path().link())));
+        return rest.size() == receiveOnly.size() ? this : new NeighbourPaths(connections, kept, rest, left);
+    }
+
+    /** Whether a new connection to the peer has taken the place of a path, or another peer has its address and port. */
+    private boolean isReplaced(VxlanPath path) {
+        return first(
+                                path.peer(),
+                                n -> n.carrier() != Carrier.NONE || n.excluded().isPresent())
+                        .isPresent()
+                || connections.at(path.remote()).stream()
+                        .anyMatch(n ->
+                                !n.link().peer().equals(path.peer()) && n.link().udpPort() == path.udpPort());
+    }
+
+    /** Removes the encrypted paths to an address that have no connection, because the kernel cannot encrypt. */
     public NeighbourPaths withoutKeys(InetAddress remote) {
-        Map<PeerName, Kept> rest = new LinkedHashMap<>(kept);
-        rest.values().removeIf(path -> path.encrypted() && path.link().remote().equals(remote));
-        return rest.size() == kept.size() ? this : new NeighbourPaths(connections, ImmutableMap.copyOf(rest), left);
+        Predicate<Kept> stays =
+                path -> !(path.encrypted() && path.link().remote().equals(remote));
+        return new NeighbourPaths(
+                connections,
+                ImmutableMap.copyOf(Maps.filterValues(kept, stays::test)),
+                ImmutableMap.copyOf(Maps.filterValues(receiveOnly, it -> stays.test(it.path()))),
+                left);
     }
 
-    private ImmutableMap<VxlanPath, Duration> leaving(Set<VxlanPath> gone, Duration now) {
+    private ImmutableMap<PeerName, ReceiveOnly> receiving(List<Kept> paths, Duration now) {
+        Map<PeerName, ReceiveOnly> all = new LinkedHashMap<>(receiveOnly);
+        paths.forEach(path -> all.put(path.link().peer(), new ReceiveOnly(path, now.plus(HOLD_TIME))));
+        return ImmutableMap.copyOf(all);
+    }
+
+    private ImmutableMap<VxlanPath, Duration> leaving(List<VxlanPath> gone, Duration now) {
         Map<VxlanPath, Duration> all = new LinkedHashMap<>(left);
         all.values().removeIf(ended -> !isFresh(ended, now));
         gone.forEach(link -> all.put(link, now));
@@ -326,16 +403,17 @@ public final class NeighbourPaths {
         return other instanceof NeighbourPaths that
                 && connections.equals(that.connections)
                 && kept.equals(that.kept)
+                && receiveOnly.equals(that.receiveOnly)
                 && left.equals(that.left);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(connections, kept, left);
+        return Objects.hash(connections, kept, receiveOnly, left);
     }
 
     @Override
     public String toString() {
-        return "connections " + connections + ", kept " + kept + ", left " + left;
+        return "connections " + connections + ", kept " + kept + ", receive-only " + receiveOnly + ", left " + left;
     }
 }

@@ -29,8 +29,8 @@ import java.util.stream.Collectors;
  *
  * @param policies which packets must be encrypted
  * @param associations the security associations of the connections, with their keys
- * @param kept pairs of hosts whose existing associations must stay, because the other end's agent is down while its
- *     kernel still forwards
+ * @param kept pairs of hosts whose existing associations must stay, because the other end's kernel may still use
+ *     them after the connection has ended
  * @param superseded policies that must be removed at once if the kernel has them, because both ends of their path have
  *     negotiated cleartext; none of them is in {@code policies}
  */
@@ -62,7 +62,7 @@ public record EncryptionPlan(
                 .filter(EncryptionPlan::negotiatedCleartext)
                 .map(NeighbourConnection::link)
                 .collect(Collectors.toSet());
-        links.kept().values().stream().filter(NeighbourPaths.Kept::encrypted).forEach(each -> {
+        links.disconnected().filter(NeighbourPaths.Kept::encrypted).forEach(each -> {
             if (!cleartext.contains(each.link())) {
                 protect(each.link(), policies);
             }

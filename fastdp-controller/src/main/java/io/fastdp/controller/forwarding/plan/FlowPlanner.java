@@ -205,10 +205,12 @@ public final class FlowPlanner {
         }
     }
 
+    /** The neighbours from which a peer's frames may come. It may use a direct path that this node does not use. */
     private Set<PeerName> arrivals(PeerEntry peer) {
         Set<PeerName> from = new LinkedHashSet<>();
         from.add(peer.unicastFrom());
         peer.broadcastFrom().ifPresent(from::add);
+        from.add(peer.name());
         for (Detour detour : state.learning().detours()) {
             if (detour.source().equals(peer.name())) {
                 from.add(detour.from());

@@ -2,6 +2,7 @@ package io.fastdp.controller.forwarding.plan;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.ActionBuilder;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -40,7 +41,7 @@ final class TunnelPlanner {
     TunnelPlan plan() {
         routes.peers().values().forEach(this::planPeer);
         state.links().connections().values().forEach(this::planNewNeighbour);
-        for (RoutingTable.Relay relay : routes.relays()) {
+        for (RoutingTable.Relay relay : Iterables.concat(routes.relays(), state.drainingRelays())) {
             if (!relay.from().equals(relay.to())) {
                 planRelay(relay.source(), relay.destination());
             }
