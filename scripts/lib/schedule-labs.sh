@@ -5,7 +5,7 @@
 
 # These start first, so that none of them is left to run alone at the end.
 slowest="TraceIT RealKubernetesIT RealKubernetesIpv6IT RealKubernetesQuickStartIT PolicyTruthTableIT KubernetesPeersIT PolicyEnforcementIT DockerRestartIT"
-slowest="$slowest HostRepairIT DoctorIT BootstrapIT"
+slowest="RandomFaultsIT FaultPlansIT $slowest HostRepairIT DoctorIT BootstrapIT"
 
 cpus=$(sed -n 's/^Cpus_allowed_list:[[:space:]]*//p' /proc/self/status)
 first_cpu=${cpus%%[,-]*}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Runs {@code fastdp doctor} on healthy nodes, and asserts that it reports nothing but high load. */
 public final class DoctorRuns {
@@ -23,6 +24,11 @@ public final class DoctorRuns {
         return onlyLoad ? HEALTHY + "\n" + others : others;
     }
 
+    /** Returns the first line of each finding that is neither a note nor about high load. */
+    public static Stream<String> faults(CommandResult outcome) {
+        return findings(outcome).lines().filter(line -> line.matches(FINDING));
+    }
+
     /** Runs the doctor on each node in turn. */
     public static void expectNoFault(int runs, List<Node> nodes, String... more) {
         List<String> faults = new ArrayList<>();
@@ -34,7 +40,7 @@ public final class DoctorRuns {
                     "--db-prefix=" + node.lab().directory(node.name()).resolve("weave")));
             command.addAll(List.of(more));
             CommandResult outcome = node.fastdp(command.toArray(String[]::new));
-            findings(outcome).lines().filter(line -> line.matches(FINDING)).forEach(faults::add);
+            faults(outcome).forEach(faults::add);
             assertThat(outcome.status()).as(outcome::toString).isLessThan(2);
         }
         assertThat(faults).as("faults in " + runs + " runs").isEmpty();

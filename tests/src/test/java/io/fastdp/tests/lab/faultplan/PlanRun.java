@@ -1,0 +1,125 @@
+package io.fastdp.tests.lab.faultplan;
+
+import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
+import io.fastdp.tests.lab.faultplan.cluster.Feature;
+import io.fastdp.tests.lab.faultplan.cluster.Journal;
+import io.fastdp.tests.lab.faultplan.invariants.Checker;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a plan on a new cluster. */
+public final class PlanRun implements AutoCloseable {
+    private final Plan plan;
+    private final FaultCluster cluster;
+    private final Checker checker;
+    private final ContainerSteps containers;
+    private final AgentSteps agents;
+    private final HostSteps hosts;
+    private final NetworkSteps network;
+    private final RecoverySteps recovery;
+
+    /**
+     * Creates the cluster.
+     *
+     * @param name the start of the name of the run's directory in the lab's results
+     * @param previousRelease the program to which {@code switch-version} rolls back
+     */
+    public PlanRun(String name, Plan plan, Supplier<Path> previousRelease) {
+        this.plan = plan;
+        cluster = new FaultCluster(plan.nodes(), plan.features(), Journal.open(name));
+        checker = new Checker(cluster);
+        containers = new ContainerSteps(this);
+        agents = new AgentSteps(cluster, previousRelease);
+        hosts = new HostSteps(this);
+        network = new NetworkSteps(cluster);
+        recovery = new RecoverySteps(this, plan.features());
+    }
+
+    /** Starts the agents and performs the plan. It fails after the first step with a violation, and prints the plan. */
+    public void assertPasses() {
+        cluster.journal().note(plan.toString());
+        int begun = 0;
+        try {
+            recovery.heal();
+            while (begun < plan.steps().size() && cluster.violations().isEmpty()) {
+                perform(plan.steps().get(begun++));
+            }
+        } catch (RuntimeException | AssertionError e) {
+            throw failure(begun, e);
+        }
+        if (!cluster.violations().isEmpty()) {
+            throw failure(begun, null);
+        }
+        cluster.journal().note("passed");
+    }
+
+    /** Performs further steps, and leaves their violations in the cluster. */
+    public void perform(String steps) {
+        Step.parseAll(steps).forEach(this::perform);
+    }
+
+    private void perform(Step step) {
+        cluster.journal().note(step.toString());
+        try {
+            step.type().perform(this, new Arguments(cluster, step));
+        } catch (NotApplicableException e) {
+            cluster.journal().note("  skipped, because " + e.getMessage());
+        }
+    }
+
+    private AssertionError failure(int steps, @Nullable Throwable cause) {
+        Plan performed = new Plan(plan.nodes(), plan.features(), plan.steps().subList(0, steps));
+        String test = plan.features().contains(Feature.NO_OPENVSWITCH) ? "RandomFaultsIT" : "RandomFaultsOpenvswitchIT";
+        String message =
+                "step %d failed: %s%n%s%nThe logs are in %s. To replay the plan, run:%nFASTDP_E2E_PLAN='%s' scripts/test --e2e %s"
+                        .formatted(
+                                steps,
+                                cause == null ? "" : cause,
+                                cluster.violations(),
+                                cluster.journal(),
+                                performed,
+                                test);
+        AssertionError failure = new AssertionError(message, cause);
+        try {
+            cluster.journal().note(message);
+            cluster.dump();
+        } catch (RuntimeException | AssertionError e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
+    }
+
+    public FaultCluster cluster() {
+        return cluster;
+    }
+
+    public Checker checker() {
+        return checker;
+    }
+
+    ContainerSteps containers() {
+        return containers;
+    }
+
+    AgentSteps agents() {
+        return agents;
+    }
+
+    HostSteps hosts() {
+        return hosts;
+    }
+
+    NetworkSteps network() {
+        return network;
+    }
+
+    RecoverySteps recovery() {
+        return recovery;
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

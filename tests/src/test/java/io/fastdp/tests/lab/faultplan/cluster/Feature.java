@@ -1,0 +1,33 @@
+package io.fastdp.tests.lab.faultplan.cluster;
+
+import io.fastdp.tests.lab.SharedPair;
+
+/** A flag of the agent that a plan can set. */
+public enum Feature {
+    DIRECT_ROUTING("--direct-routing"),
+    EBPF("--ebpf"),
+    MULTICAST_SNOOPING("--multicast-snooping"),
+    NO_SOURCE_GUARD("--source-guard=false"),
+    NO_FASTDP("--no-fastdp"),
+    NO_OPENVSWITCH("--no-openvswitch"),
+    PASSWORD(SharedPair.PASSWORD);
+
+    private final String flag;
+
+    Feature(String flag) {
+        this.flag = flag;
+    }
+
+    String flag() {
+        return flag;
+    }
+
+    boolean isInPreviousRelease() {
+        return this != EBPF && this != NO_SOURCE_GUARD;
+    }
+
+    /** Whether toggling the flag replaces the node's data path, which pauses its traffic. */
+    public boolean changesDataPath() {
+        return this == NO_FASTDP || this == NO_OPENVSWITCH;
+    }
+}

@@ -1,0 +1,163 @@
+package io.fastdp.tests.lab.faultplan.cluster;
+
+import io.fastdp.tests.lab.CommandResult;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/** A machine that can be switched off. Its disk and settings last, and each boot gives it a new {@link Node}. */
+public final class Host {
+    private final FaultCluster cluster;
+    private final int number;
+    private final AgentProcess agent;
+    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
+    private Path program = Environment.program();
+    private Node node;
+    private boolean on;
+    private int boots;
+    private int disks;
+
+    Host(FaultCluster cluster, int number, Set<Feature> features) {
+        this.cluster = cluster;
+        this.number = number;
+        this.features.addAll(features);
+        this.node = cluster.lab().node(number);
+        this.agent = new AgentProcess(cluster, this);
+    }
+
+    /** Returns the network namespace of the latest boot. It exists only while the host is on. */
+    public Node node() {
+        return node;
+    }
+
+    public AgentProcess agent() {
+        return agent;
+    }
+
+    public boolean isOn() {
+        return on;
+    }
+
+    String mac() {
+        return "02:00:00:00:01:%02x".formatted(number);
+    }
+
+    void boot() {
+        node = cluster.lab().node(number);
+        on = true;
+        boots++;
+        shell("ip link set eth0 address %s && echo %s >%s/boot_id".formatted(mac(), UUID.randomUUID(), runDirectory()))
+                .orFail();
+        node.enableForwarding();
+        cluster.underlay().plugIn(this);
+    }
+
+    /** Cuts the power, so that no peer sees a connection close. The host's containers die. */
+    public void powerOff() {
+        if (on) {
+            cluster.traffic().allowLoss(this);
+            Lab.ip("link set %s nomaster", node.underlayPort());
+            agent.kill();
+            cluster.containers().on(this).forEach(cluster.containers()::kill);
+            cluster.lab().unplug(node);
+            cluster.lab().remove(node);
+            on = false;
+        }
+    }
+
+    /** Returns the directory that stands for {@code /run/fastdp}, which a reboot empties. */
+    Path runDirectory() {
+        return cluster.lab().directory(this + "-run" + boots);
+    }
+
+    Path cniSocket() {
+        return runDirectory().resolve("cni.sock");
+    }
+
+    public Path disk() {
+        return cluster.lab().directory(this + "-disk" + disks);
+    }
+
+    public String dbPrefixFlag() {
+        return "--db-prefix=" + disk().resolve("weave");
+    }
+
+    /** Gives the next agent an empty disk. */
+    public void replaceDisk() {
+        disks++;
+        cluster.containers().on(this).forEach(Container::forgetName);
+    }
+
+    /** Whether the flag is set, and the installed release knows it. */
+    public boolean has(Feature feature) {
+        return features.contains(feature) && (isCurrent() || feature.isInPreviousRelease());
+    }
+
+    /** Changes a flag of the next agent. */
+    public void toggle(Feature feature) {
+        if (feature.changesDataPath()) {
+            cluster.traffic().allowLoss(this);
+        }
+        if (!features.remove(feature)) {
+            features.add(feature);
+        }
+    }
+
+    /** Chooses the program of the next agent. */
+    public void install(Path next) {
+        cluster.traffic().allowLoss(this);
+        program = next;
+    }
+
+    public Path program() {
+        return program;
+    }
+
+    /** Whether the program under test is installed, and not the previous release. */
+    public boolean isCurrent() {
+        return program.equals(Environment.program());
+    }
+
+    public boolean hasOnlySleeve() {
+        return has(Feature.NO_FASTDP)
+                || (has(Feature.PASSWORD) && !cluster.kernel().esp());
+    }
+
+    public CommandResult shell(String line) {
+        return node.run("sh", "-c", line);
+    }
+
+    /** Returns the MTU of a device, or 0 if the device is missing. */
+    public int mtu(String device) {
+        return Lab.routing(
+                node.name(),
+                route -> route.links().get(device).map(link -> link.mtu()).orElse(0));
+    }
+
+    /** Returns the IPv4 addresses on the bridge. */
+    public List<String> bridgeAddresses() {
+        return Lab.routing(node.name(), route -> {
+            var bridge = route.links().get("weave");
+            if (bridge.isEmpty()) {
+                return List.of();
+            }
+            return route.addresses().of(bridge.get().index()).stream()
+                    .map(each -> each.prefix().address())
+                    .filter(Inet4Address.class::isInstance)
+                    .map(InetAddress::getHostAddress)
+                    .toList();
+        });
+    }
+
+    @Override
+    public String toString() {
+        return node.name();
+    }
+}

@@ -1,0 +1,50 @@
+package io.fastdp.tests.lab.faultplan.invariants;
+
+import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.faultplan.cluster.Host;
+import io.fastdp.tests.lab.faultplan.cluster.KernelTables;
+import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
+import io.fastdp.tests.lab.faultplan.cluster.Violations;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** With the same flags and as many containers as before, a host has no more threads, files or kernel entries. */
+public record NoGrowth(Host host, Map<String, Integer> before) implements Invariant {
+    /** Thread pools and requests in progress make these two vary. */
+    private static final Map<String, Integer> TOLERANCE = Map.of("threads", 3, "open files", 3);
+
+    /** Takes the present sizes as the bounds. */
+    public static NoGrowth of(Host host) {
+        return new NoGrowth(host, sizes(host));
+    }
+
+    @Override
+    public void check(Violations found) {
+        sizes(host).forEach((name, size) -> {
+            int earlier = before.getOrDefault(name, 0);
+            found.expect(
+                    size <= earlier + TOLERANCE.getOrDefault(name, 0),
+                    Kind.GROWTH,
+                    "the " + name + " of " + host + " grew from " + earlier + " to " + size);
+        });
+    }
+
+    private static Map<String, Integer> sizes(Host host) {
+        Agent.ResourceUsage usage = host.agent().api().resourceUsage();
+        Map<String, Integer> sizes = new TreeMap<>(Map.of("threads", usage.threads(), "open files", usage.files()));
+        KernelTables.of(host).forEach((name, lines) -> {
+            if (KernelTables.isNftables(name)) {
+                sizes.merge("nftables tables", 1, Integer::sum);
+            } else {
+                // The one device for relaying is created on its first use, and stays.
+                sizes.put(name, (int) lines.stream()
+                        .filter(line -> !line.contains("vethwe-relays"))
+                        .count());
+            }
+        });
+        if (sizes.containsKey("flows")) {
+            sizes.put("vports", host.node().vports());
+        }
+        return sizes;
+    }
+}
