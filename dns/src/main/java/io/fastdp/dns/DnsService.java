@@ -25,7 +25,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -147,7 +150,19 @@ public final class DnsService implements AutoCloseable {
         }
     }
 
-    private void save() {
+    /**
+     * Saves this node's names now. Wait for that before acknowledging a change that the next agent could not reconstruct.
+     * A failure to write is logged, and does not fail the result.
+     */
+    public CompletionStage<Void> flush() {
+        try {
+            return CompletableFuture.runAsync(this::save, thread);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the agent is stopping; try again", e));
+        }
+    }
+
+    private synchronized void save() {
         long changes = table.ownChanges();
         boolean peersHaveNames = isLoading || table.hasPeersNames();
         if (changes != savedChanges || peersHaveNames != savedPeersHaveNames) {

@@ -80,9 +80,9 @@ final class ApiRouter {
             return PolicyHandler.answer(agent, request);
         }
         if (surface.offersControl() && DnsHandler.handles(path)) {
-            return completedFuture(agent.names()
+            return agent.names()
                     .map(names -> DnsHandler.answer(names, request))
-                    .orElseGet(() -> ApiResponse.error(404, UnavailableFeatureMessages.NAMES)));
+                    .orElseGet(() -> completedFuture(ApiResponse.error(404, UnavailableFeatureMessages.NAMES)));
         }
         if (surface.offersControl() && path.equals(PeerRpcHandler.PATH)) {
             return PeerRpcHandler.answer(agent, request);

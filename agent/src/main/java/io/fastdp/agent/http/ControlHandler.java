@@ -122,14 +122,21 @@ final class ControlHandler {
         return onAddress(
                 request,
                 address -> onBridge(ports -> ports.hide(address))
-                        .whenComplete((was, failure) -> agent.names()
-                                .filter(any -> failure == null)
-                                .ifPresent(names -> names.table()
-                                        .remove(each -> each.container().equals(AttachmentService.EXPOSED)
-                                                && each.address().equals(address.address()))))
+                        .thenCompose(was -> removeExposedNames(address).thenApply(removed -> was))
                         .thenApply(
                                 was -> ApiResponse.ok((was ? address.address().getHostAddress() : "") + "\n"))
                         .exceptionally(ControlHandler::failed));
+    }
+
+    private CompletionStage<Void> removeExposedNames(Cidr address) {
+        return agent.names()
+                .map(names -> {
+                    names.table()
+                            .remove(each -> each.container().equals(AttachmentService.EXPOSED)
+                                    && each.address().equals(address.address()));
+                    return names.flush();
+                })
+                .orElseGet(() -> completedFuture(null));
     }
 
     private <T> CompletionStage<T> onBridge(Function<BridgePorts, CompletionStage<T>> work) {

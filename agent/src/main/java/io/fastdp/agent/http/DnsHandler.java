@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.concurrent.Futures;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.diagnostics.report.AgentReport;
@@ -15,6 +16,8 @@ import java.net.Inet4Address;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,10 +40,17 @@ final class DnsHandler {
                 || path.startsWith(NAME + "/");
     }
 
-    static ApiResponse answer(DnsService names, ApiRequest request) {
-        if (!request.reads()) {
-            return request.path().startsWith(NAME) ? change(names, request) : ApiResponse.wrongMethod();
+    static CompletionStage<ApiResponse> answer(DnsService names, ApiRequest request) {
+        if (request.reads()) {
+            return CompletableFuture.completedFuture(read(names, request));
         }
+        ApiResponse response = request.path().startsWith(NAME) ? change(names, request) : ApiResponse.wrongMethod();
+        return names.flush()
+                .thenApply(saved -> response)
+                .exceptionally(e -> ApiResponse.error(503, Futures.message(e)));
+    }
+
+    private static ApiResponse read(DnsService names, ApiRequest request) {
         return switch (request.path()) {
             case "/domain" -> ApiResponse.ok(names.domain());
             case "/dns-address", "/dns-address-port" ->

@@ -93,6 +93,27 @@ public class DnsServerIT {
     }
 
     @Test
+    void acknowledgedChangesSurviveACrash() {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            String[] flags = {ON, LISTEN, "--resolv-conf=/dev/null"};
+            Agent agent = node.launch(List.of(), flags);
+            agent.awaitReady();
+
+            for (String method : List.of("PUT", "DELETE")) {
+                agent.request(method, "/name/c1/10.32.0.1?fqdn=web.weave.local").orFail();
+                agent.kill();
+                agent = node.launch(List.of(), flags);
+                agent.awaitReady();
+
+                assertThat(agent.http("/status/dns").orFail().output().lines())
+                        .as("the names after " + method)
+                        .hasSize(method.equals("PUT") ? 1 : 0);
+            }
+        }
+    }
+
+    @Test
     void portOfAnotherProgramStaysFreeWhileThatRestarts() throws IOException {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
