@@ -15,6 +15,6 @@ import org.junit.jupiter.api.TestFactory;
 class RandomFaultsIT {
     @TestFactory
     Stream<DynamicTest> invariantsHoldUnderRandomFaults() {
-        return RandomPlans.tests(Profile.VXLAN_DEVICES, 7, 12, Releases.previousProgram());
+        return RandomPlans.tests(Profile.VXLAN_DEVICES, 7, 14, Releases.previousProgram());
     }
 }

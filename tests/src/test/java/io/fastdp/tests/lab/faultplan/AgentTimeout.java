@@ -16,6 +16,7 @@ enum AgentTimeout {
     ADOPTION(30),
     /** Also the read timeout of a mesh connection. */
     HEARTBEAT(60),
+    SUSPECT_PEER(80),
     DEPARTED_PEER(180),
     HELD_PEER(300),
     /** Also the retention of withdrawn endpoints. */

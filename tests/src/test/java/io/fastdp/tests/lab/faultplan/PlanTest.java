@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
-    private static final List<Plan> PLANS = IntStream.rangeClosed(1, 18)
+    private static final List<Plan> PLANS = IntStream.rangeClosed(1, 20)
             .mapToObj(seed -> PlanGenerator.generate(seed, Profile.VXLAN_DEVICES))
             .toList();
 
