@@ -1,0 +1,40 @@
+package io.fastdp.tests.e2e.agent;
+
+import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.faultplan.Plan;
+import io.fastdp.tests.lab.faultplan.PlanRun;
+import org.junit.jupiter.api.Test;
+
+/** Fixed plans of the random fault test, for combinations of faults that are known to be difficult. */
+@AnyKernel
+class FaultPlansIT {
+    @Test
+    void slowRestartLosesNothing() {
+        run("slow-restart", "nodes 3 no-openvswitch; fill; check; slow-restart 2 3 12; check");
+    }
+
+    @Test
+    void nodeWhoseConnectionsTimeOutLosesNothing() {
+        run("timeout", "nodes 3 no-openvswitch; fill; check; outage mesh 1 32; check");
+    }
+
+    @Test
+    void addressesOfARemovedNodeWorkElsewhere() {
+        run("removed-node", "nodes 3 no-openvswitch; fill; check; rmpeer 1 2; check");
+    }
+
+    @Test
+    void addressThatMovedWhileItsNodeWasDownIsNotAllocatedAgain() {
+        run("moved-address", """
+                nodes 3 no-openvswitch direct-routing ebpf multicast-snooping; fill; check; fail-over 1 2; fill; check;
+                kill-during-add c 3 cni 0.003; flush-rules 2; delete-device 1 weave; move b 3 cli; check; finish
+                """);
+    }
+
+    private static void run(String name, String plan) {
+        try (PlanRun run = new PlanRun(name, Plan.parse(plan), Environment::program)) {
+            run.assertPasses();
+        }
+    }
+}
