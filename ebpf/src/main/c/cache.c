@@ -1,7 +1,8 @@
 // A cache of TCP and UDP connections in front of the bridge (ADR 61). It decides nothing. The egress programs record
 // what the ordinary path has done to a packet that nftables marked as established. The ingress programs repeat that for
 // the flow's packets of the next second. Every other packet takes the ordinary path.
-#include "cache.h"
+#include "packet.h"
+#include "resets.h"
 
 #define SECOND 1000000000ull
 #define LIFETIME SECOND
@@ -13,110 +14,14 @@
 
 // Every path carries a frame of this size, also in a tunnel (RFC 791 demands 576 bytes).
 #define SMALL_FRAME 512
-
-#define OVERHEAD ((int)sizeof(struct tunnel))
-#define VXLAN_FLAGS BE32(0x08000000)
-#define IPV4_WITHOUT_OPTIONS 0x45
-#define FRAGMENT_BITS BE16(0x3fff)
-#define ECN_BITS 3
-#define ECN_CONGESTED 3
-#define ECN_CAPABLE 2
-#define TCP_HEADER 20
-#define TCP_CHECKSUM 16
-#define TCP_FIN_RST 0x05
-#define TCP_SYN 0x02
-#define TCP_ACK 0x10
+#define LARGEST_FRAME (0xffff - OVERHEAD)
 
 #define ORDINARY TC_ACT_UNSPEC
 #define DROP TC_ACT_SHOT
 
-// What parse reads from a frame.
-struct packet {
-    struct flow flow;
-    struct ethernet ethernet;
-    __u8 ecn, tcp_flags;
-    __be16 id;
-    __be32 sequence, acknowledgement;
-};
-
-INLINE void *at(struct __sk_buff *skb, int offset, int length) {
-    void *start = (void *)(long)skb->data + offset;
-    return start + length <= (void *)(long)skb->data_end ? start : 0;
-}
-
 INLINE void *only_value(struct map *map) {
     __u32 zero = 0;
     return map_lookup_elem(map, &zero);
-}
-
-INLINE int same_mac(const struct mac *a, const struct mac *b) {
-    return !((a->words[0] ^ b->words[0]) | (a->words[1] ^ b->words[1]) | (a->words[2] ^ b->words[2]));
-}
-
-INLINE int same_flow(const struct flow *one, const volatile struct flow *other) {
-    const __u64 *a = (const void *)one;
-    const volatile __u64 *b = (const volatile void *)other;
-    return !((a[0] ^ b[0]) | (a[1] ^ b[1]) | (a[2] ^ b[2]) | (a[3] ^ b[3]) | (a[4] ^ b[4]));
-}
-
-INLINE void reverse(struct flow *into, const struct flow *flow) {
-    *into = (struct flow){flow->to, flow->from, flow->to_port, flow->from_port, flow->protocol, flow->is_ipv6};
-}
-
-INLINE int is_plain_ipv4(const struct ethernet *ethernet, const struct iphdr *ip) {
-    return ethernet->type == BE16(ETH_P_IP) && *(const __u8 *)ip == IPV4_WITHOUT_OPTIONS &&
-           !(ip->frag_off & FRAGMENT_BITS);
-}
-
-INLINE int parse_transport(struct __sk_buff *skb, int offset, __u32 length, struct packet *packet) {
-    struct udphdr *ports = at(skb, offset, sizeof *ports);
-    if (!ports || length < sizeof *ports || offset + length > skb->len) return 0;
-    packet->flow.from_port = ports->source;
-    packet->flow.to_port = ports->dest;
-    if (packet->flow.protocol == IPPROTO_UDP) return 1;
-    __u8 *tcp = at(skb, offset, TCP_HEADER);
-    if (packet->flow.protocol != IPPROTO_TCP || !tcp || length < TCP_HEADER) return 0;
-    packet->sequence = ((__be32 *)tcp)[1];
-    packet->acknowledgement = ((__be32 *)tcp)[2];
-    packet->tcp_flags = tcp[13];
-    return tcp[12] >> 4 >= TCP_HEADER / 4;
-}
-
-// Reads the frame at an offset, and returns whether it is of a kind that may be cached.
-INLINE int parse(struct __sk_buff *skb, int offset, struct packet *packet) {
-    struct ethernet *ethernet = at(skb, offset, ETH_HLEN + sizeof(struct iphdr));
-    if (!ethernet || skb->vlan_present || skb->len - offset > 0xffff - OVERHEAD) return 0;
-    __builtin_memset(packet, 0, sizeof *packet);
-    packet->ethernet = *ethernet;
-    offset += ETH_HLEN;
-    struct iphdr *ip = (void *)(ethernet + 1);
-    if (is_plain_ipv4(ethernet, ip)) {
-        if (BE16(ip->tot_len) < sizeof *ip) return 0;
-        packet->flow.from.words[3] = ip->saddr;
-        packet->flow.to.words[3] = ip->daddr;
-        packet->flow.protocol = ip->protocol;
-        packet->ecn = ip->tos & ECN_BITS;
-        packet->id = ip->id;
-        return parse_transport(skb, offset + sizeof *ip, BE16(ip->tot_len) - sizeof *ip, packet);
-    }
-    struct ipv6hdr *ip6 = at(skb, offset, sizeof *ip6);
-    if (!ip6 || packet->ethernet.type != BE16(ETH_P_IPV6) || ip6->version != 6) return 0;
-    packet->flow.from = *(struct address *)&ip6->saddr;
-    packet->flow.to = *(struct address *)&ip6->daddr;
-    packet->flow.protocol = ip6->nexthdr;
-    packet->flow.is_ipv6 = 1;
-    packet->ecn = ip6->flow_lbl[0] >> 4 & ECN_BITS;
-    return parse_transport(skb, offset + sizeof *ip6, BE16(ip6->payload_len), packet);
-}
-
-// A tunnel with a UDP checksum, such as every tunnel over IPv6, is not cached: no helper has the card compute it.
-INLINE struct tunnel *parse_tunnel(struct __sk_buff *skb) {
-    struct tunnel *tunnel = at(skb, 0, sizeof *tunnel);
-    return tunnel && is_plain_ipv4(&tunnel->ethernet, (void *)&tunnel->ip) && tunnel->ip.protocol == IPPROTO_UDP &&
-                   !tunnel->udp.check && tunnel->flags == VXLAN_FLAGS &&
-                   (__u32)BE16(tunnel->ip.tot_len) + ETH_HLEN == skb->len
-               ? tunnel
-               : 0;
 }
 
 INLINE int is_direct(const struct settings *now, __be32 last_word) {
@@ -125,8 +30,7 @@ INLINE int is_direct(const struct settings *now, __be32 last_word) {
 
 // Repeating
 
-// Lets conntrack see the packets that follow the start or the end of a connection. If only the opposite flow has a hop,
-// its own SYN or FIN deletes it.
+// Lets conntrack see the packets that follow the start or the end of a connection.
 INLINE void forget(const struct flow *flow) {
     struct hop *hop = map_lookup_elem(&flows, flow);
     if (!hop) return;
@@ -138,13 +42,13 @@ INLINE void forget(const struct flow *flow) {
 
 // Copies the hop of a packet, and returns whether the ordinary path has lately carried such a packet.
 INLINE int look_up(struct __sk_buff *skb, int offset, const struct packet *packet, struct hop *hop) {
-    if (packet->flow.protocol == IPPROTO_TCP && (packet->tcp_flags & (TCP_ACK | TCP_SYN | TCP_FIN_RST)) != TCP_ACK) {
-        if (packet->tcp_flags & (TCP_SYN | TCP_FIN_RST)) forget(&packet->flow);
+    if (packet->flow.protocol == IPPROTO_TCP && (packet->tcp_flags & (TCP_ACK | TCP_SYN | TCP_FIN | TCP_RST)) != TCP_ACK) {
+        if (packet->tcp_flags & (TCP_SYN | TCP_FIN | TCP_RST)) forget(&packet->flow);
         return 0;
     }
     struct settings *now = only_value(&settings);
     struct hop *found = map_lookup_elem(&flows, &packet->flow);
-    if (!now || !found) return 0;
+    if (!now || !found || skb->len - offset > LARGEST_FRAME) return 0;
     *hop = *found;
     // The kernel gives a deleted element to another flow at once, even while it is being read.
     asm volatile("" ::: "memory");
@@ -158,15 +62,12 @@ INLINE int look_up(struct __sk_buff *skb, int offset, const struct packet *packe
 INLINE long translate(struct __sk_buff *skb, int offset, const struct hop *hop) {
     const struct flow *old = &hop->arrives, *new = &hop->leaves;
     __u32 change = csum_diff(&old->from, 2 * sizeof old->from, &new->from, 2 * sizeof new->from, 0);
-    int ip = offset + ETH_HLEN, tcp;
+    int ip = offset + ETH_HLEN, tcp = offset + transport_offset(old);
     if (old->is_ipv6) {
-        tcp = ip + sizeof(struct ipv6hdr);
-        int addresses = ip + __builtin_offsetof(struct ipv6hdr, saddr);
-        if (skb_store_bytes(skb, addresses, &new->from, 2 * sizeof new->from, BPF_F_RECOMPUTE_CSUM)) return -1;
+        if (skb_store_bytes(skb, ip + IPV6_ADDRESSES, &new->from, 2 * sizeof new->from, BPF_F_RECOMPUTE_CSUM)) return -1;
     } else {
-        tcp = ip + sizeof(struct iphdr);
         __be32 addresses[] = {new->from.words[3], new->to.words[3]};
-        if (skb_store_bytes(skb, ip + __builtin_offsetof(struct iphdr, saddr), addresses, sizeof addresses, 0) ||
+        if (skb_store_bytes(skb, ip + IPV4_ADDRESSES, addresses, sizeof addresses, 0) ||
             l3_csum_replace(skb, ip + __builtin_offsetof(struct iphdr, check), 0, change, 0))
             return -1;
     }
@@ -192,7 +93,8 @@ INLINE long readdress(struct __sk_buff *skb, const struct hop *hop) {
     return (hop->translated && translate(skb, 0, hop)) || skb_store_bytes(skb, 0, &hop->headers.ethernet, ETH_HLEN, 0);
 }
 
-INLINE int deliver(struct __sk_buff *skb, const struct hop *hop) {
+INLINE int deliver(struct __sk_buff *skb, const struct packet *packet, const struct hop *hop) {
+    follow_cached(packet, &hop->leaves, hop->out, RECEIVED);
     count_way(skb, 0, hop->way);
     return redirect_peer(hop->out, 0);
 }
@@ -232,18 +134,22 @@ SECTION("tc") int fastdp_from_pod(struct __sk_buff *skb) {
     struct packet packet;
     struct hop hop;
     if (!parse(skb, 0, &packet)) return ORDINARY;
+    if ((skb->mark & COPY_MASK) == COPY) return make_notice(skb, &packet) ? ORDINARY : DROP;
     if (!look_up(skb, 0, &packet, &hop)) {
-        struct note *note = packet.flow.protocol == IPPROTO_TCP ? only_value(&notes) : 0;
+        if (packet.flow.protocol != IPPROTO_TCP) return ORDINARY;
+        if (follow(skb, &packet, SENT)) return redirect(skb->ifindex, BPF_F_INGRESS);
+        struct note *note = only_value(&notes);
         if (note)
             *note = (struct note){packet.flow, skb->ifindex, packet.sequence, packet.acknowledgement, packet.ethernet.to};
         return ORDINARY;
     }
+    follow_cached(&packet, &packet.flow, skb->ifindex, SENT);
     if (hop.way == TO_TUNNEL) return encapsulate(skb, &packet, &hop);
     if (hop.way == TO_DIRECT) return send_directly(skb, &hop);
     if (hop.way != LOCAL) return ORDINARY;
     if (hop.translated && readdress(skb, &hop)) return DROP;
     skb_change_type(skb, PACKET_HOST);
-    return deliver(skb, &hop);
+    return deliver(skb, &packet, &hop);
 }
 
 // Whether a packet's tunnel is the opposite of one that this node sends. The VNI holds the short ids of both ends.
@@ -264,6 +170,8 @@ SECTION("tc") int fastdp_from_net(struct __sk_buff *skb) {
         if (skb->pkt_type != PACKET_HOST || (tunnel->ip.tos & ECN_BITS) == ECN_CONGESTED) return ORDINARY;
         if (!parse(skb, OVERHEAD, &packet) || !look_up(skb, OVERHEAD, &packet, &hop)) return ORDINARY;
         if (hop.way != FROM_TUNNEL || !is_mirror(tunnel, &hop.headers.tunnel)) return ORDINARY;
+        // A batch of datagrams would keep the tunnel's offload flags, with which the container cannot split it.
+        if (skb->gso_size && packet.flow.protocol == IPPROTO_UDP) return ORDINARY;
         __u64 flags = BPF_F_ADJ_ROOM_FIXED_GSO | BPF_F_ADJ_ROOM_NO_CSUM_RESET;
         if (packet.flow.is_ipv6) flags |= DECAPSULATE_IPV6;
         if (skb_adjust_room(skb, -OVERHEAD, BPF_ADJ_ROOM_MAC, flags)) return ORDINARY;
@@ -274,21 +182,21 @@ SECTION("tc") int fastdp_from_net(struct __sk_buff *skb) {
         if (!to || !is_direct(now, *to) || skb->pkt_type != PACKET_HOST) return ORDINARY;
         if (!parse(skb, 0, &packet) || !look_up(skb, 0, &packet, &hop) || hop.way != FROM_DIRECT) return ORDINARY;
     }
-    return readdress(skb, &hop) ? DROP : deliver(skb, &hop);
+    return readdress(skb, &hop) ? DROP : deliver(skb, &packet, &hop);
 }
 
 // Learning
 
 // Starts a hop for a marked packet that leaves through this link. Returns 0 if nothing may be learnt now.
-INLINE int begin(struct __sk_buff *skb, int offset, struct packet *packet, struct hop *hop) {
+INLINE int begin(struct __sk_buff *skb, int offset, const struct packet *packet, struct hop *hop) {
     struct settings *now = only_value(&settings);
     struct lease *may_learn = only_value(&lease);
     if (!now || !may_learn) return 0;
     __u32 epoch = now->epoch;
     __u64 time = ktime_get_coarse_ns();
-    if (!epoch || time < may_learn->from || time >= may_learn->until || !parse(skb, offset, packet)) return 0;
+    if (!epoch || time < may_learn->from || time >= may_learn->until) return 0;
     // The server's SYN counts, so that even the first request of a connection is cached.
-    if (packet->flow.protocol == IPPROTO_TCP && (packet->tcp_flags & (TCP_ACK | TCP_FIN_RST)) != TCP_ACK) return 0;
+    if (packet->flow.protocol == IPPROTO_TCP && (packet->tcp_flags & (TCP_ACK | TCP_FIN | TCP_RST)) != TCP_ACK) return 0;
     __builtin_memset(hop, 0, sizeof *hop);
     hop->arrives = hop->leaves = packet->flow;
     hop->until = time + LIFETIME;
@@ -370,6 +278,12 @@ INLINE void learn_received(struct hop *hop) {
 SECTION("tc") int fastdp_to_pod(struct __sk_buff *skb) {
     struct packet packet;
     struct hop hop;
+    if (!parse(skb, 0, &packet)) return ORDINARY;
+    if (packet.flow.protocol == IPPROTO_TCP) follow(skb, &packet, RECEIVED);
+    if (packet.tcp_flags & (TCP_SYN | TCP_FIN | TCP_RST)) {
+        reverse(&hop.arrives, &packet.flow);
+        forget(&hop.arrives);
+    }
     if (!(skb->mark & ESTABLISHED) || !begin(skb, 0, &packet, &hop)) return ORDINARY;
     struct container *receiver = map_lookup_elem(&containers, &packet.flow.to);
     if (!receiver || receiver->port != skb->ifindex || !same_mac(&receiver->mac, &hop.receiver)) return ORDINARY;
@@ -389,11 +303,12 @@ SECTION("tc") int fastdp_to_net(struct __sk_buff *skb) {
     // A tunnel clears the incoming link, so a container's own VXLAN packet is never taken for the node's.
     if (skb->ingress_ifindex) {
         struct settings *now = only_value(&settings);
-        if (!now || !begin(skb, 0, &packet, &hop) || !is_direct(now, packet.flow.to.words[3])) return ORDINARY;
+        if (!now || !parse(skb, 0, &packet) || !is_direct(now, packet.flow.to.words[3])) return ORDINARY;
+        if (!begin(skb, 0, &packet, &hop)) return ORDINARY;
         hop.way = TO_DIRECT;
     } else {
         struct tunnel *tunnel = parse_tunnel(skb);
-        if (!tunnel || !begin(skb, OVERHEAD, &packet, &hop)) return ORDINARY;
+        if (!tunnel || !parse(skb, OVERHEAD, &packet) || !begin(skb, OVERHEAD, &packet, &hop)) return ORDINARY;
         hop.way = TO_TUNNEL;
         hop.headers.tunnel = *tunnel;
     }

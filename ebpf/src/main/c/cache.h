@@ -1,5 +1,6 @@
 // The data of the connection cache, and the kernel's helpers that it calls. CachePrograms.java knows the layout of the
 // structs settings, container and count, and of the maps' keys.
+#pragma once
 #include <linux/bpf.h>
 #include <linux/if_ether.h>
 #include <linux/if_packet.h>
@@ -31,6 +32,7 @@ HELPER(__s64, csum_diff, const void *from, __u32 from_size, const void *to, __u3
 HELPER(long, csum_level, struct __sk_buff *skb, __u64 change);
 HELPER(long, l3_csum_replace, struct __sk_buff *skb, __u32 offset, __u64 from, __u64 to, __u64 size);
 HELPER(long, l4_csum_replace, struct __sk_buff *skb, __u32 offset, __u64 from, __u64 to, __u64 flags);
+HELPER(long, clone_redirect, struct __sk_buff *skb, __u32 link, __u64 flags);
 HELPER(long, redirect, __u32 link, __u64 flags);
 HELPER(long, redirect_peer, __u32 link, __u64 flags);
 
@@ -116,6 +118,25 @@ struct note {
     struct mac receiver;
 };
 
+// A TCP connection as the container at a port sees it. IPv6 addresses are folded, because a short key is found faster.
+struct connection {
+    __u32 port;
+    __be32 own, other;
+    __be16 own_port, other_port;
+};
+
+enum direction { SENT, RECEIVED };
+
+// The sequence numbers of one direction.
+struct stream {
+    __u32 acknowledged, end;
+};
+
+struct progress {
+    struct stream streams[2]; // By direction.
+    __u16 was_cached, is_closing;
+};
+
 struct direct_path {
     struct mac peer;
     __u16 is_ipv6;
@@ -136,6 +157,8 @@ MAP(settings, ARRAY, __u32, struct settings, 1);
 MAP(lease, ARRAY, __u32, struct lease, 1);
 MAP(containers, HASH, struct address, struct container, 4096);
 MAP(flows, LRU_HASH, struct flow, struct hop, 16384);
+// The next agent adopts this map. It needs another name if the meaning of its structs changes.
+MAP(progress_v1, LRU_HASH, struct connection, struct progress, 65536);
 MAP(notes, PERCPU_ARRAY, __u32, struct note, 1);
 MAP(totals, PERCPU_ARRAY, __u32, struct count, WAYS);
 MAP(sent_directly, LRU_PERCPU_HASH, struct direct_path, struct count, 2048);

@@ -1,6 +1,7 @@
 package io.fastdp.ebpf;
 
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.bpf.BpfMap;
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.Tcx;
 import io.fastdp.netlink.bpf.Tcx.Direction;
@@ -34,13 +35,37 @@ final class CacheHooks {
 
     /** Turns off the programs on these links. Unlike detaching them, that takes no time. */
     void turnOff(List<Link> links) throws NetlinkException {
+        visitAttached(links, CachePrograms::turnOff);
+    }
+
+    /** Opens a map with this definition, if one of the programs on these links has it. */
+    Optional<BpfMap> openMap(List<Link> links, BpfMap.Definition wanted) throws NetlinkException {
+        List<BpfMap> open = new ArrayList<>();
+        try {
+            visitAttached(links, program -> program.openMap(wanted.name()).ifPresent(open::add));
+            Optional<BpfMap> found =
+                    open.stream().filter(map -> map.definition().equals(wanted)).findFirst();
+            found.ifPresent(open::remove);
+            return found;
+        } finally {
+            open.forEach(BpfMap::close);
+        }
+    }
+
+    /** Whether a hook has a program that is not the cache's. */
+    boolean hasForeign(Hook hook) throws NetlinkException {
+        List<Integer> all = tcx.programs(hook);
+        return visitOwn(all, program -> {}) < all.size();
+    }
+
+    private void visitAttached(List<Link> links, Visitor visitor) throws NetlinkException {
         List<Integer> seen = new ArrayList<>();
         for (Link link : links) {
             for (Hook hook : of(link.index())) {
                 List<Integer> unseen = tcx.programs(hook).stream()
                         .filter(id -> !seen.contains(id))
                         .toList();
-                visitOwn(unseen, CachePrograms::turnOff);
+                visitOwn(unseen, visitor);
                 seen.addAll(unseen);
             }
         }

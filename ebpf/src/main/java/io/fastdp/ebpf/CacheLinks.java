@@ -58,6 +58,16 @@ final class CacheLinks {
         }));
     }
 
+    /** Whether a link may be the port of a container that the agent has not listed yet. */
+    boolean isBridgedVeth(LinkIndex index) {
+        Link link = links.get(index);
+        return link != null && link.isOfKind("veth") && link.master().isPresent();
+    }
+
+    boolean hasIngressFilter(LinkIndex card) throws NetlinkException {
+        return route.shaping().hasIngressFilter(card);
+    }
+
     /** The links on which a qdisc, such as a bandwidth limit, or a packet capture must see every packet. */
     Set<LinkIndex> observed() throws IOException {
         Set<LinkIndex> observed = new HashSet<>(queued);

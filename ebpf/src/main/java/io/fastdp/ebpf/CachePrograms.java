@@ -28,6 +28,9 @@ final class CachePrograms implements Closeable {
     static final String PREFIX = "fastdp_";
 
     private static final String SETTINGS = "settings";
+    /** The sequence numbers of open connections, which no later packet of an idle one would show again. */
+    private static final String PROGRESS = "progress_v1";
+
     private static final byte[] ONLY_KEY = new byte[Integer.BYTES];
     /** A run needs a frame, even if the program ignores it. */
     private static final byte[] ANY_FRAME = new byte[64];
@@ -47,15 +50,23 @@ final class CachePrograms implements Closeable {
     /** The bridge port and the MAC address of a local container. */
     record Container(LinkIndex port, MacAddress mac) {}
 
+    /** The programs that an earlier agent has left attached. */
+    interface Predecessor {
+        Predecessor NONE = map -> Optional.empty();
+
+        Optional<BpfMap> open(BpfMap.Definition map) throws NetlinkException;
+    }
+
     private CachePrograms() {}
 
-    /** Loads the programs. They do nothing before {@link #turnOn} and {@link #renewLease}. */
-    static CachePrograms load() throws IOException {
+    /** Loads the programs. They cache nothing before {@link #turnOn} and {@link #renewLease}. */
+    static CachePrograms load(Predecessor predecessor) throws IOException {
         ElfObject object = ElfObject.read();
         CachePrograms loaded = new CachePrograms();
         try {
             for (BpfMap.Definition map : object.maps()) {
-                loaded.maps.put(map.name(), BpfMap.create(map));
+                Optional<BpfMap> adopted = map.name().equals(PROGRESS) ? predecessor.open(map) : Optional.empty();
+                loaded.maps.put(map.name(), adopted.isPresent() ? adopted.get() : BpfMap.create(map));
             }
             for (Program program : Program.values()) {
                 String name = PREFIX + program.name().toLowerCase(Locale.ROOT);

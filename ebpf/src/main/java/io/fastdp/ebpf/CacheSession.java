@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,8 @@ final class CacheSession {
     private final ManagedTable table;
     private final CacheHooks hooks = new CacheHooks();
     private final Deque<LinkIndex> unchecked = new ArrayDeque<>();
+    /** The ports and cards whose foreign tc filters or programs would miss cached packets. */
+    private final Set<LinkIndex> filtered = new HashSet<>();
 
     private Set<LinkIndex> ports = Set.of();
     private Set<LinkIndex> veths = Set.of();
@@ -72,12 +75,16 @@ final class CacheSession {
         }
         Set<Link> cardsNow = links.cards(peers);
         want(links.veths(ports), cardsNow.stream().map(Link::index).collect(Collectors.toSet()));
-        Set<LinkIndex> eligible = Set.copyOf(Sets.difference(veths, links.observed()));
-        map.setEligible(eligible);
+        if (qdiscsChanged) {
+            unchecked.removeAll(cards);
+            cards.forEach(unchecked::addFirst);
+        }
         long deadline = System.nanoTime() + ATTACH_TIME.toNanos();
         while (!unchecked.isEmpty() && System.nanoTime() - deadline < 0) {
             reconcile(unchecked.remove());
         }
+        Set<LinkIndex> eligible = Set.copyOf(Sets.difference(veths, Sets.union(links.observed(), filtered)));
+        map.setEligible(eligible);
         if (now - nextRenewal >= 0) {
             nextRenewal = now + RENEWAL_INTERVAL.toNanos();
             TrackedEntries.relaxChecks();
@@ -90,6 +97,11 @@ final class CacheSession {
                 eligible.size(),
                 ports.size() - eligible.size(),
                 cardsNow.stream().map(Link::name).sorted().toList(),
+                cardsNow.stream()
+                        .filter(card -> filtered.contains(card.index()))
+                        .map(Link::name)
+                        .sorted()
+                        .toList(),
                 traffic);
     }
 
@@ -110,7 +122,23 @@ final class CacheSession {
         cards = cardsNow;
     }
 
+    private boolean isFiltered(LinkIndex link) throws NetlinkException {
+        Hook ingress = new Hook(link, Direction.INGRESS);
+        if (veths.contains(link)) {
+            return hooks.hasForeign(ingress) || hooks.hasForeign(new Hook(link, Direction.EGRESS));
+        }
+        return cards.contains(link) && (hooks.hasForeign(ingress) || links.hasIngressFilter(link));
+    }
+
     private void reconcile(LinkIndex link) throws NetlinkException {
+        if (isFiltered(link)) {
+            filtered.add(link);
+        } else {
+            filtered.remove(link);
+        }
+        if (!veths.contains(link) && !cards.contains(link) && links.isBridgedVeth(link)) {
+            return; // An earlier agent's programs must follow the connections until they are replaced.
+        }
         for (Hook hook : CacheHooks.of(link)) {
             hooks.reconcile(hook, programOf(hook));
         }
@@ -121,7 +149,7 @@ final class CacheSession {
         if (veths.contains(hook.link())) {
             return Optional.of(programs.get(ingress ? Program.FROM_POD : Program.TO_POD));
         }
-        return cards.contains(hook.link())
+        return cards.contains(hook.link()) && !(ingress && filtered.contains(hook.link()))
                 ? Optional.of(programs.get(ingress ? Program.FROM_NET : Program.TO_NET))
                 : Optional.empty();
     }

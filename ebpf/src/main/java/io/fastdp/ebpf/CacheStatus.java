@@ -8,11 +8,19 @@ import java.util.Optional;
  *
  * @param error the kernel's error, in the state {@link State#KERNEL_ERROR}
  * @param containers the containers whose connections may be cached
- * @param excluded the containers that are left out, because their port has a qdisc, is being captured, or is no veth
+ * @param excluded the containers that are left out, because their port has a qdisc or a foreign program, is being
+ *     captured, or is no veth
  * @param cards the names of the network cards that have the programs
+ * @param filteredCards those of them whose received packets are not cached, because they have foreign ingress filters
  */
 public record CacheStatus(
-        State state, Optional<String> error, int containers, int excluded, List<String> cards, CacheTraffic traffic) {
+        State state,
+        Optional<String> error,
+        int containers,
+        int excluded,
+        List<String> cards,
+        List<String> filteredCards,
+        CacheTraffic traffic) {
 
     /** Whether the cache works, or why it does not. */
     public enum State {
@@ -30,7 +38,11 @@ public record CacheStatus(
             case ON ->
                 "on for " + containers + (containers == 1 ? " container" : " containers")
                         + (cards.isEmpty() ? ", within this node" : ", over " + String.join(" and ", cards))
-                        + (excluded == 0 ? "" : "; " + excluded + " excluded");
+                        + (excluded == 0 ? "" : "; " + excluded + " excluded")
+                        + (filteredCards.isEmpty()
+                                ? ""
+                                : "; only sending on " + String.join(" and ", filteredCards)
+                                        + ", because of ingress filters");
             case STARTING -> "starting";
             case NO_TCX -> "off, because it needs Linux 6.6 or later";
             case NO_LINUX_BRIDGE -> "off, because it needs a Linux bridge; remove --no-bridged-fastdp";
@@ -41,6 +53,6 @@ public record CacheStatus(
     }
 
     static CacheStatus off(State state, Optional<String> error) {
-        return new CacheStatus(state, error, 0, 0, List.of(), CacheTraffic.NONE);
+        return new CacheStatus(state, error, 0, 0, List.of(), List.of(), CacheTraffic.NONE);
     }
 }

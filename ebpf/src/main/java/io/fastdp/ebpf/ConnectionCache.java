@@ -131,7 +131,9 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
                     isClean = removeLeftovers();
                 }
                 extendEntriesIfDue();
-            } while (!closed.await(RETRY.delay(failures++).toMillis(), TimeUnit.MILLISECONDS));
+            } while (!closed.await(
+                    Math.min(RETRY.delay(failures++).toNanos(), nextExtension - System.nanoTime()),
+                    TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -177,9 +179,10 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     }
 
     private void runSession(Network network) throws IOException {
-        try (CachePrograms programs = CachePrograms.load();
+        try (RouteNetlink route = RouteNetlink.open(kernel);
+                CachePrograms programs = CachePrograms.load(
+                        map -> new CacheHooks().openMap(route.links().list(), map));
                 QdiscEvents qdiscs = QdiscEvents.open(kernel);
-                RouteNetlink route = RouteNetlink.open(kernel);
                 ManagedTable table = new ManagedTable(kernel, AgentTable.EBPF, NftFamily.INET)) {
             table.reconcile(MarkRules.of(network.bridge().orElseThrow())); // Its rules make the kernel load conntrack.
             TrackedEntries.relaxChecks();
@@ -224,9 +227,10 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     private void extendEntriesIfDue() {
         long now = System.nanoTime();
         if (now - nextExtension >= 0) {
-            nextExtension = now + TrackedEntries.INTERVAL.toNanos();
+            nextExtension = now + TrackedEntries.LONGEST_INTERVAL.toNanos();
             try {
                 if (TrackedEntries.areChecksRelaxed()) {
+                    nextExtension = now + TrackedEntries.interval().toNanos();
                     TrackedEntries.extend(kernel);
                 }
             } catch (IOException e) {

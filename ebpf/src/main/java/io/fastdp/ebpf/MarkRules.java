@@ -6,8 +6,10 @@ import static io.fastdp.netlink.nft.PacketField.CONNECTION_STATE;
 import static io.fastdp.netlink.nft.PacketField.CONNECTION_STATUS;
 import static io.fastdp.netlink.nft.PacketField.PROTOCOL;
 
+import com.google.common.primitives.Longs;
 import io.fastdp.firewall.table.TableContent;
 import io.fastdp.netlink.conntrack.TrackedConnection;
+import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftRule;
@@ -16,7 +18,7 @@ import java.util.List;
 
 /**
  * The table {@code inet fastdp-ebpf}. It marks the bridged packets of established connections that the host's rules
- * have accepted, so that the programs learn from them. Pure.
+ * have accepted, so that the programs learn from them. It also drops the notices of {@code resets.h}. Pure.
  */
 final class MarkRules {
     /** The bits of the packet mark, as in {@code cache.h}. */
@@ -39,7 +41,10 @@ final class MarkRules {
 
     private static final int TCP = 6;
     private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
-    private static final int FIN_OR_RST = 1 | 4;
+    private static final int RST = 4;
+    private static final PacketField TCP_NUMBERS = PacketField.transport(4, 8);
+    private static final FieldValue NOTICE_NUMBERS = FieldValue.of(Longs.toByteArray(0x6661_7374_6470_2121L));
+    private static final String NOTICE = "drop-notice";
     private static final String MARK = "mark-established";
 
     private MarkRules() {}
@@ -52,7 +57,7 @@ final class MarkRules {
                 .anyBit(CONNECTION_STATUS, u32(TrackedConnection.SOURCE_NAT | INSPECTED), false)
                 .goTo(MARK);
         List<NftRule> marks = List.of(
-                tcp().anyBit(TCP_FLAGS, u8(FIN_OR_RST), true)
+                tcp().anyBit(TCP_FLAGS, u8(RST), true)
                         .markConnection(CONNECTION, false)
                         .accept(),
                 tcp().markConnection(CONNECTION, true).goOn(),
@@ -61,9 +66,13 @@ final class MarkRules {
                         .markBits(ESTABLISHED | TRANSLATED, ESTABLISHED)
                         .accept(),
                 tcp().mark(ESTABLISHED | TRANSLATED, true).accept());
+        NftRule notices = tcp().equal(TCP_NUMBERS, NOTICE_NUMBERS, true).goTo(NOTICE);
+        // A reset clears the connection's mark, so that its entry expires. The notice of a stray reset restores it.
+        NftRule restores = NftRule.builder().markConnection(CONNECTION, true).goOn();
         return new TableContent()
+                .chain(NftChain.of(NOTICE), List.of(restores, NftRule.builder().drop()))
                 .chain(NftChain.of(MARK), marks)
-                .chain(NftChain.at(NftHook.FORWARD, PRIORITY, false, "forward"), List.of(selects));
+                .chain(NftChain.at(NftHook.FORWARD, PRIORITY, false, "forward"), List.of(notices, selects));
     }
 
     private static NftRule.Builder tcp() {

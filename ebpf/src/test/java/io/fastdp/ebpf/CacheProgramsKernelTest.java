@@ -78,7 +78,7 @@ class CacheProgramsKernelTest {
                 "-ec",
                 "ip link add pod index 11 type veth peer name other index 12; ip link add card index 13 address "
                         + HERE.mac() + " type veth");
-        programs = CachePrograms.load();
+        programs = CachePrograms.load(CachePrograms.Predecessor.NONE);
         programs.turnOn(TestFrame.VXLAN_PORT, Optional.of(IpPrefix.parse("10.32.0.0/12")));
         for (IpVersion version : IpVersion.values()) {
             programs.put(end(version, "10.32.0.7").getAddress(), new Container(new LinkIndex(PORT), POD_MAC));
@@ -386,7 +386,16 @@ class CacheProgramsKernelTest {
         Context context = new Context(link, 0, program == TO_NET || program == TO_POD ? ESTABLISHED : 0, 0);
         Optional<Outcome> outcome =
                 NetlinkCalls.ifPresent(() -> programs.get(program).run(frame, context), Errno.EINVAL);
-        if (outcome.isPresent() && outcome.get().action() == REDIRECT) {
+        int flagsAt = intact.length - flow.payload() - 7;
+        if (program == FROM_POD
+                && flagsAt < frame.length
+                && (frame[flagsAt] & (TestFrame.ACK | SYN | FIN | RST)) == SYN) {
+            // A SYN may be queued at its port again, behind the notices that close the earlier connection's entry.
+            outcome.ifPresent(each -> {
+                assertThat(each.action()).isIn(ORDINARY, REDIRECT);
+                assertThat(each.frame()).isEqualTo(frame);
+            });
+        } else if (outcome.isPresent() && outcome.get().action() == REDIRECT) {
             assertThat(program).isIn(FROM_POD, FROM_NET);
             byte[] sent = outcome.get().frame();
             assertThat(sent).hasSize(program == FROM_POD ? frame.length + TUNNEL_BYTES : intact.length - TUNNEL_BYTES);
@@ -408,7 +417,7 @@ class CacheProgramsKernelTest {
     void nextAgentReplacesItsPredecessorsProgramsAndLeavesOthers() throws IOException {
         Tcx.Hook hook = new Tcx.Hook(new LinkIndex(PORT), Tcx.Direction.INGRESS);
         byte[] returnZero = {(byte) 0xb7, 0, 0, 0, 0, 0, 0, 0, (byte) 0x95, 0, 0, 0, 0, 0, 0, 0};
-        try (CachePrograms next = CachePrograms.load();
+        try (CachePrograms next = CachePrograms.load(CachePrograms.Predecessor.NONE);
                 BpfProgram foreign = BpfProgram.load("foreign", returnZero)) {
             host.call(() -> {
                 Tcx tcx = new Tcx();

@@ -69,7 +69,7 @@ class MetricsDocumentTest {
                 new StatusBuilder(CapturedReport.withHeldPeer(CapturedReport.status(1)))
                         .with(MetricsPageTest.policies())
                         .with(new CacheStatus(
-                                CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), CacheTraffic.NONE))
+                                CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), List.of(), CacheTraffic.NONE))
                         .with(new NatStatus(Optional.empty(), Map.of()))
                         .with(MulticastStatuses.small().features().multicast().orElseThrow())
                         .with(DirectStatuses.with().features().directRouting().orElseThrow())

@@ -38,7 +38,6 @@ final class ConntrackCodec {
 
     private static final int CTA_PROTOINFO_TCP = 1;
     private static final int CTA_PROTOINFO_TCP_STATE = 1;
-    private static final int TCP_CONNTRACK_ESTABLISHED = 3;
 
     private static final int CTA_FILTER_ORIG_FLAGS = 1;
     private static final int CTA_FILTER_REPLY_FLAGS = 2;
@@ -98,8 +97,8 @@ final class ConntrackCodec {
         return name(connection).be32(CTA_MARK, 0).be32(CTA_MARK_MASK, bits);
     }
 
-    /** The time until the entry expires, if it is that of a TCP connection in the state ESTABLISHED. */
-    static Optional<Duration> readEstablishedTimeout(ByteBuffer payload) {
+    /** Returns empty for another protocol, and for a state that {@link TcpEntry.State} lacks. */
+    static Optional<TcpEntry> readTcp(ByteBuffer payload) {
         AttributeReader info = NetfilterMessage.attributes(payload);
         AttributeReader timeout = NetfilterMessage.attributes(payload);
         if (!info.seek(CTA_PROTOINFO) || !timeout.seek(CTA_TIMEOUT)) {
@@ -110,9 +109,11 @@ final class ConntrackCodec {
             return Optional.empty();
         }
         AttributeReader tcp = protocol.nested();
-        return tcp.seek(CTA_PROTOINFO_TCP_STATE) && tcp.u8() == TCP_CONNTRACK_ESTABLISHED
-                ? Optional.of(Duration.ofSeconds(Integer.toUnsignedLong(timeout.be32())))
-                : Optional.empty();
+        if (!tcp.seek(CTA_PROTOINFO_TCP_STATE)) {
+            return Optional.empty();
+        }
+        Duration left = Duration.ofSeconds(Integer.toUnsignedLong(timeout.be32()));
+        return TcpEntry.State.of(tcp.u8()).map(state -> new TcpEntry(read(payload), state, left));
     }
 
     private static void addresses(int attribute, TuplePattern pattern, AttributeWriter to) {

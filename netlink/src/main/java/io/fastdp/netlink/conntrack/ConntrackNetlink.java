@@ -56,12 +56,20 @@ public final class ConntrackNetlink implements Closeable {
      */
     public void forEachEstablished(int markBits, BiConsumer<TrackedConnection, Duration> connections)
             throws NetlinkException {
+        forEachTcp(markBits, entry -> {
+            if (entry.state() == TcpEntry.State.ESTABLISHED) {
+                connections.accept(entry.connection(), entry.timeout());
+            }
+        });
+    }
+
+    /** Like {@link #forEachEstablished}, for TCP connections in any state. */
+    public void forEachTcp(int markBits, Consumer<TcpEntry> entries) throws NetlinkException {
         NetlinkMessage request = NetlinkMessage.request(
                 ConntrackCodec.GET, 0, ConntrackCodec.requestMarked(markBits).toByteBuffer());
         socket.stream("list marked connections", request, message -> {
             if (message.type() == ConntrackCodec.NEW) {
-                ConntrackCodec.readEstablishedTimeout(message.payload())
-                        .ifPresent(left -> connections.accept(ConntrackCodec.read(message.payload()), left));
+                ConntrackCodec.readTcp(message.payload()).ifPresent(entries);
             }
         });
     }

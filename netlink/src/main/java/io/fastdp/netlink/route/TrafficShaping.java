@@ -71,6 +71,17 @@ public final class TrafficShaping {
                 socket.dump(query, new AttributeWriter().putBytes(ByteBuffer.allocate(TrafficControl.TCMSG))));
     }
 
+    /** Whether a link has a tc filter of any kind for the frames that it receives. */
+    public boolean hasIngressFilter(LinkIndex link) throws NetlinkException {
+        return !TrafficControl.filters(
+                        socket,
+                        "list the tc filters of link " + link,
+                        link,
+                        TrafficControl.INGRESS,
+                        filter -> Optional.of(link))
+                .isEmpty();
+    }
+
     private static Optional<LinkIndex> linkWithQdisc(ByteBuffer payload) {
         FixedHeader header = new FixedHeader(payload, TrafficControl.TCMSG, "tcmsg");
         AttributeReader attributes = header.attributes();

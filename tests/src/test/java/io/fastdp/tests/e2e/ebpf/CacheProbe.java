@@ -1,5 +1,6 @@
 package io.fastdp.tests.e2e.ebpf;
 
+import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.Tcx;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
@@ -68,6 +69,15 @@ final class CacheProbe {
 
     static String describe(Agent agent) {
         return agent.http("/status").output() + agent.connections() + agent.log();
+    }
+
+    static void attach(Node node, String link, Tcx.Direction direction, BpfProgram program) {
+        var index = Lab.routing(
+                node.name(), route -> route.links().get(link).orElseThrow().index());
+        node.inside(() -> {
+            new Tcx().attach(new Tcx.Hook(index, direction), program);
+            return program;
+        });
     }
 
     /** How many programs are attached to a link's ingress and egress. */

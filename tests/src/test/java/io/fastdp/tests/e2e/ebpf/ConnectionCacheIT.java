@@ -8,6 +8,8 @@ import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.bpf.BpfProgram;
+import io.fastdp.netlink.bpf.Tcx;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
@@ -24,6 +26,7 @@ import io.fastdp.tests.lab.direct.SwitchFilter;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.TcpStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -179,10 +182,7 @@ class ConnectionCacheIT {
                 TcpStream stream = stream(cluster)) {
             Node node = cluster.node(1);
             Agent agent = cluster.agent(1);
-            String port = node.links().stream()
-                    .filter(name -> name.startsWith("vethwepl"))
-                    .findFirst()
-                    .orElseThrow();
+            String port = containerPort(node);
             awaitCached(stream, agent, "to_tunnel", "from_tunnel");
 
             node.run(("tc qdisc add dev " + port + " root tbf rate 100mbit burst 100k limit 1m").split(" "))
@@ -209,6 +209,58 @@ class ConnectionCacheIT {
                     PacketCapture.onSwitch(cluster.lab(), () -> Await.pause(Duration.ofSeconds(2)));
             assertThat(later).noneMatch(packet -> packet.isFrom(cluster.pod(1).address()) && packet.isTcp());
         }
+    }
+
+    @Test
+    @Thorough
+    void ingressFilterOfTheCardSeesItsPackets() {
+        try (DirectCluster cluster = start(FLAG, OFF);
+                TcpStream stream = stream(cluster)) {
+            Node node = cluster.node(1);
+            Agent agent = cluster.agent(1);
+            node.run("tc qdisc add dev eth0 root tbf rate 1gbit burst 1m limit 10m".split(" "))
+                    .orFail();
+            node.run("tc qdisc add dev eth0 ingress".split(" ")).orFail();
+            Await.pause(Duration.ofSeconds(2));
+            awaitCached(stream, agent, "to_tunnel", "from_tunnel");
+
+            node.run("tc filter add dev eth0 ingress protocol ip u32 match u32 0 0".split(" "))
+                    .orFail();
+
+            awaitStatus(agent, "only sending on eth0, because of ingress filters");
+            awaitCached(stream, agent, "to_tunnel");
+            double received = CacheProbe.packets(agent, "from_tunnel");
+            awaitCached(stream, agent, "to_tunnel");
+            assertThat(CacheProbe.packets(agent, "from_tunnel")).isEqualTo(received);
+
+            node.run("tc filter delete dev eth0 ingress".split(" ")).orFail();
+            awaitCached(stream, agent, "from_tunnel");
+        }
+    }
+
+    @Test
+    @Thorough
+    void foreignProgramsSeeTheirPackets() throws IOException {
+        byte[] returnNext = {(byte) 0xb7, 0, 0, 0, -1, -1, -1, -1, (byte) 0x95, 0, 0, 0, 0, 0, 0, 0};
+        try (DirectCluster cluster = start(FLAG, OFF);
+                TcpStream stream = stream(cluster);
+                BpfProgram foreign = BpfProgram.load("foreign", returnNext)) {
+            Node node = cluster.node(1);
+            awaitCached(stream, cluster.agent(1), "to_tunnel", "from_tunnel");
+
+            CacheProbe.attach(node, "eth0", Tcx.Direction.INGRESS, foreign);
+            awaitStatus(cluster.agent(1), "on for 1 container, over eth0; only sending on eth0");
+
+            CacheProbe.attach(node, containerPort(node), Tcx.Direction.EGRESS, foreign);
+            assertUncached(stream, cluster.agent(1));
+        }
+    }
+
+    private static String containerPort(Node node) {
+        return node.links().stream()
+                .filter(name -> name.startsWith("vethwepl"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static void assertUncached(TcpStream stream, Agent agent) {
