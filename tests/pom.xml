@@ -12,6 +12,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>com.github.jnr</groupId>
+      <artifactId>jnr-ffi</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>netlink</artifactId>
       <scope>test</scope>
