@@ -99,36 +99,37 @@ public record Probe(
     private byte[] datagram(int size, int sourcePort, int missingBytes) {
         int header = IpVersion.of(isIpv6()).headerLength();
         int length = Math.max(size - header, UDP_HEADER + BODY);
-        ByteBuffer out = ipHeader(UDP, length);
+        ByteBuffer out = ByteBuffer.allocate(header + length);
+        out.put(ipHeader(UDP, length));
         out.putShort((short) sourcePort)
                 .putShort((short) PORT)
                 .putShort((short) (length + missingBytes))
                 .putShort((short) 0);
         out.put(VERSION).put((byte) (reply ? 1 : 0)).putLong(token).putLong(sequence);
         out.putLong(digests.ofSender()).putLong(digests.ofReceiver());
-        short checksum = checksum(out, UDP, length);
+        short checksum = checksum(out.array(), out.position(), UDP, length);
         return out.putShort(header + UDP_HEADER - Short.BYTES, checksum == 0 ? -1 : checksum)
                 .array();
     }
 
     /** The token fills the sequence and acknowledgement numbers, because some switches drop a SYN with a payload. */
     private byte[] segment(int evenPort, short flags) {
-        ByteBuffer out = ipHeader(TCP, TCP_HEADER);
-        int header = out.position();
+        int header = IpVersion.of(isIpv6()).headerLength();
+        ByteBuffer out = ByteBuffer.allocate(header + TCP_HEADER);
+        out.put(ipHeader(TCP, TCP_HEADER));
         out.putShort((short) (evenPort + (reply ? 1 : 0))).putShort((short) PORT);
         out.putLong(token).putShort(flags).putShort(WINDOW);
-        return out.putShort(header + TCP_CHECKSUM, checksum(out, TCP, TCP_HEADER))
+        return out.putShort(header + TCP_CHECKSUM, checksum(out.array(), out.position(), TCP, TCP_HEADER))
                 .array();
     }
 
-    /** Returns a buffer for the whole packet, positioned after its IP header. */
-    private ByteBuffer ipHeader(byte protocol, int payloadLength) {
+    private byte[] ipHeader(byte protocol, int payloadLength) {
         int header = IpVersion.of(isIpv6()).headerLength();
-        ByteBuffer out = ByteBuffer.allocate(header + payloadLength);
+        ByteBuffer out = ByteBuffer.allocate(header);
         if (isIpv6()) {
             out.putInt(6 << 28).putShort((short) payloadLength).put(protocol).put(TTL);
         } else {
-            out.put(IPV4_WITHOUT_OPTIONS).put((byte) 0).putShort((short) out.capacity());
+            out.put(IPV4_WITHOUT_OPTIONS).put((byte) 0).putShort((short) (header + payloadLength));
             out.putShort((short) 0)
                     .putShort(DONT_FRAGMENT)
                     .put(TTL)
@@ -140,13 +141,13 @@ public record Probe(
         if (!isIpv6()) {
             out.putShort(addresses - Short.BYTES, InternetChecksum.of(0, out.array(), 0, header));
         }
-        return out;
+        return out.array();
     }
 
     /** The addresses of the pseudo header directly precede the payload, and the unwritten zeros add nothing. */
-    private short checksum(ByteBuffer out, byte protocol, int payloadLength) {
+    private short checksum(byte[] packet, int written, byte protocol, int payloadLength) {
         int addresses = IpVersion.of(isIpv6()).sourceOffset();
-        return InternetChecksum.of(protocol + payloadLength, out.array(), addresses, out.position() - addresses);
+        return InternetChecksum.of(protocol + payloadLength, packet, addresses, written - addresses);
     }
 
     /** Decodes an IP packet in network byte order; empty if it is no probe. */

@@ -71,8 +71,8 @@ class ProbeTest {
     void truncatedKindClaimsOneByteMoreThanItHasAndHasAnOrdinaryReply() {
         byte[] packet = outOfState(IPV4, Probe.Kind.TRUNCATED, false).encode(1400, 1);
         Probe reply = new Probe(
-                IPV4.destination(),
                 IPV4.source(),
+                IPV4.destination(),
                 true,
                 TOKEN,
                 ByteBuffer.wrap(packet).getLong(38),
