@@ -314,8 +314,11 @@ public final class KernelProgrammer implements AutoCloseable {
     private void followPeerPorts() throws NetlinkException {
         tables.report(counters, problems);
         wantedEndpoints = wantedEndpoints.behind(tables.peerPorts());
-        convergeNeighbours();
-        tables.removeUnwanted();
+        try {
+            convergeNeighbours();
+        } finally {
+            tables.removeUnwanted();
+        }
     }
 
     private void refuse(Policy policy) {

@@ -21,6 +21,7 @@ import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.mtu.PathMtuLookup;
 import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.controller.overlay.OverlaySwitch;
+import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
@@ -65,6 +66,7 @@ public final class EffectRunner implements AgentLoop.Output {
     private final ImmutableMap<Class<?>, Consumer<Effect>> handlers = SealedCases.of(Effect.class, handlers());
     private Optional<ShortId> shortId = Optional.empty();
     private Optional<ForwardingState> previous = Optional.empty();
+    private ImmutableSet<PeerName> draining = ImmutableSet.of();
     private boolean alone = true;
 
     /**
@@ -96,6 +98,8 @@ public final class EffectRunner implements AgentLoop.Output {
 
     @Override
     public void forward(ForwardingState state) {
+        // Sleeve comes first, so that it knows the route of every frame that the kernel passes to it.
+        sleeve.ifPresent(thread -> forward(state, thread));
         programmer.want(dataPath.plan(state));
         if (alone && !state.live().peers().isEmpty()) {
             alone = false;
@@ -109,14 +113,14 @@ public final class EffectRunner implements AgentLoop.Output {
             }
             shortId = Optional.of(current);
         }
-        sleeve.ifPresent(thread -> forward(state, thread));
         previous = Optional.of(state);
         observers.accept(state);
     }
 
     private void forward(ForwardingState state, SleeveForwarder thread) {
+        previous.ifPresent(before -> draining = SleevePlanner.draining(draining, before, state));
         previous.flatMap(before -> SleevePlanner.amendments(before, state))
-                .ifPresentOrElse(thread::amend, () -> thread.forward(SleevePlanner.plan(state)));
+                .ifPresentOrElse(thread::amend, () -> thread.forward(SleevePlanner.plan(state, draining)));
     }
 
     @Override

@@ -50,6 +50,24 @@ class OverlayChoiceTest {
     }
 
     @Test
+    void sleeveKeepsTheEndpointsOfANeighbourThatHasMovedToTheKernel() {
+        scene.prepareBoth(2);
+        on(new AgentEvent.SleeveEstablished(2));
+        scene.mesh("1-2");
+        scene.announce(1, new int[] {2, 1});
+        ForwardingState before = scene.state;
+
+        on(new AgentEvent.HeartbeatAcknowledged(2));
+        SleevePlan plan =
+                SleevePlanner.plan(scene.state, SleevePlanner.draining(ImmutableSet.of(), before, scene.state));
+
+        assertThat(plan.endpoints())
+                .hasSize(1)
+                .isEqualTo(SleevePlanner.plan(before).endpoints());
+        assertThat(plan.ownBroadcast()).isEmpty();
+    }
+
+    @Test
     void theMtuOfSleeveIsLogged() {
         scene.prepareBoth(2);
 

@@ -104,8 +104,8 @@ final class TunnelDevice {
     }
 
     /**
-     * Applies everything in the plan except redirects. The device is set up last, so that no frame passes before the
-     * port has its options.
+     * Applies everything in the plan except redirects and {@link #stopSending}. The device is set up last, so that no
+     * frame passes before the port has its options.
      */
     void converge(Tunnel wanted, LinkIndex bridge) throws NetlinkException {
         if (!master.equals(Optional.of(bridge))) {
@@ -120,9 +120,16 @@ final class TunnelDevice {
             route.links().setMtu(index(), largest);
             mtu = largest;
         }
-        converge(wanted.remote()
-                .map(address -> new Remote(address, (int) id.reverse().value())));
+        if (wanted.remote().isPresent()) {
+            converge(wanted.remote()
+                    .map(address -> new Remote(address, (int) id.reverse().value())));
+        }
         setUp(true);
+    }
+
+    /** Deletes the remotes. This is a step of its own, because the bridge's forwarding entries must move first. */
+    void stopSending() throws NetlinkException {
+        converge(Optional.empty());
     }
 
     private static Map<BridgePortOption, Boolean> options(Tunnel wanted) {

@@ -353,6 +353,8 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         for (TunnelId id : List.copyOf(devices.keySet())) {
             if (!current.tunnels().containsKey(id) && !adopted.contains(id)) {
                 remove(id);
+            } else if (working.containsKey(id) && working.get(id).remote().isEmpty()) {
+                requireNonNull(devices.get(id)).stopSending();
             }
         }
     }

@@ -31,7 +31,7 @@ public record SleeveState(Stage stage, String reason, int mtu, boolean encrypted
         return new SleeveState(Stage.FAILED, why, 0, encrypted);
     }
 
-    boolean established() {
+    public boolean established() {
         return stage == Stage.ESTABLISHED;
     }
 

@@ -2,6 +2,7 @@ package io.fastdp.controller.forwarding.plan;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import io.fastdp.controller.forwarding.ActionBuilder;
 import io.fastdp.controller.forwarding.ForwardingState;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +29,40 @@ import org.jspecify.annotations.Nullable;
  * forwarded either by sleeve or by the kernel, never by both. Pure.
  */
 public final class SleevePlanner {
+    /** Limits the endpoints that sleeve keeps, because most connections of a large cluster begin on sleeve. */
+    private static final int MAX_DRAINING = 16;
+
     private SleevePlanner() {}
+
+    /**
+     * The neighbours whose frames have most recently moved from sleeve to the kernel, the latest first. The kernel is
+     * programmed on another thread and passes their frames to sleeve until then, so sleeve keeps their endpoints.
+     *
+     * @param earlier the result for {@code before}
+     */
+    public static ImmutableSet<PeerName> draining(
+            ImmutableSet<PeerName> earlier, ForwardingState before, ForwardingState state) {
+        Stream<PeerName> moved = state.links().changedSince(before.links()).stream()
+                .map(connection -> connection.link().peer())
+                .filter(peer -> usesSleeve(before, peer) && !usesSleeve(state, peer));
+        return Stream.concat(moved, earlier.stream())
+                .distinct()
+                .limit(MAX_DRAINING)
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private static boolean usesSleeve(ForwardingState state, PeerName neighbour) {
+        return state.links().nextHop(neighbour).orElse(null) instanceof NextHop.OverSleeve;
+    }
 
     /** The plan for a state; empty if no connection may use sleeve. */
     public static SleevePlan plan(ForwardingState state) {
-        return state.links().mayUseSleeve() ? full(state) : SleevePlan.empty(state.self());
+        return plan(state, Set.of());
+    }
+
+    /** The same with the endpoints behind the {@link #draining} neighbours. */
+    public static SleevePlan plan(ForwardingState state, Set<PeerName> draining) {
+        return state.links().mayUseSleeve() ? full(state, draining) : SleevePlan.empty(state.self());
     }
 
     /**
@@ -61,13 +92,13 @@ public final class SleevePlanner {
         return connection.isPresent() ? Optional.of(new Hop(peer, connection.getAsLong())) : Optional.empty();
     }
 
-    private static SleevePlan full(ForwardingState state) {
+    private static SleevePlan full(ForwardingState state, Set<PeerName> draining) {
         ActionBuilder builder = new ActionBuilder(state);
         RoutingTable routes = builder.routingTable();
         return new SleevePlan(
                 state.self(),
                 state.endpoints().local().keySet(),
-                endpoints(state, builder),
+                endpoints(state, builder, draining),
                 builder.sleeveHops(routes.ownBroadcastTo()),
                 ImmutableMap.copyOf(Maps.transformValues(routes.peers(), peer -> reach(peer, builder))),
                 state.ports().hasDatapath() ? shortIds(state.self(), routes) : ImmutableMap.of());
@@ -93,11 +124,17 @@ public final class SleevePlanner {
                 : OptionalLong.empty();
     }
 
-    private static ImmutableMap<MacAddress, Hop> endpoints(ForwardingState state, ActionBuilder builder) {
+    private static ImmutableMap<MacAddress, Hop> endpoints(
+            ForwardingState state, ActionBuilder builder, Set<PeerName> draining) {
         Map<PeerName, Hop> behind = new LinkedHashMap<>();
-        for (PeerName peer : builder.routingTable().peers().keySet()) {
+        builder.routingTable().peers().forEach((peer, entry) -> {
+            if (draining.contains(entry.nextHop())) {
+                state.links()
+                        .first(entry.nextHop(), it -> it.sleeve().established())
+                        .ifPresent(it -> behind.put(peer, new Hop(peer, it.connection())));
+            }
             hop(peer, builder).ifPresent(hop -> behind.put(peer, hop));
-        }
+        });
         if (behind.isEmpty()) {
             return ImmutableMap.of();
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
@@ -24,6 +25,7 @@ import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.InetSocketName;
+import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -79,6 +81,31 @@ class TunnelTableKernelTest {
                     .map(device -> device.link().index())
                     .containsExactlyInAnyOrderElementsOf(next.peerPorts().values())
                     .hasSize(2);
+        });
+    }
+
+    @Test
+    void aDeviceSendsUntilItsForwardingEntriesHaveMovedToSleeve() throws IOException {
+        inside((tables, route) -> {
+            VxlanDeviceReconciler table = tables.get();
+            LinkIndex bridge = route.links().get("weave").orElseThrow().index();
+            table.want(peers(1));
+
+            table.want(new TunnelPlan(ImmutableMap.copyOf(Maps.transformValues(
+                    peers(1).tunnels(),
+                    it -> new Tunnel(
+                            it.source(),
+                            it.destination(),
+                            it.local(),
+                            it.udpPort(),
+                            Optional.empty(),
+                            it.roles(),
+                            it.onward())))));
+
+            assertThat(table.peerPorts()).isEmpty();
+            assertThat(route.vxlan().remotes(bridge)).hasSize(1);
+            table.removeUnwanted();
+            assertThat(route.vxlan().remotes(bridge)).isEmpty();
         });
     }
 
