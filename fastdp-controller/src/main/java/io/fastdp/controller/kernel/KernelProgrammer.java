@@ -4,6 +4,7 @@ import io.fastdp.base.concurrent.LatestValue;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
@@ -262,7 +263,7 @@ public final class KernelProgrammer implements AutoCloseable {
         try {
             work.run();
             return Optional.empty();
-        } catch (NetlinkException e) {
+        } catch (NetlinkException | BridgeException e) {
             counters.add(Count.FAILED, 1);
             LOG.warn("Programming the kernel ({}) failed: {}", what, e.getMessage());
             return Optional.of(String.valueOf(e.getMessage()));

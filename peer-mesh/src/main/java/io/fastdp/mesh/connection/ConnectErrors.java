@@ -2,6 +2,7 @@ package io.fastdp.mesh.connection;
 
 import io.fastdp.mesh.peer.ConnectionFailure;
 import java.net.NoRouteToHostException;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -34,6 +35,9 @@ final class ConnectErrors {
         if (cause instanceof NoRouteToHostException) {
             // netty's own has no text but the address
             return "no route to host";
+        }
+        if (cause instanceof ClosedChannelException) {
+            return "use of closed network connection";
         }
         String said = Optional.ofNullable(cause.getMessage()).orElse(cause.toString());
         String lower = said.toLowerCase(Locale.ROOT);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.nio.channels.ClosedChannelException;
 import org.junit.jupiter.api.Test;
 
 class ConnectErrorsTest {
@@ -21,6 +22,11 @@ class ConnectErrorsTest {
 
         assertThat(text).isEqualTo("no route to host");
         assertThat(ConnectErrors.isPathFailure(text)).isTrue();
+    }
+
+    @Test
+    void dialThatAShutdownInterruptsIsNotReportedByAClassName() {
+        assertThat(ConnectErrors.text(new ClosedChannelException())).isEqualTo("use of closed network connection");
     }
 
     @Test
