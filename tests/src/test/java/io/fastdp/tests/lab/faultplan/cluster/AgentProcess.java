@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The successive agents of one host. They share a log in the journal. */
+/** The successive agents of one host. Those of one release share a log in the journal. */
 public final class AgentProcess {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
 
@@ -74,7 +74,9 @@ public final class AgentProcess {
         List<String> command = new ArrayList<>(List.of("sh", "-c", WRAPPER, "sh"));
         command.addAll(List.of(
                 host.runDirectory().toString(),
-                cluster.journal().file(host + ".log").toString(),
+                cluster.journal()
+                        .file(host + (host.isCurrent() ? ".log" : "-previous.log"))
+                        .toString(),
                 host.program().toString(),
                 "launch",
                 "--name=" + host.node().peerName(),
@@ -177,6 +179,7 @@ public final class AgentProcess {
         return answer.output();
     }
 
+    /** Returns the log of the program under test. */
     public String log() {
         return cluster.journal().read(host + ".log");
     }

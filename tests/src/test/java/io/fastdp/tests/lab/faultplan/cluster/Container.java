@@ -3,9 +3,12 @@ package io.fastdp.tests.lab.faultplan.cluster;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
-import io.fastdp.tests.lab.multicast.GroupMember;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -18,7 +21,7 @@ public final class Container {
     private final String name;
     private final Host host;
     private final Attachment attachment;
-    private final Map<Family, GroupMember> memberships = new HashMap<>();
+    private final Map<Family, DatagramChannel> memberships = new HashMap<>();
     private TestPod pod;
     private boolean named;
 
@@ -48,10 +51,23 @@ public final class Container {
                 .findFirst()
                 .orElseThrow();
         pod = TestPod.existing(lab(), name, cidr);
-        for (Family family : Family.values()) {
-            memberships.put(family, GroupMember.join(pod, family.group(slot)));
-        }
+        String device = pod.device();
+        memberships.putAll(lab().inside(name, () -> joinGroups(device)));
         registerName();
+    }
+
+    /** Unlike the other multicast fixtures, this looks the interface up only once, which is slow in user-mode Linux. */
+    private Map<Family, DatagramChannel> joinGroups(String device) throws IOException {
+        NetworkInterface link = NetworkInterface.getByName(device);
+        Map<Family, DatagramChannel> joined = new HashMap<>();
+        for (Family family : Family.values()) {
+            InetAddress group = family.group(slot);
+            DatagramChannel channel = DatagramChannel.open(
+                    family == Family.IPV4 ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+            channel.bind(new InetSocketAddress(group, 0)).join(group, link);
+            joined.put(family, channel);
+        }
+        return joined;
     }
 
     void registerName() {
@@ -71,7 +87,13 @@ public final class Container {
     }
 
     void destroy() {
-        memberships.values().forEach(GroupMember::close);
+        try {
+            for (DatagramChannel channel : memberships.values()) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         lab().removeNamespace(name);
     }
 
@@ -86,7 +108,8 @@ public final class Container {
         }
     }
 
-    public GroupMember membership(Family family) {
+    /** Returns a blocking socket that is bound to the container's group. */
+    public DatagramChannel membership(Family family) {
         return memberships.get(family);
     }
 

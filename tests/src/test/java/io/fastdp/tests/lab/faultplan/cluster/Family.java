@@ -30,7 +30,7 @@ public enum Family {
     }
 
     /** Returns the multicast group that the container in this slot joins. */
-    public String group(String slot) {
-        return groupPrefix + (1 + FaultCluster.SLOTS.indexOf(slot));
+    InetAddress group(String slot) {
+        return InetAddresses.forString(groupPrefix + (1 + FaultCluster.SLOTS.indexOf(slot)));
     }
 }

@@ -6,13 +6,12 @@ import io.fastdp.tests.lab.faultplan.cluster.Family;
 import io.fastdp.tests.lab.faultplan.cluster.TcpConnection;
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.faultplan.cluster.Violations;
-import io.fastdp.tests.lab.multicast.GroupMember;
-import io.fastdp.tests.lab.multicast.GroupSender;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -47,12 +46,9 @@ record Reachability(Container from, Container to, Family family) implements Inva
         try (DatagramChannel sender = from.openUdp(family);
                 DatagramChannel receiver = to.openUdp(family)) {
             sender.send(sent.duplicate(), receiver.getLocalAddress());
-            DatagramPacket received = new DatagramPacket(new byte[packetSize], packetSize);
-            receiver.socket().setSoTimeout(TIMEOUT_MILLIS);
-            receiver.socket().receive(received);
+            DatagramPacket received = receive(receiver, packetSize);
             return received.getSocketAddress().equals(sender.getLocalAddress())
-                    && ByteBuffer.wrap(received.getData(), 0, received.getLength())
-                            .equals(sent);
+                    && payload(received).equals(sent);
         } catch (IOException e) {
             return false;
         }
@@ -76,14 +72,31 @@ record Reachability(Container from, Container to, Family family) implements Inva
 
     /** Counts the copies of a datagram that have arrived by the time that a second one has. */
     private int multicastCopies() {
-        GroupMember member = to.membership(family);
-        try (GroupSender sender = GroupSender.open(from.pod(), family.group(to.slot()))) {
-            List<Integer> numbers = sender.send(2);
-            for (long start = System.nanoTime(); !member.received(sender).containsAll(numbers) && isInTime(start); ) {
-                Await.pause(POLL_INTERVAL);
+        DatagramChannel member = to.membership(family);
+        ByteBuffer counted = randomBytes(SMALL);
+        ByteBuffer last = randomBytes(SMALL);
+        try (DatagramChannel sender = from.openUdp(family)) {
+            sender.send(counted.duplicate(), member.getLocalAddress());
+            sender.send(last.duplicate(), member.getLocalAddress());
+            List<ByteBuffer> received = new ArrayList<>();
+            while (!received.contains(last)) {
+                received.add(payload(receive(member, SMALL)));
             }
-            return Collections.frequency(member.received(sender), numbers.get(0));
+            return Collections.frequency(received, counted);
+        } catch (IOException e) {
+            return 0;
         }
+    }
+
+    private static DatagramPacket receive(DatagramChannel channel, int size) throws IOException {
+        DatagramPacket packet = new DatagramPacket(new byte[size], size);
+        channel.socket().setSoTimeout(TIMEOUT_MILLIS);
+        channel.socket().receive(packet);
+        return packet;
+    }
+
+    private static ByteBuffer payload(DatagramPacket packet) {
+        return ByteBuffer.wrap(packet.getData(), 0, packet.getLength());
     }
 
     private static boolean isInTime(long start) {
