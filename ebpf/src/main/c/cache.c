@@ -28,16 +28,34 @@ INLINE int is_direct(const struct settings *now, __be32 last_word) {
     return (last_word & now->direct_mask) == now->direct_network;
 }
 
+// The key of a flow's hop. The kernel finds it faster than the whole flow, and readers compare the flow anyway.
+INLINE __u64 digest(const struct flow *flow) {
+    const __u64 *words = (const void *)flow;
+    return BE64(words[0]) * 0x9e3779b97f4a7c15 + BE64(words[1]) * 0xbf58476d1ce4e5b9 + BE64(words[2]) * 0x94d049bb133111eb +
+           BE64(words[3]) * 0xd6e8feb86659fd93 + words[4];
+}
+
+// Returns the hop of this flow or, very rarely, that of another.
+INLINE struct hop *find_hop(const struct flow *flow) {
+    __u64 key = digest(flow);
+    return map_lookup_elem(&flows, &key);
+}
+
+INLINE void delete_hop(const struct flow *flow) {
+    __u64 key = digest(flow);
+    map_delete_elem(&flows, &key);
+}
+
 // Repeating
 
 // Lets conntrack see the packets that follow the start or the end of a connection.
 INLINE void forget(const struct flow *flow) {
-    struct hop *hop = map_lookup_elem(&flows, flow);
+    struct hop *hop = find_hop(flow);
     if (!hop) return;
     struct flow back;
     reverse(&back, &hop->leaves);
-    map_delete_elem(&flows, flow);
-    map_delete_elem(&flows, &back);
+    delete_hop(flow);
+    delete_hop(&back);
 }
 
 // Copies the hop of a packet, and returns whether the ordinary path has lately carried such a packet.
@@ -47,7 +65,7 @@ INLINE int look_up(struct __sk_buff *skb, int offset, const struct packet *packe
         return 0;
     }
     struct settings *now = only_value(&settings);
-    struct hop *found = map_lookup_elem(&flows, &packet->flow);
+    struct hop *found = find_hop(&packet->flow);
     if (!now || !found || skb->len - offset > LARGEST_FRAME) return 0;
     *hop = *found;
     // The kernel gives a deleted element to another flow at once, even while it is being read.
@@ -214,9 +232,10 @@ INLINE int begin(struct __sk_buff *skb, int offset, const struct packet *packet,
 
 // A packet of a flow that has a hop was too large for it, or is one of several copies of a flooded frame.
 INLINE void remember(const struct hop *hop) {
-    struct hop *old = map_lookup_elem(&flows, &hop->arrives);
-    if (!old || old->epoch != hop->epoch || old->until + LIFETIME <= hop->until) {
-        map_update_elem(&flows, &hop->arrives, hop, BPF_ANY);
+    __u64 key = digest(&hop->arrives);
+    struct hop *old = map_lookup_elem(&flows, &key);
+    if (!old || old->epoch != hop->epoch || old->until + LIFETIME <= hop->until || !same_flow(&hop->arrives, &old->arrives)) {
+        map_update_elem(&flows, &key, hop, BPF_ANY);
     } else if (old->way != hop->way || old->out != hop->out ||
                old->headers.tunnel.ip.daddr != hop->headers.tunnel.ip.daddr ||
                !same_mac(&old->headers.ethernet.to, &hop->headers.ethernet.to)) {
@@ -251,7 +270,7 @@ INLINE void learn_sent(const struct packet *packet, const struct container *send
 // the opposite flow has lately gone in cleartext.
 INLINE void learn_received(struct hop *hop) {
     reverse(&hop->arrives, &hop->leaves);
-    struct hop *sent = map_lookup_elem(&flows, &hop->arrives);
+    struct hop *sent = find_hop(&hop->arrives);
     if (!sent || sent->epoch != hop->epoch || sent->until + MIRROR_LIFETIME + LIFETIME < hop->until ||
         sent->in != hop->out || sent->translated != hop->translated)
         return;

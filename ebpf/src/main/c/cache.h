@@ -16,6 +16,7 @@
 // All supported processors are little-endian.
 #define BE16(value) __builtin_bswap16(value)
 #define BE32(value) __builtin_bswap32(value)
+#define BE64(value) __builtin_bswap64(value)
 
 // None of these helpers needs a GPL-compatible licence string.
 #define HELPER(result, name, ...) static result (*const name)(__VA_ARGS__) = (void *)BPF_FUNC_##name
@@ -77,7 +78,7 @@ enum way { LOCAL, TO_TUNNEL, FROM_TUNNEL, TO_DIRECT, FROM_DIRECT, WAYS, AMBIGUOU
 
 // What the ordinary path has done to a packet of one flow.
 struct hop {
-    struct flow arrives; // The key. It comes first, so that a reader notices when the element is reused.
+    struct flow arrives; // The key is its digest. It comes first, so that a reader notices when the element is reused.
     struct flow leaves;
     __u64 until;
     __u32 epoch;
@@ -156,7 +157,7 @@ struct map {
 MAP(settings, ARRAY, __u32, struct settings, 1);
 MAP(lease, ARRAY, __u32, struct lease, 1);
 MAP(containers, HASH, struct address, struct container, 4096);
-MAP(flows, LRU_HASH, struct flow, struct hop, 16384);
+MAP(flows, LRU_HASH, __u64, struct hop, 16384);
 // The next agent adopts this map. It needs another name if the meaning of its structs changes.
 MAP(progress_v1, LRU_HASH, struct connection, struct progress, 65536);
 MAP(notes, PERCPU_ARRAY, __u32, struct note, 1);
