@@ -21,8 +21,8 @@ public final class KernelTables {
             nft -s list ruleset
             """;
 
-    /** The kernel creates entries for multicast and loopback addresses by itself. */
-    private static final Pattern AUTOMATIC = Pattern.compile("^(33:33:|01:00:5e:|ff..:|2[23]\\d\\.)| dev lo lladdr ");
+    /** The kernel manages these itself: entries for multicast and loopback addresses, and those that the bridge learns. */
+    private static final Pattern AUTOMATIC = Pattern.compile("^(33:33:|01:00:5e:|ff..:|2[23]\\d\\.)| dev lo lladdr | master weave $");
 
     private KernelTables() {}
 
