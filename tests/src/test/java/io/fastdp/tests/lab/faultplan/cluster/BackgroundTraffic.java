@@ -80,7 +80,8 @@ public final class BackgroundTraffic {
             for (int k = 0; k < i; k++) {
                 Set<Container> pair = Set.of(all.get(i), all.get(k));
                 if (!conversations.containsKey(pair)) {
-                    conversations.put(pair, new Conversation(all.get(k), all.get(i), Family.values()[(i + k + 1) % 2]));
+                    Family family = (i + k) % 2 == 0 ? Family.IPV6 : Family.IPV4;
+                    conversations.put(pair, new Conversation(all.get(k), all.get(i), family));
                 }
             }
         }
