@@ -114,7 +114,6 @@ final class TunnelDevice {
             master = Optional.of(bridge);
             options = Map.of();
         }
-        converge(options(wanted));
         int largest = found.local() instanceof Inet6Address ? MTU_OVER_IPV6 : MTU;
         if (mtu != largest) {
             route.links().setMtu(index(), largest);
@@ -124,6 +123,8 @@ final class TunnelDevice {
             converge(wanted.remote()
                     .map(address -> new Remote(address, (int) id.reverse().value())));
         }
+        // Learning moves even static forwarding entries to this port, so the port must be able to send first.
+        converge(options(wanted));
         setUp(true);
     }
 
