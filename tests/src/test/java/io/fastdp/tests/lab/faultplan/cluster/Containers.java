@@ -77,8 +77,11 @@ public final class Containers {
 
     private void end(Container container, boolean detach) {
         cluster.traffic().disconnect(container);
-        if (running.remove(container.slot(), container) && !container.unregisterName()) {
-            stillNamed.add(container);
+        if (running.remove(container.slot(), container)) {
+            boolean saved = container.unregisterName() && container.host().isCurrent();
+            if (!saved) {
+                stillNamed.add(container);
+            }
         }
         if (!detach || !container.release()) {
             unreleased.add(container);
