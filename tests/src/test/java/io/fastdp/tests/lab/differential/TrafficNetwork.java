@@ -1,5 +1,6 @@
 package io.fastdp.tests.lab.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.stream.Collectors.toMap;
 
 import com.google.common.net.InetAddresses;
@@ -85,15 +86,20 @@ final class TrafficNetwork implements AutoCloseable {
             addPod(each, "old-" + each.node());
             addPod(each, "new-" + each.node());
         }
+        if (Environment.hasOpenvswitch()) {
+            nodes.forEach(each -> assertThat(each.node().flows()).as("openvswitch flows").isNotEmpty());
+        }
         serveFrom("old");
         awaitPaths("old");
     }
 
     private void launchAgents() {
-        nodes.forEach(each -> each.launch(
-                "EBPF=" + paths.caches(),
-                "DIRECT_ROUTING=" + paths.routesDirectly(),
-                "IPALLOC_RANGE6=" + Lab.IPV6_RANGE));
+        for (KubernetesNode each : nodes) {
+            each.launch("EBPF=" + paths.caches(), "DIRECT_ROUTING=" + paths.routesDirectly(), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+            if (Environment.isEmulated()) {
+                each.agent().awaitAnswer(); // Two starts at once would exceed the timeout for the API server.
+            }
+        }
         nodes.forEach(KubernetesNode::awaitEnforced);
         nodes.forEach(each -> each.agent().awaitEstablished("fastdp", 1));
     }
