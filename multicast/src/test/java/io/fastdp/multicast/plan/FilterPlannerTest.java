@@ -1,6 +1,5 @@
 package io.fastdp.multicast.plan;
 
-import java.time.Duration;
 import static io.fastdp.controller.forwarding.ForwardingFixture.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +16,7 @@ import io.fastdp.multicast.group.FloodReason;
 import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.HopFilter;
 import io.fastdp.multicast.group.Subscription;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

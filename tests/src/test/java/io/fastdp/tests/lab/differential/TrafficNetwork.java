@@ -1,7 +1,7 @@
 package io.fastdp.tests.lab.differential;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static java.util.stream.Collectors.toMap;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.netlink.IpVersion;
@@ -87,7 +87,8 @@ final class TrafficNetwork implements AutoCloseable {
             addPod(each, "new-" + each.node());
         }
         if (Environment.hasOpenvswitch()) {
-            nodes.forEach(each -> assertThat(each.node().flows()).as("openvswitch flows").isNotEmpty());
+            nodes.forEach(each ->
+                    assertThat(each.node().flows()).as("openvswitch flows").isNotEmpty());
         }
         serveFrom("old");
         awaitPaths("old");
@@ -95,7 +96,10 @@ final class TrafficNetwork implements AutoCloseable {
 
     private void launchAgents() {
         for (KubernetesNode each : nodes) {
-            each.launch("EBPF=" + paths.caches(), "DIRECT_ROUTING=" + paths.routesDirectly(), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+            each.launch(
+                    "EBPF=" + paths.caches(),
+                    "DIRECT_ROUTING=" + paths.routesDirectly(),
+                    "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
             if (Environment.isEmulated()) {
                 each.agent().awaitAnswer(); // Two starts at once would exceed the timeout for the API server.
             }

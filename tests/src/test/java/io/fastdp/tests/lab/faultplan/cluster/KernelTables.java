@@ -22,7 +22,8 @@ public final class KernelTables {
             """;
 
     /** The kernel manages these itself: entries for multicast and loopback addresses, and those that the bridge learns. */
-    private static final Pattern AUTOMATIC = Pattern.compile("^(33:33:|01:00:5e:|ff..:|2[23]\\d\\.)| dev lo lladdr | master weave $");
+    private static final Pattern AUTOMATIC =
+            Pattern.compile("^(33:33:|01:00:5e:|ff..:|2[23]\\d\\.)| dev lo lladdr | master weave $");
 
     private KernelTables() {}
 
