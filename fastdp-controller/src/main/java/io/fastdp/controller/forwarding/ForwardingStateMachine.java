@@ -11,7 +11,6 @@ import io.fastdp.controller.forwarding.learning.UnknownSenderLimiter;
 import io.fastdp.controller.forwarding.path.ConnectionEncryption;
 import io.fastdp.controller.forwarding.path.FallbackReason;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
-import io.fastdp.controller.forwarding.path.NeighbourConnection.Carrier;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.controller.forwarding.path.NextHop;
 import io.fastdp.controller.forwarding.path.SleeveState;
@@ -303,7 +302,7 @@ public final class ForwardingStateMachine {
         boolean closed = reason == CloseReason.REMOTE_CLOSED || reason == CloseReason.DUPLICATE;
         if (!(closed || reason == CloseReason.TIMEOUT)
                 || state.endpoints().departed().contains(peer)
-                || neighbour.carrier() != Carrier.FASTDP
+                || !state.links().hasWorkingPath(neighbour)
                 || rest.isEstablished(peer)) {
             return state.withLinks(rest);
         }

@@ -376,6 +376,47 @@ class OverlayChoiceTest {
     }
 
     @Test
+    void aPeerThatStopsBeforeItsOldPathIsVerifiedAgainIsHeldOnThatPath() {
+        String direct = returnFromADetourOverSleeve();
+
+        scene.stop(2, CloseReason.REMOTE_CLOSED);
+        scene.mesh("1-3");
+
+        assertThat(scene.state.links().kept()).containsOnlyKeys(ForwardingFixture.name(2));
+        assertThat(scene.forwarding().lines())
+                .containsAll(
+                        direct.lines().filter(flow -> flow.contains("02:01 ->")).toList());
+    }
+
+    @Test
+    void aPeerIsNotHeldOnAnOldPathThatWasFoundBroken() {
+        returnFromADetourOverSleeve();
+        rounds(20, 0);
+
+        scene.stop(2, CloseReason.REMOTE_CLOSED);
+        scene.mesh("1-3");
+
+        assertThat(scene.state.links().kept()).isEmpty();
+    }
+
+    /** Returns the flows from before the detour. */
+    private String returnFromADetourOverSleeve() {
+        both();
+        scene.connect(3);
+        scene.mesh("1-2 1-3 2-3");
+        scene.announce(1, new int[] {2, 1});
+        String direct = scene.forwarding();
+        scene.stop(2, CloseReason.REMOTE_CLOSED);
+        scene.mesh("1-3 2-3");
+        scene.pass(HeldPeers.PREFER.plusSeconds(1));
+        assertThat(scene.forwarding()).contains("02:01 -> T(1>2 to 3)");
+        scene.prepareBoth(2);
+        on(new AgentEvent.SleeveEstablished(2));
+        scene.mesh("1-2 1-3 2-3");
+        return direct;
+    }
+
+    @Test
     void aRelayHandsFramesForAPeerOnSleeveToItsThreadWithTheirTunnelId() {
         relay();
 

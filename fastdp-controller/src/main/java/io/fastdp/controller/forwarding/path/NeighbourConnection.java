@@ -195,6 +195,11 @@ public record NeighbourConnection(
         return excluded.isEmpty() && healthy();
     }
 
+    /** Whether sleeve carries its frames only because the fast datapath is not verified yet. */
+    boolean awaitsFastdpOnSleeve() {
+        return carrier() == Carrier.SLEEVE && mayUseFastdp();
+    }
+
     /** Whether its frames are encrypted, whichever overlay carries them. */
     public boolean isEncrypted() {
         return encryptsVxlan() || sleeve.encrypted();

@@ -327,6 +327,18 @@ public final class NeighbourPaths {
                 leaving(List.of(gone.link()), now));
     }
 
+    /**
+     * Whether the VXLAN path of a connection has worked, and is not known to be broken. A new connection may still be
+     * verifying a receive-only path, on which the other end has never stopped sending.
+     */
+    public boolean hasWorkingPath(NeighbourConnection neighbour) {
+        ReceiveOnly earlier = receiveOnly.get(neighbour.link().peer());
+        return neighbour.carrier() == Carrier.FASTDP
+                || (neighbour.awaitsFastdpOnSleeve()
+                        && earlier != null
+                        && earlier.path().equals(new Kept(neighbour.link(), neighbour.encryptsVxlan())));
+    }
+
     public NeighbourPaths keeping(Kept path) {
         PeerName peer = path.link().peer();
         Map<PeerName, Kept> all = new LinkedHashMap<>(kept);
@@ -367,7 +379,8 @@ public final class NeighbourPaths {
     private boolean isReplaced(VxlanPath path) {
         return first(
                                 path.peer(),
-                                n -> n.carrier() != Carrier.NONE || n.excluded().isPresent())
+                                n -> n.excluded().isPresent()
+                                        || (n.carrier() != Carrier.NONE && !n.awaitsFastdpOnSleeve()))
                         .isPresent()
                 || connections.at(path.remote()).stream()
                         .anyMatch(n ->
