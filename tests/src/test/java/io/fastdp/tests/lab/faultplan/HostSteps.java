@@ -81,7 +81,10 @@ final class HostSteps {
         run.checker().await(new RangeReclaimed(host, successor));
         List<String> slots = cluster.containers().freeSlots();
         for (int i = 0; i < Math.min(slots.size(), addresses.size()); i++) {
-            run.containers().insist(slots.get(i), successor, Optional.of(addresses.get(i)));
+            // A successor that had no gateway yet may have taken the address for that.
+            if (!successor.bridgeAddresses().contains(addresses.get(i))) {
+                run.containers().insist(slots.get(i), successor, Optional.of(addresses.get(i)));
+            }
         }
         Await.pause(AUDIT);
         run.checker().checkTraffic();
