@@ -2,6 +2,8 @@ package io.fastdp.tests.lab.faultplan.cluster;
 
 import io.fastdp.tests.lab.Lab;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +26,10 @@ public final class FaultCluster implements AutoCloseable {
 
     public static final int MTU = 1500;
 
+    /** The agents' mount point, which must not stay behind for the lab's next test. */
+    private static final Path RUN_DIRECTORY = Path.of("/run/fastdp");
+
+    private final boolean hadRunDirectory = Files.exists(RUN_DIRECTORY);
     private final Lab lab = Lab.open(MTU);
     private final KernelSupport kernel = KernelSupport.probe();
     private final Underlay underlay = new Underlay();
@@ -114,6 +120,9 @@ public final class FaultCluster implements AutoCloseable {
             traffic.close();
             containers.all().forEach(Container::destroy);
             underlay.close();
+        }
+        if (!hadRunDirectory) {
+            Lab.shell("rm -df " + RUN_DIRECTORY).orFail();
         }
     }
 }
