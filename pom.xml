@@ -17,19 +17,19 @@
     <module>ipam</module>
     <module>sleeve</module>
     <module>base</module>
-    <module>kubernetes</module>
+    <module>platforms/kubernetes</module>
     <module>firewall</module>
-    <module>network-policy</module>
+    <module>features/network-policy</module>
     <module>fastdp-controller</module>
-    <module>dns</module>
-    <module>direct-routing</module>
-    <module>source-guard</module>
-    <module>multicast</module>
-    <module>ebpf</module>
-    <module>nat-traversal</module>
-    <module>fixed-addresses</module>
-    <module>cni</module>
-    <module>docker</module>
+    <module>features/dns</module>
+    <module>features/direct-routing</module>
+    <module>features/source-guard</module>
+    <module>features/multicast</module>
+    <module>features/ebpf</module>
+    <module>features/nat-traversal</module>
+    <module>features/fixed-addresses</module>
+    <module>platforms/cni</module>
+    <module>platforms/docker</module>
     <module>diagnostics</module>
     <module>agent</module>
     <module>tests</module>

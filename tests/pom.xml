@@ -234,7 +234,7 @@
       </testResource>
       <testResource>
         <!-- What policies mean, for real packets. -->
-        <directory>../network-policy/src/test/resources</directory>
+        <directory>../features/network-policy/src/test/resources</directory>
       </testResource>
     </testResources>
     <plugins>

@@ -53,4 +53,4 @@ jobs:
           path: |
             target/*.log
             target/e2e*/
-            */target/surefire-reports/
+            **/surefire-reports/

@@ -28,9 +28,9 @@ compile_programs() {
     flags="-std=c11 -O2 -s -static -Wall -Wextra -Werror"
     case $("$1" -dumpmachine) in aarch64*) flags="$flags -Wl,-z,max-page-size=65536" ;; esac
     # shellcheck disable=SC2086
-    "$1" $flags -o "$2/fastdp-cni" "$root/cni/src/main/c/fastdp-cni.c"
+    "$1" $flags -o "$2/fastdp-cni" "$root/platforms/cni/src/main/c/fastdp-cni.c"
     # shellcheck disable=SC2086
-    "$1" $flags -o "$2/fastdp-docker" "$root"/docker/src/main/c/*.c
+    "$1" $flags -o "$2/fastdp-docker" "$root"/platforms/docker/src/main/c/*.c
 }
 
 # copy_program DIRECTORY: copies dist/ for the chosen architecture. Its jars and native libraries serve both architectures. The

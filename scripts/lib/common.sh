@@ -59,6 +59,13 @@ last_release() { sed -n 's|.*<revision>\(.*\)</revision>.*|\1|p' "$root/pom.xml"
 # The version of dist/ as package names and image tags have it. A tag cannot hold the "+" that precedes a release's commit.
 built_version() { sed 's/+.*//' "$root/dist/lib/version"; }
 
+# in_modules PATH: lists this path in each Maven module that has it, relative to the project's directory.
+in_modules() {
+    sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml" | while read -r module; do
+        [ ! -e "$root/$module/$1" ] || echo "$module/$1"
+    done
+}
+
 # Maven never deletes the jars of an earlier version, which would get onto the class path beside the new ones.
 remove_jars_of_other_versions() {
     [ "$(cat "$root/target/revision" 2>/dev/null)" != "$(last_release)" ] || return 0

@@ -53,6 +53,6 @@ unit_results_are_kept() {
 
 keep_unit_results() {
     mkdir -p "$unit_reports"
-    cp ./*/target/surefire-reports/TEST-*.xml "$unit_reports"
+    for each in $(in_modules target/surefire-reports); do cp "$each"/TEST-*.xml "$unit_reports"; done
     echo "$unit_inputs" >"$unit_reports/inputs"
 }

@@ -59,7 +59,7 @@ class FastdpCniTest {
     private static void compile(String compiler, String... options) throws Exception {
         List<String> command = new ArrayList<>(List.of(compiler, "-std=c11", "-Wall", "-Wextra", "-Werror"));
         command.addAll(List.of(options));
-        command.add("../cni/src/main/c/fastdp-cni.c");
+        command.add("../platforms/cni/src/main/c/fastdp-cni.c");
         assertThat(new ProcessBuilder(command).inheritIO().start().waitFor())
                 .as(compiler)
                 .isZero();

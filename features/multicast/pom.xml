@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>fixed-addresses</artifactId>
-  <name>fastdp fixed-addresses</name>
+  <artifactId>multicast</artifactId>
+  <name>fastdp multicast</name>
 
   <dependencies>
     <dependency>
@@ -21,15 +22,15 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>sleeve</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>base</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>ipam</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>kubernetes</artifactId>
+      <artifactId>firewall</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -43,6 +44,18 @@
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>netlink</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>fastdp-controller</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -53,9 +66,23 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.fixed</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.multicast</Automatic-Module-Name>
             </manifestEntries>
           </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <properties>
+            <!-- Only classes marked with @Execution run concurrently. -->
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+            </configurationParameters>
+          </properties>
         </configuration>
       </plugin>
     </plugins>

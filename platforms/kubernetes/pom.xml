@@ -6,6 +6,7 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>kubernetes</artifactId>
   <name>fastdp kubernetes</name>

@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>multicast</artifactId>
-  <name>fastdp multicast</name>
+  <artifactId>nat-traversal</artifactId>
+  <name>fastdp nat-traversal</name>
 
   <dependencies>
     <dependency>
@@ -18,10 +19,6 @@
     <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>peer-mesh</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>sleeve</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -43,18 +40,6 @@
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>netlink</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>fastdp-controller</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -65,23 +50,9 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.multicast</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.nat</Automatic-Module-Name>
             </manifestEntries>
           </archive>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <properties>
-            <!-- Only classes marked with @Execution run concurrently. -->
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
-            </configurationParameters>
-          </properties>
         </configuration>
       </plugin>
     </plugins>

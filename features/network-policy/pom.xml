@@ -6,22 +6,15 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>direct-routing</artifactId>
-  <name>fastdp direct-routing</name>
+  <artifactId>network-policy</artifactId>
+  <name>fastdp network-policy</name>
 
   <dependencies>
     <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>netlink</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>peer-mesh</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>ipam</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -33,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>fastdp-controller</artifactId>
+      <artifactId>kubernetes</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -45,7 +38,17 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>netlink</artifactId>
+      <artifactId>ipam</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>kubernetes</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -55,14 +58,36 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- The randomized tests of this module run long enough to gain from the optimizing compiler. -->
+          <argLine>${test.javaagent} -XX:+UseSerialGC</argLine>
+          <properties>
+            <!-- Only classes marked with @Execution run concurrently. -->
+            <configurationParameters>
+              junit.jupiter.execution.parallel.enabled = true
+              junit.jupiter.execution.parallel.config.strategy = fixed
+              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+            </configurationParameters>
+          </properties>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.direct</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.policy</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <id>fixtures</id>
+            <phase>package</phase>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>nat-traversal</artifactId>
-  <name>fastdp nat-traversal</name>
+  <artifactId>source-guard</artifactId>
+  <name>fastdp source-guard</name>
 
   <dependencies>
     <dependency>
@@ -22,6 +23,10 @@
     <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>ipam</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -39,6 +44,12 @@
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>netlink</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -49,7 +60,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.nat</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.guard</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>

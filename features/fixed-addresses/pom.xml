@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>source-guard</artifactId>
-  <name>fastdp source-guard</name>
+  <artifactId>fixed-addresses</artifactId>
+  <name>fastdp fixed-addresses</name>
 
   <dependencies>
     <dependency>
@@ -29,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>firewall</artifactId>
+      <artifactId>kubernetes</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -43,12 +44,6 @@
       <groupId>com.google.guava</groupId>
       <artifactId>guava</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>netlink</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -59,7 +54,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.guard</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.fixed</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>

@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>ebpf</artifactId>
-  <name>fastdp ebpf</name>
+  <artifactId>dns</artifactId>
+  <name>fastdp dns</name>
 
   <dependencies>
     <dependency>
@@ -17,11 +18,15 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>base</artifactId>
+      <artifactId>peer-mesh</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>firewall</artifactId>
+      <artifactId>ipam</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>base</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -36,6 +41,26 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-buffer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-dns</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-base</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.fastdp</groupId>
       <artifactId>netlink</artifactId>
       <type>test-jar</type>
@@ -46,33 +71,12 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <id>compile-c</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>clang</executable>
-              <!-- One object serves x86-64 and arm64, so the kernel headers of either will do. -->
-              <commandlineArgs>-target bpfel -mcpu=v3 -std=gnu11 -O2 -fno-strict-aliasing -Wall -Wextra -Werror
-                -idirafter /usr/include/x86_64-linux-gnu -idirafter /usr/include/aarch64-linux-gnu
-                -c src/main/c/cache.c -o "${project.build.outputDirectory}/io/fastdp/ebpf/cache.o"</commandlineArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.ebpf</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.dns</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>

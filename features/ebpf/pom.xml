@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>cni</artifactId>
-  <name>fastdp cni</name>
+  <artifactId>ebpf</artifactId>
+  <name>fastdp ebpf</name>
 
   <dependencies>
     <dependency>
@@ -17,11 +18,11 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>ipam</artifactId>
+      <artifactId>base</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>base</artifactId>
+      <artifactId>firewall</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
@@ -36,18 +37,8 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>fastdp-controller</artifactId>
+      <artifactId>netlink</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -56,12 +47,33 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.2</version>
+        <executions>
+          <execution>
+            <id>compile-c</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>clang</executable>
+              <!-- One object serves x86-64 and arm64, so the kernel headers of either will do. -->
+              <commandlineArgs>-target bpfel -mcpu=v3 -std=gnu11 -O2 -fno-strict-aliasing -Wall -Wextra -Werror
+                -idirafter /usr/include/x86_64-linux-gnu -idirafter /usr/include/aarch64-linux-gnu
+                -c src/main/c/cache.c -o "${project.build.outputDirectory}/io/fastdp/ebpf/cache.o"</commandlineArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.cni</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.ebpf</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>

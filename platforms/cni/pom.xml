@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>docker</artifactId>
-  <name>fastdp docker</name>
+  <artifactId>cni</artifactId>
+  <name>fastdp cni</name>
 
   <dependencies>
     <dependency>
@@ -28,10 +29,6 @@
       <artifactId>fastdp-controller</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>dns</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
@@ -40,14 +37,19 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>fastdp-controller</artifactId>
-      <type>test-jar</type>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.mockito</groupId>
-      <artifactId>mockito-core</artifactId>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>fastdp-controller</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -60,7 +62,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.docker</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.cni</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>

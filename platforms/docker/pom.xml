@@ -6,9 +6,10 @@
     <groupId>io.fastdp</groupId>
     <artifactId>fastdp-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>network-policy</artifactId>
-  <name>fastdp network-policy</name>
+  <artifactId>docker</artifactId>
+  <name>fastdp docker</name>
 
   <dependencies>
     <dependency>
@@ -17,15 +18,19 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>ipam</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>base</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>firewall</artifactId>
+      <artifactId>fastdp-controller</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>kubernetes</artifactId>
+      <artifactId>dns</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -37,18 +42,13 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
-      <artifactId>ipam</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.fastdp</groupId>
-      <artifactId>kubernetes</artifactId>
+      <artifactId>fastdp-controller</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -57,36 +57,14 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The randomized tests of this module run long enough to gain from the optimizing compiler. -->
-          <argLine>${test.javaagent} -XX:+UseSerialGC</argLine>
-          <properties>
-            <!-- Only classes marked with @Execution run concurrently. -->
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 4
-            </configurationParameters>
-          </properties>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
             <manifestEntries>
-              <Automatic-Module-Name>io.fastdp.policy</Automatic-Module-Name>
+              <Automatic-Module-Name>io.fastdp.docker</Automatic-Module-Name>
             </manifestEntries>
           </archive>
         </configuration>
-        <executions>
-          <execution>
-            <id>fixtures</id>
-            <phase>package</phase>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
