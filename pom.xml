@@ -507,7 +507,8 @@
           <version>2.9.1</version>
         </plugin>
         <plugin>
-          <!-- For modules that other programs use: what compiled and ran with the jar of a release, named by its commit, still does. -->
+          <!-- For modules that other programs use: what compiled and ran with the jar of the latest release (6ae3d3f6) still does.
+               That release has passed the same check against its predecessors. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.23.1</version>
@@ -528,79 +529,14 @@
           </configuration>
           <executions>
             <execution>
-              <id>released-71d7803</id>
+              <id>released</id>
               <goals>
                 <goal>cmp</goal>
               </goals>
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${project.basedir}/../tests/released/71d7803/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>released-7da3a041</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/../tests/released/7da3a041/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>released-88542840</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/../tests/released/88542840/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>released-290da586</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/../tests/released/290da586/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>released-0.5.0</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/../tests/released/0.5.0/${project.artifactId}.jar</path>
-                  </file>
-                </oldVersion>
-              </configuration>
-            </execution>
-            <execution>
-              <id>released-6ae3d3f6</id>
-              <goals>
-                <goal>cmp</goal>
-              </goals>
-              <configuration>
-                <oldVersion>
-                  <file>
-                    <path>${project.basedir}/../tests/released/6ae3d3f6/${project.artifactId}.jar</path>
+                    <path>${project.basedir}/../tests/released/${project.artifactId}.jar</path>
                   </file>
                 </oldVersion>
               </configuration>
