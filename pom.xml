@@ -14,9 +14,9 @@
     <module>netlink</module>
     <module>odp</module>
     <module>peer-mesh</module>
+    <module>base</module>
     <module>ipam</module>
     <module>sleeve</module>
-    <module>base</module>
     <module>platforms/kubernetes</module>
     <module>firewall</module>
     <module>features/network-policy</module>

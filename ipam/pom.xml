@@ -20,6 +20,10 @@
       <artifactId>netlink</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.fastdp</groupId>
+      <artifactId>base</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

@@ -203,7 +203,7 @@ final class AgentAssembly {
 
     private Started assemble(DeviceSetupContext node, BridgeState bridge, Optional<AllocationStore> store)
             throws IOException {
-        StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + "state.json"));
+        StateFile file = new StateFile(AgentFile.STATE.path(config.identity().dbPrefix()));
         DataPath dataPath = node.selector()
                 .open(
                         bridge,

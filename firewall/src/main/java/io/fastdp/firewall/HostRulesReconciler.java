@@ -2,6 +2,7 @@ package io.fastdp.firewall;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkKernel;
@@ -35,8 +36,6 @@ public final class HostRulesReconciler implements AutoCloseable {
 
     /** How long callers wait for the rules. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-    private static final String OFF_MARKER = "no-host-rules";
 
     private static final Logger LOG = LoggerFactory.getLogger(HostRulesReconciler.class);
 
@@ -106,7 +105,7 @@ public final class HostRulesReconciler implements AutoCloseable {
      * @param dbPrefix the path prefix of the agent's files
      */
     public static void recordMode(String dbPrefix, FirewallMode requested) {
-        Path note = Path.of(dbPrefix + OFF_MARKER);
+        Path note = AgentFile.NO_HOST_RULES.path(dbPrefix);
         try {
             if (requested != FirewallMode.OFF) {
                 Files.deleteIfExists(note);
@@ -121,7 +120,7 @@ public final class HostRulesReconciler implements AutoCloseable {
 
     /** Returns whether the last agent with this prefix ran with {@code --host-rules=off}. */
     public static boolean isOff(String dbPrefix) {
-        return Files.exists(Path.of(dbPrefix + OFF_MARKER));
+        return Files.exists(AgentFile.NO_HOST_RULES.path(dbPrefix));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.fastdp.agent.kubernetes;
 
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,7 @@ import java.nio.file.Path;
  */
 public record MembershipMarker(String dbPrefix) {
     private Path file() {
-        return Path.of(dbPrefix + "peer-reclaim");
+        return AgentFile.PEER_RECLAIM.path(dbPrefix);
     }
 
     /** Whether the marker exists. */
@@ -23,7 +25,7 @@ public record MembershipMarker(String dbPrefix) {
 
     void create() throws IOException {
         if (!exists()) {
-            Files.writeString(file(), "ok\n");
+            AtomicFile.write(file(), "ok\n");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.fastdp.agent.kubernetes;
 
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,7 @@ import java.util.Optional;
  */
 public record PeerNameOverride(String dbPrefix) {
     private Path file() {
-        return Path.of(dbPrefix + "peer-name");
+        return AgentFile.PEER_NAME.path(dbPrefix);
     }
 
     /** The saved name of this node. */
@@ -27,6 +29,6 @@ public record PeerNameOverride(String dbPrefix) {
 
     /** Saves the name of a node. */
     public void save(String peer, String node) throws IOException {
-        Files.writeString(file(), peer + "\n" + node + "\n");
+        AtomicFile.write(file(), peer + "\n" + node + "\n");
     }
 }

@@ -1,5 +1,7 @@
 package io.fastdp.agent.kubernetes;
 
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.AtomicFile;
 import io.fastdp.kubernetes.Timing;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -31,7 +33,7 @@ record RollbackCheck(ApiServerClient api, String dbPrefix) {
     private static final Logger LOG = LoggerFactory.getLogger(RollbackCheck.class);
 
     private Path marker() {
-        return Path.of(dbPrefix + "daemonset-read");
+        return AgentFile.DAEMONSET_READ.path(dbPrefix);
     }
 
     /** Records that the DaemonSet can be read, as soon as the API server answers. */
@@ -39,7 +41,7 @@ record RollbackCheck(ApiServerClient api, String dbPrefix) {
         while (true) {
             try {
                 api.nextContainers();
-                Files.writeString(marker(), "ok\n");
+                AtomicFile.write(marker(), "ok\n");
                 return;
             } catch (ApiException e) {
                 if (e.isForbidden()) {

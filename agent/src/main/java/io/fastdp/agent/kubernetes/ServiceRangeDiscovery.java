@@ -3,6 +3,7 @@ package io.fastdp.agent.kubernetes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.addressing.ServiceRanges;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.state.StateFile;
@@ -17,7 +18,6 @@ import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,8 +36,6 @@ import org.slf4j.LoggerFactory;
  * the Service {@code kubernetes}, a range around that address is assumed.
  */
 public final class ServiceRangeDiscovery {
-    /** The name of the file with the saved ranges, after {@code --db-prefix}. It has one range per line. */
-    public static final String FILE = "service-ranges";
 
     private static final String FORMAT = "version 1";
 
@@ -63,7 +61,7 @@ public final class ServiceRangeDiscovery {
     /** @param serviceHost the value of {@code KUBERNETES_SERVICE_HOST} */
     public ServiceRangeDiscovery(LaunchConfig.Ipam ipam, String dbPrefix, String serviceHost) {
         this.ipam = ipam;
-        this.file = new StateFile(Path.of(dbPrefix + FILE));
+        this.file = new StateFile(AgentFile.SERVICE_RANGES.path(dbPrefix));
         this.apiService =
                 Optional.of(serviceHost).filter(InetAddresses::isInetAddress).map(InetAddresses::forString);
         List<String> lines = file.read()

@@ -198,7 +198,7 @@ class LastReleaseTest {
     @ParameterizedTest
     @EnumSource(from = "COMMIT_88542840", to = "COMMIT_290DA586")
     void storedKubeadmNetworkServesWithoutApiServer(Release release) throws IOException {
-        Files.copy(release.folder.resolve(KubeadmNetwork.FILE), folder.resolve(KubeadmNetwork.FILE));
+        Files.copy(release.folder.resolve("kubeadm-network"), folder.resolve("kubeadm-network"));
 
         KubeadmNetwork read = KubeadmNetwork.read(
                 () -> {
@@ -213,7 +213,7 @@ class LastReleaseTest {
 
     @Test
     void storedServiceRangesServeWithoutApiServer() throws IOException {
-        String file = ServiceRangeDiscovery.FILE;
+        String file = "service-ranges";
         Files.copy(Release.COMMIT_290DA586.folder.resolve(file), folder.resolve(file));
         LaunchConfig.Ipam ipam = new LaunchConfig.Ipam(
                 Optional.of(Cidr.parse("10.32.0.0/12")), Optional.empty(), Optional.empty(), Optional.empty());

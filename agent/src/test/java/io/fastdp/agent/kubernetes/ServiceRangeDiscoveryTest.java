@@ -71,7 +71,7 @@ class ServiceRangeDiscoveryTest {
 
     @Test
     void fileOfAnotherFormatIsIgnored() throws IOException {
-        new StateFile(directory.resolve(ServiceRangeDiscovery.FILE))
+        new StateFile(directory.resolve("service-ranges"))
                 .write("version 2\n10.45.0.0/16\n".getBytes(StandardCharsets.UTF_8));
 
         assertThat(start("", FORBIDDEN)).isEqualTo("[]");

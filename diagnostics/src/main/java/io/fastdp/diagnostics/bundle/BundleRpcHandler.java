@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.process.ChildProcess;
@@ -59,7 +60,7 @@ public final class BundleRpcHandler implements RpcHandler<BundleRpcHandler.Reque
      */
     public BundleRpcHandler(String dbPrefix) {
         this.dbPrefix = dbPrefix;
-        this.file = Path.of(dbPrefix + "bundle.tar.gz");
+        this.file = AgentFile.BUNDLE.path(dbPrefix);
     }
 
     /** A bundle in an unlinked file, whose disk space is freed when it is closed or the agent exits. */

@@ -141,7 +141,7 @@ final class DeviceReader {
 
     /** Returns the addresses of remote containers according to the agent's saved state. */
     private List<String> savedRemoteAddresses() throws IOException {
-        Path file = Path.of(parts.dbPrefix() + "state.json");
+        Path file = AgentFile.STATE.path(parts.dbPrefix());
         Optional<byte[]> content =
                 Files.isReadable(file) ? StateFile.content(Files.readAllBytes(file)) : Optional.empty();
         if (content.isEmpty()) {

@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.events;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.READ;
 
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.netlink.AdvisoryLock;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,11 +19,10 @@ import java.util.function.Consumer;
  * @param path the file
  */
 public record EventFile(Path path) {
-    private static final String NAME = "events";
 
     /** The file of the agent with this {@code --db-prefix}. */
     public static EventFile of(String dbPrefix) {
-        return new EventFile(Path.of(dbPrefix + NAME));
+        return new EventFile(AgentFile.EVENTS.path(dbPrefix));
     }
 
     /**

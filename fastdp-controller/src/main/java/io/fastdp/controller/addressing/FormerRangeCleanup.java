@@ -1,5 +1,6 @@
 package io.fastdp.controller.addressing;
 
+import io.fastdp.base.file.AtomicFile;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.config.Ipv6Range;
@@ -49,7 +50,7 @@ final class FormerRangeCleanup implements KernelProgrammer.KernelWork {
     void saved(Span universe) {
         if (!universe.equals(Span.of(range))) {
             try {
-                Files.writeString(file, universe.asCidr().map(Cidr::toString).orElse("") + "\n");
+                AtomicFile.write(file, universe.asCidr().map(Cidr::toString).orElse("") + "\n");
             } catch (IOException e) {
                 LOG.warn("Addresses of {} stay on the bridge: cannot write {}: {}", universe, file, e.toString());
             }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.addressing;
 
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.Attachment;
@@ -127,7 +128,7 @@ public final class IpamIntegration {
             ServiceRangeReconciler services) {
         services.start(config.ipam().ipv6(), host, programmer, gateway, attacher, attached);
         BridgeAddressConflictResolver.watch(host, programmer, gateway, attacher);
-        Path file = Path.of(config.identity().dbPrefix() + "former-range");
+        Path file = AgentFile.FORMER_RANGE.path(config.identity().dbPrefix());
         FormerRangeCleanup former = new FormerRangeCleanup(file, range(), attacher, gateway);
         first.saved().ifPresent(saved -> former.saved(saved.ring().universe()));
         programmer.every(FORMER_RANGE_INTERVAL, "former range", former);

@@ -1,5 +1,6 @@
 package io.fastdp.controller.gateway;
 
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.attach.Attacher;
 import io.fastdp.controller.attach.HostAttachment;
 import io.fastdp.controller.config.Ipv6Range;
@@ -17,7 +18,6 @@ import io.fastdp.ipam.AllocatorStatus.AddressConflict;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,8 +38,6 @@ import org.slf4j.LoggerFactory;
  * the bridge and the rules agree.
  */
 public final class HostGateway implements HostAttachment {
-    /** What follows the prefix in the name of the file of exposed addresses. */
-    private static final String FILE = "exposed";
 
     private static final Logger LOG = LoggerFactory.getLogger(HostGateway.class);
 
@@ -61,7 +59,7 @@ public final class HostGateway implements HostAttachment {
 
     /** Exposes the saved addresses again, and adopts those that the bridge has. */
     public static HostGateway open(LaunchConfig config, Attacher attacher) {
-        StateFile file = new StateFile(Path.of(config.identity().dbPrefix() + FILE));
+        StateFile file = new StateFile(AgentFile.EXPOSED.path(config.identity().dbPrefix()));
         HostGateway gateway = new HostGateway(
                 new ExposedAddressStore(file),
                 config.datapath().bridge(),

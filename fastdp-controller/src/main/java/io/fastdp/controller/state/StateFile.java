@@ -1,17 +1,11 @@
 package io.fastdp.controller.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
-import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.fastdp.base.file.AtomicFile;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -29,7 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class StateFile {
     private static final String MAGIC = "fastdp-state crc32c=";
     private static final int HEADER = MAGIC.length() + 8 + 1;
-    private static final int SLICE = 1 << 16;
     private static final Logger LOG = LoggerFactory.getLogger(StateFile.class);
 
     private final Path path;
@@ -49,30 +42,10 @@ public final class StateFile {
      * @throws IOException if the disk is full, read-only or broken; the old content is unchanged
      */
     public void write(byte[] content) throws IOException {
-        Path folder = path.getParent();
-        Files.createDirectories(folder);
-        Path temporary = sibling(".new");
-        try (FileChannel out = FileChannel.open(temporary, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            write(out, header(content));
-            write(out, content);
-            out.force(true);
-        }
-        if (Files.exists(path)) {
-            Files.copy(path, sibling(".old.new"), REPLACE_EXISTING);
-            Files.move(sibling(".old.new"), sibling(".old"), ATOMIC_MOVE, REPLACE_EXISTING);
-        }
-        Files.move(temporary, path, ATOMIC_MOVE, REPLACE_EXISTING);
-        try (FileChannel directory = FileChannel.open(folder, READ)) {
-            directory.force(true);
-        }
-    }
-
-    /** Writes in slices, because the JDK copies each into a native buffer, which the thread then keeps. */
-    private static void write(FileChannel out, byte[] bytes) throws IOException {
-        int written = 0;
-        while (written < bytes.length) {
-            written += out.write(ByteBuffer.wrap(bytes, written, Math.min(SLICE, bytes.length - written)));
-        }
+        Files.createDirectories(path.getParent());
+        Path temporary = AtomicFile.prepare(path, header(content), content);
+        AtomicFile.keepAs(path, sibling(".old"));
+        AtomicFile.move(temporary, path);
     }
 
     /** The newest undamaged content: that of the file, or of the previous generation; empty if there is none. */

@@ -1,11 +1,10 @@
 package io.fastdp.dns;
 
+import io.fastdp.base.file.AtomicFile;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -61,8 +60,7 @@ final class KnownNamesFile {
         }
         table.liveAddresses().forEach(each -> text.append(each.getHostAddress()).append('\n'));
         try {
-            Path next = Files.write(Path.of(file + ".new"), text.toString().getBytes(StandardCharsets.UTF_8));
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(file, text);
             writtenChanges = changes;
             isFailing = false;
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.fastdp.dns;
 
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonMember;
@@ -8,7 +9,6 @@ import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * Format 2 therefore keeps tombstones in a separate list, so that old and new agents can read both formats.
  */
 final class NameStateFile {
-    /** The file name after {@code --db-prefix}. */
-    private static final String FILE = "names";
 
     private static final int FORMAT = 2;
     private static final Logger LOG = LoggerFactory.getLogger(NameStateFile.class);
@@ -54,7 +52,7 @@ final class NameStateFile {
             implements JsonRecord {}
 
     NameStateFile(String dbPrefix) {
-        file = new StateFile(Path.of(dbPrefix + FILE));
+        file = new StateFile(AgentFile.NAMES.path(dbPrefix));
     }
 
     Content read(PeerName self) {

@@ -1,5 +1,7 @@
 package io.fastdp.dns;
 
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.AtomicFile;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +42,7 @@ final class PortConflicts {
     private final Set<String> toRetry = new HashSet<>();
 
     PortConflicts(String dbPrefix, String boot, LongSupplier nanoClock) {
-        this.file = Path.of(dbPrefix + "dns-port-conflicts");
+        this.file = AgentFile.DNS_PORT_CONFLICTS.path(dbPrefix);
         this.boot = boot;
         this.nanoClock = nanoClock;
         this.graceEnd = nanoClock.getAsLong() + GRACE.toNanos();
@@ -91,7 +94,8 @@ final class PortConflicts {
                 Stream<String> addresses =
                         Stream.concat(taken.stream(), toRetry.stream()).distinct();
                 Files.createDirectories(file.toAbsolutePath().getParent());
-                Files.write(file, Stream.concat(Stream.of(boot), addresses).toList());
+                AtomicFile.write(
+                        file, Stream.concat(Stream.of(boot), addresses).collect(Collectors.joining("\n", "", "\n")));
             }
         } catch (IOException e) {
             LOG.warn("Cannot write {}: {}", file, IoReason.of(e));

@@ -1,6 +1,7 @@
 package io.fastdp.guard;
 
 import com.google.common.collect.Sets;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.controller.attach.AddressOwnership;
 import io.fastdp.controller.attach.AttachedContainers;
@@ -36,7 +37,6 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.Closeable;
 import java.net.InetAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -67,8 +67,6 @@ import org.slf4j.LoggerFactory;
  * calls that class while it holds its lock.
  */
 public final class SourceGuard implements AddressOwnership, Closeable {
-    /** What follows the prefix in the name of the guard's state file. */
-    public static final String FILE = "owners";
 
     static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
 
@@ -128,8 +126,8 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         this.kernel = kernel;
         this.ipv6 = config.ipam().ipv6();
         this.configured = config.datapath().sourceGuard() ? whenOn : State.OFF;
-        this.store =
-                new OwnerStore(new StateFile(Path.of(config.identity().dbPrefix() + FILE)), problems, this::snapshot);
+        this.store = new OwnerStore(
+                new StateFile(AgentFile.OWNERS.path(config.identity().dbPrefix())), problems, this::snapshot);
         SavedOwners saved = store.load();
         this.owners = new Owners(saved.bootId().equals(bootId) ? saved.ports() : List.of());
         this.gossip = new OwnerGossip(self, saved.gossip(), InstantSource.system(), this::queueRefresh);

@@ -1,5 +1,6 @@
 package io.fastdp.ipam.journal;
 
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.ipam.AllocatorChange;
 import io.fastdp.ipam.AllocatorChange.MetadataChanged;
 import io.fastdp.ipam.AllocatorChange.RingChanged;
@@ -122,7 +123,7 @@ public final class AllocationStore implements AllocatorService.Store {
                     IoReason.of(e));
         }
         try {
-            WeaveNetDataLock weaveNet = WeaveNetDataLock.open(Path.of(dbPrefix + "data.db"));
+            WeaveNetDataLock weaveNet = WeaveNetDataLock.open(AgentFile.WEAVE_DATABASE.path(dbPrefix));
             return new AllocationStore(files, weaveNet, lock, longestJournal);
         } catch (AllocationsInUseException e) {
             lock.ifPresent(AdvisoryLock::close);

@@ -2,12 +2,12 @@ package io.fastdp.ipam.journal;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
-import static java.nio.file.StandardOpenOption.READ;
 
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class JournalFiles {
 
     /** Returns the journal of the agent with this {@code --db-prefix}. */
     static JournalFiles ofJournal(String dbPrefix) {
-        return new JournalFiles(Path.of(dbPrefix + "ipam.journal"));
+        return new JournalFiles(AgentFile.IPAM_JOURNAL.path(dbPrefix));
     }
 
     Path path() {
@@ -103,9 +103,7 @@ final class JournalFiles {
 
     private void place(JournalWriter.Output out, Predecessor present) throws IOException {
         out.sync();
-        if (Files.exists(path)) {
-            keep(kept(present));
-        }
+        AtomicFile.keepAs(path, kept(present));
         Files.move(fresh(), path, ATOMIC_MOVE, REPLACE_EXISTING);
         syncFolder();
     }
@@ -123,22 +121,10 @@ final class JournalFiles {
         return sibling(".new");
     }
 
-    /** Uses a hard link, or a copy where the file system has none. */
-    private void keep(Path as) throws IOException {
-        Path passing = sibling(".keep");
-        Files.deleteIfExists(passing);
-        try {
-            Files.createLink(passing, path);
-        } catch (IOException | UnsupportedOperationException e) {
-            Files.copy(path, passing, REPLACE_EXISTING);
-        }
-        Files.move(passing, as, ATOMIC_MOVE, REPLACE_EXISTING);
-    }
-
-    /** Makes the new name survive a loss of power; the content was flushed before. */
+    /** A failure is only logged, because the new generation is already in place. */
     private void syncFolder() {
-        try (FileChannel folder = FileChannel.open(folder(), READ)) {
-            folder.force(true);
+        try {
+            AtomicFile.syncDirectoryOf(path);
         } catch (IOException e) {
             LOG.warn("Cannot flush {}: {}; its newest state may not survive a loss of power", folder(), e.toString());
         }

@@ -1,5 +1,6 @@
 package io.fastdp.ipam.journal;
 
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.ipam.AllocatorSnapshot;
 import io.fastdp.ipam.journal.AllocationStore.AllocationsInUseException;
 import io.fastdp.ipam.journal.JournalFiles.Predecessor;
@@ -54,7 +55,7 @@ public record WeaveNetExport(Path file, long owned, int inUse, List<String> left
         JournalFiles journal = JournalFiles.ofJournal(dbPrefix);
         return Files.exists(journal.lock())
                 && Files.notExists(journal.path())
-                && Files.notExists(Path.of(dbPrefix + "data.db"))
+                && Files.notExists(AgentFile.WEAVE_DATABASE.path(dbPrefix))
                 && !AllocationStore.isInUse(dbPrefix);
     }
 
@@ -64,14 +65,14 @@ public record WeaveNetExport(Path file, long owned, int inUse, List<String> left
      * @return empty if Weave Net never ran here
      */
     public static Optional<WeaveNetExport> renew(String dbPrefix) throws IOException {
-        return Files.exists(Path.of(dbPrefix + "data.db"))
+        return Files.exists(AgentFile.WEAVE_DATABASE.path(dbPrefix))
                         && Files.exists(JournalFiles.ofJournal(dbPrefix).path())
                 ? Optional.of(write(dbPrefix, Optional.empty()))
                 : Optional.empty();
     }
 
     private static WeaveNetExport write(String dbPrefix, Optional<PeerName> expected) throws IOException {
-        JournalFiles data = new JournalFiles(Path.of(dbPrefix + "data.db"));
+        JournalFiles data = new JournalFiles(AgentFile.WEAVE_DATABASE.path(dbPrefix));
         JournalFiles files = JournalFiles.ofJournal(dbPrefix);
         Path journal = files.path();
         if (!Files.exists(journal)) {

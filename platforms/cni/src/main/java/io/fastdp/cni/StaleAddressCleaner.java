@@ -1,6 +1,8 @@
 package io.fastdp.cni;
 
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.file.AtomicFile;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.state.BootId;
@@ -52,7 +54,7 @@ public final class StaleAddressCleaner implements Closeable {
     }
 
     static StaleAddressCleaner start(AttachmentService attachments, String dbPrefix, Duration gracePeriod) {
-        Path bootIdFile = Path.of(dbPrefix + "boot-id");
+        Path bootIdFile = AgentFile.BOOT_ID.path(dbPrefix);
         String bootId = BootId.read();
         String previousBootId = "";
         try {
@@ -107,7 +109,7 @@ public final class StaleAddressCleaner implements Closeable {
 
     private void saveBootId() {
         try {
-            Files.writeString(bootIdFile, bootId + "\n");
+            AtomicFile.write(bootIdFile, bootId + "\n");
         } catch (IOException e) {
             LOG.warn("Cannot write {}: {}; addresses may leak at the next reboot", bootIdFile, e.toString());
         }

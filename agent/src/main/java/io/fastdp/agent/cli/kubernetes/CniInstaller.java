@@ -58,7 +58,7 @@ public final class CniInstaller {
     private static final Pattern ANY_BANDWIDTH_ENTRY =
             Pattern.compile(",\\s*\\{" + MEMBERS + "\"type\"\\s*:\\s*\"bandwidth\"" + MEMBERS + "}");
 
-    private final AtomicFiles files = new AtomicFiles();
+    private final CniFiles files = new CniFiles();
 
     /** The changes made so far, one line each; empty if everything was installed already. */
     public List<String> done() {
@@ -73,12 +73,12 @@ public final class CniInstaller {
     void plugin(Path program, Path directory) throws IOException {
         Path plugin = directory.resolve(PLUGIN);
         try {
-            AtomicFiles.createDirectory(directory);
+            CniFiles.createDirectory(directory);
             files.copyProgram(program, plugin);
             for (String name : NAMES) {
                 files.link(directory.resolve(name), plugin);
             }
-            for (Path version : AtomicFiles.matching(directory, PLUGINS + "*")) {
+            for (Path version : CniFiles.matching(directory, PLUGINS + "*")) {
                 if (!version.equals(plugin)) {
                     files.delete(version);
                 }
@@ -112,7 +112,7 @@ public final class CniInstaller {
             throws IOException {
         Path config = directory.resolve(CONFIG);
         try {
-            AtomicFiles.createDirectory(directory);
+            CniFiles.createDirectory(directory);
             Path saved = directory.resolve(SAVED);
             if (!Files.exists(config)) {
                 files.write(
@@ -149,7 +149,7 @@ public final class CniInstaller {
                 removeFile(link, removed);
             }
         }
-        for (Path program : AtomicFiles.matching(directory, PLUGINS + "*")) {
+        for (Path program : CniFiles.matching(directory, PLUGINS + "*")) {
             removeFile(program, removed);
         }
         Path config = directory.resolve(CONFIG);
@@ -174,7 +174,7 @@ public final class CniInstaller {
     static void activate(Path directory) throws IOException {
         Path waiting = directory.resolve(PENDING);
         if (Files.exists(waiting)) {
-            AtomicFiles.move(waiting, directory.resolve(CONFIG));
+            CniFiles.move(waiting, directory.resolve(CONFIG));
         }
     }
 

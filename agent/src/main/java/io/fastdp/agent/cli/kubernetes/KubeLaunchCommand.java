@@ -10,7 +10,6 @@ import io.fastdp.agent.cli.launch.LaunchConfigReader;
 import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.PeerNameDerivation;
-import io.fastdp.agent.cli.launch.StateFiles;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.MembershipMarker;
@@ -123,16 +122,16 @@ public final class KubeLaunchCommand {
         FlagValues values = FlagParser.parse(variables.flags(derived, arguments));
         LaunchConfig config = LaunchConfigReader.read(values, variables.nodeName());
         check(config);
-        StateFiles saved = new StateFiles(config.identity().dbPrefix());
+        String dbPrefix = config.identity().dbPrefix();
         MembershipMarker membership = new MembershipMarker(config.identity().dbPrefix());
         KubernetesClusterClient cluster = host.cluster();
         String name = config.identity().name().orElse(derived);
         if (!isNamed(arguments)) {
-            name = uniqueName(cluster, name, saved, membership);
+            name = uniqueName(cluster, name, dbPrefix, membership);
         }
         List<String> flags = variables.flags(name, arguments);
-        dropStaleState(cluster, name, saved, membership);
-        Optional<NodeList.Others> others = others(cluster, saved);
+        dropStaleState(cluster, name, dbPrefix, membership);
+        Optional<NodeList.Others> others = others(cluster, dbPrefix);
         Consumer<String> log = line -> console.err().println("fastdp: " + line);
         KubeadmNetwork kubeadm = KubeadmNetwork.read(
                 cluster::kubeadmConfiguration, config.identity().dbPrefix(), log);
@@ -210,9 +209,9 @@ public final class KubeLaunchCommand {
 
     /** Resolves a peer name conflict caused by a cloned machine id: the second node takes a random name. */
     private String uniqueName(
-            KubernetesClusterClient cluster, String derived, StateFiles saved, MembershipMarker membership)
+            KubernetesClusterClient cluster, String derived, String dbPrefix, MembershipMarker membership)
             throws IOException {
-        PeerNameOverride override = new PeerNameOverride(saved.prefix());
+        PeerNameOverride override = new PeerNameOverride(dbPrefix);
         Optional<String> savedName = override.read(variables.nodeName());
         if (savedName.isPresent()) {
             return savedName.get();
@@ -227,7 +226,7 @@ public final class KubeLaunchCommand {
                     .println("fastdp: node " + otherNode.get() + " also has the peer name " + derived
                             + " because the machine id was cloned: this node takes the name " + fresh
                             + " and discards the cloned state; give it its own machine id");
-            saved.removeAll();
+            AgentFile.removeAll(dbPrefix, AgentFile.Lifetime.UNTIL_REJOIN);
             membership.delete();
             override.save(fresh, variables.nodeName());
             return fresh;
@@ -266,17 +265,17 @@ public final class KubeLaunchCommand {
 
     /** Deletes the saved state if this peer was removed from the cluster, since other peers now own its addresses. */
     private void dropStaleState(
-            KubernetesClusterClient cluster, String name, StateFiles saved, MembershipMarker membership)
+            KubernetesClusterClient cluster, String name, String dbPrefix, MembershipMarker membership)
             throws IOException {
-        boolean hasJoined = membership.exists() || saved.weaveDatabase().isPresent();
+        boolean hasJoined = membership.exists() || AgentFile.WEAVE_DATABASE.find(dbPrefix).isPresent();
         if (!hasJoined
-                || (saved.ipamJournal().isEmpty() && saved.weaveDatabase().isEmpty())) {
+                || (AgentFile.IPAM_JOURNAL.find(dbPrefix).isEmpty() && AgentFile.WEAVE_DATABASE.find(dbPrefix).isEmpty())) {
             return;
         }
         try {
             if (!cluster.isListed(name).orElse(true)) {
                 console.err().println("Peer not in list; removing persisted data");
-                saved.removeAll();
+                AgentFile.removeAll(dbPrefix, AgentFile.Lifetime.UNTIL_REJOIN);
                 membership.delete();
             }
         } catch (ApiException e) {
@@ -289,12 +288,12 @@ public final class KubeLaunchCommand {
      * be used. A node without an IPAM ring needs the server: without the number of nodes it might initialize a ring of
      * its own.
      */
-    private Optional<NodeList.Others> others(KubernetesClusterClient cluster, StateFiles saved)
+    private Optional<NodeList.Others> others(KubernetesClusterClient cluster, String dbPrefix)
             throws FlagException, IOException {
         if (variables.peers().isPresent()) {
             return Optional.empty();
         }
-        boolean hasSaved = saved.ipamJournal().isPresent() && AllocationStore.hasRing(saved.prefix());
+        boolean hasSaved = AgentFile.IPAM_JOURNAL.find(dbPrefix).isPresent() && AllocationStore.hasRing(dbPrefix);
         try {
             return Optional.of(
                     cluster.others(variables.nodeName(), hasSaved ? API_TIMEOUT_WITH_SAVED_PEERS : API_TIMEOUT));

@@ -42,7 +42,7 @@ public record StandardPlugins(Path directory) {
     }
 
     /** Installs the plugins of {@code source} that are missing, and updates those that are fastdp's. */
-    void install(Path source, AtomicFiles files) throws IOException {
+    void install(Path source, CniFiles files) throws IOException {
         for (String name : NAMES) {
             Path program = source.resolve(name);
             if (!Files.exists(program)) {
@@ -93,7 +93,7 @@ public record StandardPlugins(Path directory) {
     }
 
     private static Optional<Path> configurationThatNeeds(String name, Path configurations) throws IOException {
-        for (Path file : AtomicFiles.matching(configurations, "*.{conf,conflist,json}")) {
+        for (Path file : CniFiles.matching(configurations, "*.{conf,conflist,json}")) {
             // A file that cannot be read, such as a link out of the pod's mounts, may name any plugin.
             if (name.equals(LOOPBACK)
                     || !Files.isRegularFile(file)
@@ -121,7 +121,7 @@ public record StandardPlugins(Path directory) {
     }
 
     private List<Path> unusedCopies(String name) throws IOException {
-        List<Path> copies = AtomicFiles.matching(directory, prefix(name) + "*");
+        List<Path> copies = CniFiles.matching(directory, prefix(name) + "*");
         linkedCopy(name).ifPresent(copies::remove);
         return copies;
     }

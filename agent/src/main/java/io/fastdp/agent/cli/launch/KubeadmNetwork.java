@@ -1,6 +1,8 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.base.Splitter;
+import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.kubernetes.api.ApiException;
@@ -8,7 +10,6 @@ import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,9 +26,6 @@ import java.util.stream.Stream;
  * @param services the CIDRs in {@code serviceSubnet}
  */
 public record KubeadmNetwork(List<String> pods, List<String> services) {
-
-    /** The name of the cache file, after {@code --db-prefix}. */
-    public static final String FILE = "kubeadm-network";
 
     /** Fetches the cluster's {@code ClusterConfiguration}. */
     public interface Source {
@@ -50,7 +48,7 @@ public record KubeadmNetwork(List<String> pods, List<String> services) {
 
     /** Reads the subnets from the cluster. If the API server fails, logs the error and uses the cache file. */
     public static KubeadmNetwork read(Source cluster, String dbPrefix, Consumer<String> log) throws IOException {
-        StateFile cache = new StateFile(Path.of(dbPrefix + FILE));
+        StateFile cache = new StateFile(AgentFile.KUBEADM_NETWORK.path(dbPrefix));
         KubeadmNetwork cached = of(cache.read()
                 .map(content -> new String(content, StandardCharsets.UTF_8))
                 .orElse(""));

@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import com.google.common.hash.Hashing;
 import com.google.common.primitives.Bytes;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.ipam.journal.WeaveNetDataFile;
 import io.fastdp.mesh.peer.PeerName;
 import java.nio.ByteBuffer;
@@ -73,7 +74,7 @@ public final class PeerNameDerivation {
     }
 
     private Optional<String> savedName() {
-        return files.read(dbPrefix + StateFiles.WEAVE_DATABASE)
+        return files.read(AgentFile.WEAVE_DATABASE.path(dbPrefix).toString())
                 .flatMap(octets -> WeaveNetDataFile.peerName(ByteBuffer.wrap(octets)))
                 .map(PeerName::toString);
     }

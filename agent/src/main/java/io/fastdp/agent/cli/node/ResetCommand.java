@@ -2,13 +2,13 @@ package io.fastdp.agent.cli.node;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
-import io.fastdp.agent.cli.launch.StateFiles;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.teardown.NodeTeardown;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.bridge.NetworkTeardown;
@@ -79,8 +79,8 @@ public final class ResetCommand {
         devices.requireRights();
         boolean runs = agent.isReachable();
         HostResourceNames parts = runs ? partsOfAgent() : DEFAULT_PARTS;
-        StateFiles saved = new StateFiles(read.option(Option.DB_PREFIX).orElse(parts.dbPrefix()));
-        Optional<String> error = runs ? leave() : notRunning(saved);
+        String dbPrefix = read.option(Option.DB_PREFIX).orElse(parts.dbPrefix());
+        Optional<String> error = runs ? leave() : notRunning(dbPrefix);
         if (error.isPresent() && !read.has(Option.FORCE)) {
             return console.failed(error.get());
         }
@@ -88,10 +88,10 @@ public final class ResetCommand {
                 read.option(Option.STOPPED_BRIDGE).orElse(parts.bridge()),
                 read.option(Option.STOPPED_DATAPATH).orElse(parts.datapath())));
         if (error.isEmpty() || !agent.isReachable()) {
-            removed.addAll(saved.remove());
+            removed.addAll(AgentFile.removeAll(dbPrefix, AgentFile.Lifetime.UNTIL_RESET));
         }
         console.out().println(removed.isEmpty() ? "nothing to remove" : "removed " + String.join(", ", removed));
-        saved.weaveDatabase().ifPresent(this::warn);
+        AgentFile.WEAVE_DATABASE.find(dbPrefix).ifPresent(this::warn);
         return Console.OK;
     }
 
@@ -115,8 +115,9 @@ public final class ResetCommand {
                         + " again; remove it");
     }
 
-    private static Optional<String> notRunning(StateFiles saved) {
-        return saved.ipamJournal()
+    private static Optional<String> notRunning(String dbPrefix) {
+        return AgentFile.IPAM_JOURNAL
+                .find(dbPrefix)
                 .map(file -> "the agent is not running: the addresses of this node, in " + file
                         + ", cannot be handed over. Start it and reset again, or use 'fastdp reset --force' here and"
                         + " 'fastdp rmpeer' on another node");

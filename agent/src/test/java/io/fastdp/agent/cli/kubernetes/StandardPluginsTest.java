@@ -217,7 +217,7 @@ class StandardPluginsTest {
         assertThat(CniInstaller.fault(configs)).isEmpty();
         setup();
         assertThat(config).hasContent(edited);
-        assertThat(AtomicFiles.matching(configs, "*")).containsExactly(config);
+        assertThat(CniFiles.matching(configs, "*")).containsExactly(config);
     }
 
     @Test
@@ -280,7 +280,7 @@ class StandardPluginsTest {
     }
 
     private List<String> names(String pattern) throws IOException {
-        return AtomicFiles.matching(plugins, pattern).stream()
+        return CniFiles.matching(plugins, pattern).stream()
                 .map(file -> file.getFileName().toString())
                 .toList();
     }

@@ -1,16 +1,14 @@
 package io.fastdp.agent.cli.kubernetes;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.fastdp.base.file.AtomicFile;
 import io.fastdp.base.file.Directories;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +17,7 @@ import java.util.List;
  * Changes files in the CNI directories atomically and durably, because the container runtime may use them at any time.
  * It records each change as a line for the operator. Not thread-safe.
  */
-final class AtomicFiles {
+final class CniFiles {
     private static final String DIRECTORY_MODE = "rwxr-xr-x";
     private static final String EXECUTABLE_MODE = "rwxr-xr-x";
     private static final String FILE_MODE = "rw-r--r--";
@@ -57,7 +55,7 @@ final class AtomicFiles {
         Path temporary = temporaryFile(file);
         Files.write(temporary, content);
         Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString(mode));
-        sync(temporary);
+        AtomicFile.sync(temporary);
         move(temporary, file);
         changes.add("installed " + file);
     }
@@ -81,7 +79,7 @@ final class AtomicFiles {
         } catch (FileAlreadyExistsException e) {
             return;
         }
-        syncParent(link);
+        AtomicFile.syncDirectoryOf(link);
         changes.add("linked " + link + " to " + to.getFileName());
     }
 
@@ -102,23 +100,12 @@ final class AtomicFiles {
         if (Files.isDirectory(to, NOFOLLOW_LINKS)) {
             throw new FileSystemException(to.toString(), null, "a directory is in the way");
         }
-        Files.move(from, to, ATOMIC_MOVE);
-        syncParent(to);
+        AtomicFile.move(from, to);
     }
 
     private static Path temporaryFile(Path file) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(temporary);
         return temporary;
-    }
-
-    private static void syncParent(Path file) throws IOException {
-        sync(file.toAbsolutePath().resolveSibling("."));
-    }
-
-    private static void sync(Path path) throws IOException {
-        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }
