@@ -15,10 +15,10 @@ final class FixedRangeFormatter {
                 fixed.range().toString(),
                 fixed.holders().stream()
                         .map(each -> new FixedRangeReport.Holder(
-                                each.holding().address().getHostAddress(),
-                                each.holding().holder(),
+                                each.use().address().getHostAddress(),
+                                each.use().holder(),
                                 each.node(),
-                                each.holding().isFixed(),
+                                each.use().isFixed(),
                                 each.isReachable()))
                         .toList());
     }

@@ -16,73 +16,73 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class WebPageFindingsTest {
-    private static final Set<Problem.Key> WELL = Set.of();
+    private static final Set<Problem.Key> HEALTHY = Set.of();
     private static final Problem.Key UNCONNECTED = new Problem.Key(ProblemCode.CONNECTION_FAILED, "");
     private static final Finding FAULT =
-            new Finding(Finding.Severity.ERROR, "weave is down", Optional.empty(), "mend it", List.of(), List.of());
+            new Finding(Finding.Severity.ERROR, "weave is down", Optional.empty(), "repair it", List.of(), List.of());
 
     private final Queue<Runnable> started = new ArrayDeque<>();
     private Duration now = Duration.ZERO;
     private Duration takes = Duration.ofSeconds(2);
-    private int looks;
+    private int runs;
 
     private final WebPageFindings findings = new WebPageFindings(this::run, started::add, () -> now);
 
     private NodeFindings run() {
-        looks++;
+        runs++;
         now = now.plus(takes);
         return new NodeFindings(
                 List.of(new Finding(
-                        Finding.Severity.ERROR, "fault " + looks, Optional.empty(), "mend it", List.of(), List.of())),
+                        Finding.Severity.ERROR, "fault " + runs, Optional.empty(), "repair it", List.of(), List.of())),
                 List.of());
     }
 
     @Test
-    void itLooksOnceAMinuteHoweverOftenThePageIsAskedFor() {
+    void doctorRunsOnceAMinuteHoweverOftenThePageIsRequested() {
         for (int second = 0; second < 120; second++) {
-            ask(WELL);
+            ask(HEALTHY);
             now = now.plusSeconds(1);
         }
 
-        assertThat(looks).isEqualTo(2);
+        assertThat(runs).isEqualTo(2);
     }
 
     @Test
-    void itLooksSoonerWhenProblemsChange() {
-        ask(WELL);
+    void doctorRunsSoonerWhenProblemsChange() {
+        ask(HEALTHY);
         now = now.plusSeconds(45);
-        ask(WELL);
-        assertThat(looks).isEqualTo(1);
+        ask(HEALTHY);
+        assertThat(runs).isEqualTo(1);
 
         ask(Set.of(UNCONNECTED));
 
-        assertThat(looks).isEqualTo(2);
+        assertThat(runs).isEqualTo(2);
         assertThat(findings.covers(UNCONNECTED)).isTrue();
     }
 
     @Test
-    void aLookThatTakesLongIsMadeLessOften() {
+    void slowDoctorRunsLessOften() {
         takes = Duration.ofSeconds(9);
-        ask(WELL);
+        ask(HEALTHY);
 
         now = now.plusSeconds(170);
         ask(Set.of(UNCONNECTED));
-        assertThat(looks).isEqualTo(1);
+        assertThat(runs).isEqualTo(1);
         now = now.plusSeconds(15);
         ask(Set.of(UNCONNECTED));
-        assertThat(looks).isEqualTo(2);
+        assertThat(runs).isEqualTo(2);
     }
 
     @Test
-    void onlyOneLookIsMadeAtATime() {
-        findings.refreshIfDue(WELL);
+    void onlyOneDoctorRunsAtATime() {
+        findings.refreshIfDue(HEALTHY);
         findings.refreshIfDue(Set.of(UNCONNECTED));
 
         assertThat(started).hasSize(1);
     }
 
     @Test
-    void aDoctorThatFailsIsToldAndLooksAgain() {
+    void failedDoctorIsReportedAndCanRunAgain() {
         WebPageFindings failing = new WebPageFindings(
                 () -> {
                     throw new IllegalStateException("no netlink");
@@ -90,7 +90,7 @@ class WebPageFindingsTest {
                 Runnable::run,
                 () -> now);
 
-        failing.refreshIfDue(WELL);
+        failing.refreshIfDue(HEALTHY);
 
         assertThat(failing.fields(finding -> Optional.empty()).value("unseen"))
                 .contains(List.of("this node: java.lang.IllegalStateException: no netlink"));
@@ -98,7 +98,7 @@ class WebPageFindingsTest {
     }
 
     @Test
-    void faultThatAPartialLookDoesNotSeeStays() {
+    void partialScanKeepsEarlierFindings() {
         Queue<NodeFindings> seen = new ArrayDeque<>(List.of(
                 new NodeFindings(List.of(FAULT), List.of()),
                 new NodeFindings(List.of(), List.of("devices: no answer in time"), true),
@@ -120,7 +120,7 @@ class WebPageFindingsTest {
     }
 
     @Test
-    void problemIsToldWhileALookWasPartial() {
+    void partialScanDoesNotHideAProblem() {
         WebPageFindings page = new WebPageFindings(
                 () -> new NodeFindings(List.of(), List.of("agent's report: no answer in time"), true),
                 Runnable::run,

@@ -49,11 +49,7 @@ public record FirewallRuleDescription(String program, String place, String rule,
      *
      * @param family the table's nftables family; blank for iptables-legacy
      */
-    public record Location(String family, String table, String chain) {
-        public boolean isLegacy() {
-            return family.isEmpty();
-        }
-    }
+    public record Location(String family, String table, String chain) {}
 
     /** Describes a rule without a known location. */
     public FirewallRuleDescription(String program, String place, String rule) {

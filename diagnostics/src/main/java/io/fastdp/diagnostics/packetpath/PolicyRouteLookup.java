@@ -118,14 +118,11 @@ record PolicyRouteLookup(List<RoutingRule> rules, List<RouteEntry> routes, List<
     }
 
     private static boolean matches(RoutingRule rule, RouteQuestion question, Optional<Link> incoming) {
-        boolean fits = rule.from()
-                        .filter(prefix -> question.source()
-                                .filter(source -> prefix.contains(source))
-                                .isEmpty())
-                        .isEmpty()
-                && rule.to()
-                        .filter(prefix -> !prefix.contains(question.destination()))
-                        .isEmpty()
+        boolean fromSource = rule.from().isEmpty()
+                || question.source().filter(rule.from().get()::contains).isPresent();
+        boolean toDestination = rule.to().isEmpty() || rule.to().get().contains(question.destination());
+        boolean fits = fromSource
+                && toDestination
                 && (rule.incoming().isEmpty()
                         || rule.incoming().equals(incoming.map(Link::name).orElse("lo")))
                 && rule.outgoing().isEmpty()

@@ -10,8 +10,8 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.fixed.gossip.Holder;
-import io.fastdp.fixed.gossip.Holding;
-import io.fastdp.fixed.gossip.HoldingGossip;
+import io.fastdp.fixed.gossip.AddressUse;
+import io.fastdp.fixed.gossip.AddressUseGossip;
 import io.fastdp.fixed.pod.Grant;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
@@ -68,18 +68,18 @@ public final class FixedAddresses implements Closeable {
 
     private final Cidr range;
     private final Node node;
-    private final HoldingGossip gossip;
+    private final AddressUseGossip gossip;
     private final GossipChannel channel;
-    private final ClusterHoldings holdings;
+    private final ClusterAddressUses uses;
     private final Semaphore changes = new Semaphore(0);
     private final Thread thread = Threads.of("fastdp-fixed", this::run);
     private final Stopwatch uptime = Stopwatch.createStarted();
     /** The addresses that pods have been given, and that are on no interface yet. */
-    private final Set<Holding> granted = untilAttached();
+    private final Set<AddressUse> granted = untilAttached();
     /** The grants of all nodes that this node has confirmed. Their announcements may not have arrived yet. */
-    private final Set<Holding> confirmed = untilAttached();
+    private final Set<AddressUse> confirmed = untilAttached();
 
-    private volatile ClusterHoldings.View view;
+    private volatile ClusterAddressUses.View view;
     private volatile Optional<PodAddresses> pods = Optional.empty();
     private Map<Inet4Address, String> toldAllocator = Map.of();
 
@@ -100,18 +100,18 @@ public final class FixedAddresses implements Closeable {
     public FixedAddresses(Cidr range, Node node) {
         this.range = range;
         this.node = node;
-        this.holdings = new ClusterHoldings(range);
-        this.view = new ClusterHoldings.View(new FixedStatus(range, List.of()), Map.of(), Optional.empty(), false);
-        this.gossip = new HoldingGossip(node.mesh().view().self(), InstantSource.system(), this::changed);
-        this.channel = node.mesh().channel(HoldingGossip.CHANNEL, gossip);
+        this.uses = new ClusterAddressUses(range);
+        this.view = new ClusterAddressUses.View(new FixedStatus(range, List.of()), Map.of(), Optional.empty(), false);
+        this.gossip = new AddressUseGossip(node.mesh().view().self(), InstantSource.system(), this::changed);
+        this.channel = node.mesh().channel(AddressUseGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
     }
 
-    private static Set<Holding> untilAttached() {
+    private static Set<AddressUse> untilAttached() {
         return Collections.newSetFromMap(CacheBuilder.newBuilder()
                 .expireAfterWrite(ATTACH_TIME)
                 .maximumSize(MAX_PENDING)
-                .<Holding, Boolean>build()
+                .<AddressUse, Boolean>build()
                 .asMap());
     }
 
@@ -138,8 +138,8 @@ public final class FixedAddresses implements Closeable {
     }
 
     /** Announces a pod's address before the pod can send from it. */
-    void granted(Holding holding) {
-        granted.add(holding);
+    void granted(AddressUse use) {
+        granted.add(use);
         changed();
     }
 
@@ -154,15 +154,15 @@ public final class FixedAddresses implements Closeable {
             return Optional.empty();
         }
         confirmed.removeIf(each -> each.pod().filter(grant.replaced()::contains).isPresent());
-        confirmed.add(Holding.of(grant.address(), grant.pod()));
+        confirmed.add(AddressUse.of(grant.address(), grant.pod()));
         tellAllocator(); // before it is listed, so that no claim falls in between
         update();
         if (pods.isPresent()) {
             pods.get().forget(grant.replaced()).toCompletableFuture().get();
         }
         return status().holders().stream()
-                .filter(each -> each.holding().address().equals(grant.address())
-                        && each.holding().pod().isEmpty())
+                .filter(each -> each.use().address().equals(grant.address())
+                        && each.use().pod().isEmpty())
                 .map(Holder::toString)
                 .findFirst();
     }
@@ -201,31 +201,31 @@ public final class FixedAddresses implements Closeable {
         node.allocator().status().entries().forEach(entry -> owners.put(entry.peer(), entry.nickName()));
         List<PeerSummary> reachable =
                 topology.peers().stream().map(PeerDescription::summary).toList();
-        ClusterHoldings.View next = holdings.update(gossip.all(), reachable, owners, uptime.elapsed());
+        ClusterAddressUses.View next = uses.update(gossip.all(), reachable, owners, uptime.elapsed());
         boolean isStarting = reachable.size() == 1 && uptime.elapsed().compareTo(START_TIME) < 0;
-        view = new ClusterHoldings.View(next.status(), next.nodes(), next.mismatch(), next.isComplete() && !isStarting);
+        view = new ClusterAddressUses.View(next.status(), next.nodes(), next.mismatch(), next.isComplete() && !isStarting);
 
         next.mismatch()
                 .ifPresentOrElse(
                         text -> node.problems().report(CAUSE, ProblemCode.FIXED_RANGE_MISMATCH, text),
                         () -> node.problems().resolve(CAUSE));
-        next.status().holders().forEach(each -> confirmed.remove(each.holding()));
+        next.status().holders().forEach(each -> confirmed.remove(each.use()));
         tellAllocator();
         pods.ifPresent(it -> it.update(podUids(), containers));
     }
 
-    private Set<Holding> local(Map<String, List<Cidr>> allocated, List<Attachment> containers) {
-        Map<Inet4Address, Holding> all = new HashMap<>();
+    private Set<AddressUse> local(Map<String, List<Cidr>> allocated, List<Attachment> containers) {
+        Map<Inet4Address, AddressUse> all = new HashMap<>();
         allocated.forEach((identifier, addresses) -> addresses.stream()
                 .map(Cidr::address)
                 .filter(range::contains)
-                .forEach(address -> all.put(address, new Holding(address, identifier, Optional.empty()))));
-        Set<Holding> result = new HashSet<>();
+                .forEach(address -> all.put(address, new AddressUse(address, identifier, Optional.empty()))));
+        Set<AddressUse> result = new HashSet<>();
         for (Attachment each : containers) {
             for (Inet4Address address : each.pod().isPresent() ? addressesOf(each) : Set.<Inet4Address>of()) {
                 String identifier = each.identifier().orElse("");
-                boolean isAllocated = all.remove(address, new Holding(address, identifier, Optional.empty()));
-                result.add(new Holding(address, isAllocated ? identifier : "", each.pod()));
+                boolean isAllocated = all.remove(address, new AddressUse(address, identifier, Optional.empty()));
+                result.add(new AddressUse(address, isAllocated ? identifier : "", each.pod()));
             }
         }
         granted.removeIf(waiting -> result.stream()
@@ -244,14 +244,14 @@ public final class FixedAddresses implements Closeable {
                 .collect(Collectors.toSet());
     }
 
-    private Stream<Holding> holdings(Predicate<Holder> which) {
-        return Stream.concat(status().holders().stream().filter(which).map(Holder::holding), confirmed.stream());
+    private Stream<AddressUse> uses(Predicate<Holder> which) {
+        return Stream.concat(status().holders().stream().filter(which).map(Holder::use), confirmed.stream());
     }
 
     /** The uids of the pods that have each address on a reachable node. */
     private Map<Inet4Address, Set<String>> podUids() {
         Map<Inet4Address, Set<String>> uids = new HashMap<>();
-        holdings(Holder::isReachable)
+        uses(Holder::isReachable)
                 .forEach(each -> each.pod()
                         .filter(pod -> !pod.uid().isEmpty())
                         .ifPresent(pod -> uids.computeIfAbsent(each.address(), any -> new HashSet<>())
@@ -261,7 +261,7 @@ public final class FixedAddresses implements Closeable {
 
     private synchronized void tellAllocator() {
         Map<Inet4Address, String> held = new HashMap<>();
-        holdings(any -> true).filter(Holding::isFixed).forEach(each -> held.put(each.address(), each.holder()));
+        uses(any -> true).filter(AddressUse::isFixed).forEach(each -> held.put(each.address(), each.holder()));
         if (!held.equals(toldAllocator)) {
             toldAllocator = held;
             node.allocator().post(new AllocatorEvent.FixedRangeChanged(range, held));

@@ -11,13 +11,13 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.FixedAddressSource;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.attach.RequestedAddress;
-import io.fastdp.fixed.gossip.Holding;
+import io.fastdp.fixed.gossip.AddressUse;
+import io.fastdp.fixed.pod.AddressRequest;
 import io.fastdp.fixed.pod.Arbiter;
 import io.fastdp.fixed.pod.Grant;
 import io.fastdp.fixed.pod.KubernetesPodApi;
 import io.fastdp.fixed.pod.PodApi;
 import io.fastdp.fixed.pod.Refusal;
-import io.fastdp.fixed.pod.Wish;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
@@ -121,7 +121,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
     @Override
     public CompletionStage<RequestedAddress> resolve(
             PodRef pod, String interfaceName, RequestedAddress wanted, BooleanSupplier awaited) {
-        if (!interfaceName.equals(Wish.PRIMARY_INTERFACE) && !namesFixedAddress(wanted)) {
+        if (!interfaceName.equals(AddressRequest.PRIMARY_INTERFACE) && !namesFixedAddress(wanted)) {
             return CompletableFuture.completedFuture(wanted);
         }
         Request request = new Request(pod, interfaceName, wanted, awaited);
@@ -208,24 +208,24 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             PodApi.Pod pod = found.orElseThrow(() -> new IOException("the API server does not have the pod " + ref));
             ordinary.invalidate(pod.ref().uid());
             try {
-                Optional<Wish> wish = Wish.of(
+                Optional<AddressRequest> request = AddressRequest.of(
                         pod,
                         interfaceName,
                         named(wanted).map(Cidr::address),
                         fixed.status().range());
-                if (wish.isEmpty()) {
+                if (request.isEmpty()) {
                     ordinary.put(pod.ref().uid(), true);
                     return CompletableFuture.completedFuture(wanted);
                 }
-                return claim(wish.get());
+                return claim(request.get());
             } catch (Refusal refusal) {
                 report(pod, refusal);
                 throw refusal;
             }
         }
 
-        private CompletionStage<RequestedAddress> claim(Wish wish) throws IOException {
-            wish.requireAllowed(cluster.allowed(ref.namespace()));
+        private CompletionStage<RequestedAddress> claim(AddressRequest request) throws IOException {
+            request.requireAllowed(cluster.allowed(ref.namespace()));
             if (!fixed.isComplete()) {
                 throw new IOException("not all nodes have said yet which fixed addresses they use");
             }
@@ -233,14 +233,14 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             Cidr subnet = named(wanted)
                     .or(() -> wanted instanceof RequestedAddress.Free free ? free.subnet() : Optional.empty())
                     .orElse(ipam.defaultSubnet());
-            Grant grant = arbiter.claim(wish.without(reserved(subnet, ipam.range())));
+            Grant grant = arbiter.claim(request.without(reserved(subnet, ipam.range())));
             Inet4Address address = grant.address();
             return confirmations.await(grant).thenCompose(claimant -> {
                 if (claimant.isPresent()) {
                     return CompletableFuture.failedFuture(
                             Refusal.taken(address.getHostAddress() + " is held by " + claimant.get()));
                 }
-                fixed.granted(Holding.of(address, wish.pod()));
+                fixed.granted(AddressUse.of(address, request.pod()));
                 int length = (subnet.contains(address) ? subnet : ipam.range()).prefixLength();
                 return CompletableFuture.completedFuture(new RequestedAddress.Given(new Cidr(address, length)));
             });

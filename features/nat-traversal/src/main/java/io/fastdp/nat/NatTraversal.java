@@ -55,7 +55,7 @@ public final class NatTraversal implements Closeable {
     private final MeshOptions options;
     private final NetlinkKernel kernel;
     private final Mesh mesh;
-    private final SurroundingsReader surroundings;
+    private final NetworkSnapshotReader snapshots;
     private final Negotiator negotiator;
     private final OfferInbox inbox = new OfferInbox();
     private final GossipChannel channel;
@@ -71,7 +71,7 @@ public final class NatTraversal implements Closeable {
         this.options = options;
         this.kernel = kernel;
         this.mesh = mesh;
-        this.surroundings = new SurroundingsReader(options, mesh, state);
+        this.snapshots = new NetworkSnapshotReader(options, mesh, state);
         PeerSummary self = mesh.view().topology().self().summary();
         this.negotiator = new Negotiator(self.name(), self.uid().value());
         this.channel = mesh.channel(CHANNEL, inbox);
@@ -132,10 +132,10 @@ public final class NatTraversal implements Closeable {
         while (closed.getCount() > 0) {
             if (now().compareTo(nextAudit) >= 0) {
                 nextAudit = now().plus(AUDIT_INTERVAL);
-                link.reconcile(surroundings.ownAddress());
+                link.reconcile(snapshots.ownAddress());
             }
             WireGuardDevice device = link.read();
-            Actions actions = negotiator.step(surroundings.read(device), received, now());
+            Actions actions = negotiator.step(snapshots.read(device), received, now());
             link.changePeers(actions.removed(), actions.put());
             HolePunch.open(options.wireGuardPort(), actions.punched());
             publish(device, actions);

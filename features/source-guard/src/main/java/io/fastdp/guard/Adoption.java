@@ -37,12 +37,12 @@ record Adoption(Set<Address> allocated, Set<Address> presumed) {
             }
             return new Adoption(allocated, Set.of());
         }
+        // Weave Net records no identifier and derives no MAC address, so only a sole address can be taken as allocated.
+        boolean isSoleWeaveAddress = present.size() == 1 && found.identifier().isEmpty();
         return new Adoption(
                 Set.of(),
                 present.stream()
-                        .filter(each ->
-                                (present.size() == 1 && found.identifier().isEmpty())
-                                        || Attachment.isDerived(found.mac(), each))
+                        .filter(each -> isSoleWeaveAddress || Attachment.isDerived(found.mac(), each))
                         .map(Address::of)
                         .collect(Collectors.toSet()));
     }

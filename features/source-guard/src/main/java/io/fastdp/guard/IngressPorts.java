@@ -39,9 +39,10 @@ final class IngressPorts {
                 .retainAll(containers.stream().map(Attachment::hostIndex).collect(Collectors.toSet()));
         for (Attachment each : containers) {
             long age = now - firstSeenNanos.computeIfAbsent(each.hostIndex(), port -> now);
-            boolean complete =
-                    (each.identifier().isPresent() && each.network().isEmpty()) || age >= CHAIN_TIMEOUT.toNanos();
-            if (complete && !route.links().hasIngressFilter(each.hostIndex())) {
+            boolean isOutsideCni =
+                    each.identifier().isPresent() && each.network().isEmpty();
+            boolean hasAllFilters = isOutsideCni || age >= CHAIN_TIMEOUT.toNanos();
+            if (hasAllFilters && !route.links().hasIngressFilter(each.hostIndex())) {
                 found.put(each.hostIndex(), each.hostLink());
             }
         }

@@ -6,6 +6,7 @@ import io.fastdp.controller.attach.AttachmentSearch;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.Owners;
+import io.fastdp.guard.owner.RankedAddresses;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.FdbEntry;
@@ -104,7 +105,7 @@ record PortInventory(RouteNetlink route, Optional<LinkIndex> bridge, Owners owne
             return;
         }
         Optional<LinkIndex> owner = owners.ports().stream()
-                .filter(port -> owners.ownedBy(port).rankOf(address) > 0)
+                .filter(port -> RankedAddresses.isAllocated(owners.ownedBy(port).rankOf(address)))
                 .findAny();
         if (owner.isPresent()) {
             route.fdb().putAll(List.of(FdbEntry.stat(owner.get(), mac)));

@@ -39,8 +39,11 @@ public final class TooBigAnswer {
      */
     public static int write(ByteBuffer frame, int start, int length, int mtu, ByteBuffer out, int to) {
         int ip = InnerIpv4.offset(frame, start, length);
+        if (ip == 0) {
+            return 0; // The frame is not IPv4.
+        }
         int header = start + ip;
-        int quoted = ip == 0 ? length + 1 : InnerIpv4.headerLength(frame, header) + QUOTED_DATA;
+        int quoted = InnerIpv4.headerLength(frame, header) + QUOTED_DATA;
         if (ip + quoted > length) {
             return 0;
         }

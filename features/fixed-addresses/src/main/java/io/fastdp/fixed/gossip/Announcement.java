@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param run the run id of the node's agent
  * @param version the time of the announcement, in milliseconds since 1970
  */
-public record Announcement(PeerName node, long run, long version, Cidr range, Set<Holding> holdings) {
+public record Announcement(PeerName node, long run, long version, Cidr range, Set<AddressUse> uses) {
     private record Message(String node, long run, long version, String range, List<Entry> holdings)
             implements JsonRecord {}
 
@@ -27,15 +27,14 @@ public record Announcement(PeerName node, long run, long version, Cidr range, Se
             implements JsonRecord {
         private static final PodRef NO_POD = new PodRef("", "", "");
 
-        static Entry of(Holding holding) {
-            PodRef pod = holding.pod().orElse(NO_POD);
-            return new Entry(
-                    holding.address().getHostAddress(), holding.identifier(), pod.namespace(), pod.name(), pod.uid());
+        static Entry of(AddressUse use) {
+            PodRef pod = use.pod().orElse(NO_POD);
+            return new Entry(use.address().getHostAddress(), use.identifier(), pod.namespace(), pod.name(), pod.uid());
         }
 
-        Holding toHolding() {
+        AddressUse toUse() {
             PodRef pod = new PodRef(text(namespace), text(name), text(uid));
-            return new Holding(
+            return new AddressUse(
                     Cidr.parseAddress(address),
                     text(identifier),
                     Optional.of(pod).filter(it -> !it.equals(NO_POD)));
@@ -47,7 +46,7 @@ public record Announcement(PeerName node, long run, long version, Cidr range, Se
     }
 
     public Announcement {
-        holdings = Set.copyOf(holdings);
+        uses = Set.copyOf(uses);
     }
 
     byte[] encode() {
@@ -56,7 +55,7 @@ public record Announcement(PeerName node, long run, long version, Cidr range, Se
                 run,
                 version,
                 range.toString(),
-                holdings.stream().map(Entry::of).toList()));
+                uses.stream().map(Entry::of).toList()));
     }
 
     /** Returns empty for malformed bytes. */
@@ -68,7 +67,7 @@ public record Announcement(PeerName node, long run, long version, Cidr range, Se
                     message.run(),
                     message.version(),
                     Cidr.parse(message.range()),
-                    message.holdings().stream().map(Entry::toHolding).collect(Collectors.toSet())));
+                    message.holdings().stream().map(Entry::toUse).collect(Collectors.toSet())));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -49,11 +49,11 @@ public final class Arbiter {
      *
      * @throws Refusal if all addresses are taken
      */
-    public Grant claim(Wish wish) throws IOException {
-        String entry = wish.pod() + " " + wish.pod().uid() + " " + wish.interfaceName();
+    public Grant claim(AddressRequest request) throws IOException {
+        String entry = request.pod() + " " + request.pod().uid() + " " + request.interfaceName();
         for (int conflicts = 0; conflicts < MAX_CONFLICTS; conflicts++) {
             PodApi.Table table = cluster.table();
-            Grant grant = choose(wish, entry, table);
+            Grant grant = choose(request, entry, table);
             String key = grant.address().getHostAddress();
             if (entry.equals(table.entries().get(key)) || cluster.compareAndSet(table, key, entry)) {
                 return grant;
@@ -62,23 +62,23 @@ public final class Arbiter {
         throw new IOException("too many pods are claiming fixed addresses at once");
     }
 
-    private Grant choose(Wish wish, String entry, PodApi.Table table) throws IOException {
-        Multimap<Long, Holder> announced = Multimaps.index(
-                holders.get(), each -> Ipv4.toLong(each.holding().address()));
+    private Grant choose(AddressRequest request, String entry, PodApi.Table table) throws IOException {
+        Multimap<Long, Holder> announced =
+                Multimaps.index(holders.get(), each -> Ipv4.toLong(each.use().address()));
         List<String> taken = new ArrayList<>();
-        for (long address : candidates(wish, entry, table, announced)) {
+        for (long address : candidates(request, entry, table, announced)) {
             String recorded = table.entries().getOrDefault(Ipv4.format(address), "");
             Optional<String> holder = recorded.equals(entry) ? Optional.empty() : livingHolder(recorded);
             if (holder.isEmpty()) {
-                holder = livingHolder(announced.get(address), wish.pod(), podOf(recorded));
+                holder = livingHolder(announced.get(address), request.pod(), podOf(recorded));
             }
             if (holder.isEmpty()) {
                 Set<PodRef> replaced = Stream.concat(
                                 podOf(recorded).stream(),
                                 announced.get(address).stream().flatMap(each -> namedPod(each).stream()))
-                        .filter(each -> !each.isSame(wish.pod()))
+                        .filter(each -> !each.isSame(request.pod()))
                         .collect(Collectors.toSet());
-                return new Grant(Ipv4.ofLong(address), wish.pod(), replaced);
+                return new Grant(Ipv4.ofLong(address), request.pod(), replaced);
             }
             taken.add(Ipv4.format(address) + " is held by " + holder.get());
         }
@@ -86,17 +86,18 @@ public final class Arbiter {
     }
 
     /** The pod's earlier address comes first, and those that are probably in use come last. */
-    private static long[] candidates(Wish wish, String entry, PodApi.Table table, Multimap<Long, Holder> announced) {
+    private static long[] candidates(
+            AddressRequest request, String entry, PodApi.Table table, Multimap<Long, Holder> announced) {
         LongStream own = table.entries().entrySet().stream()
                 .filter(each -> each.getValue().equals(entry))
                 .mapToLong(each -> Ipv4.toLong(Cidr.parseAddress(each.getKey())))
-                .filter(wish::contains);
+                .filter(request::contains);
         LongPredicate isInUse = address -> announced.get(address).stream()
-                .anyMatch(each -> each.isReachable() || each.holding().pod().isEmpty());
+                .anyMatch(each -> each.isReachable() || each.use().pod().isEmpty());
         return Stream.of(
                         own,
-                        wish.addresses().filter(isInUse.negate()).limit(MAX_EXAMINED),
-                        wish.addresses().filter(isInUse).limit(MAX_EXAMINED))
+                        request.addresses().filter(isInUse.negate()).limit(MAX_EXAMINED),
+                        request.addresses().filter(isInUse).limit(MAX_EXAMINED))
                 .flatMapToLong(Function.identity())
                 .distinct()
                 .limit(MAX_EXAMINED)
@@ -111,7 +112,7 @@ public final class Arbiter {
     }
 
     private static Optional<PodRef> namedPod(Holder holder) {
-        return holder.holding().pod().filter(it -> !it.name().isEmpty());
+        return holder.use().pod().filter(it -> !it.name().isEmpty());
     }
 
     private Optional<String> livingHolder(String entry) throws IOException {
@@ -130,7 +131,7 @@ public final class Arbiter {
         for (Holder each : announced) {
             Optional<PodRef> pod = namedPod(each);
             boolean blocks = pod.isEmpty()
-                    ? !each.holding().isFixed()
+                    ? !each.use().isFixed()
                     : !pod.get().isSame(asking) && !pod.equals(checked) && cluster.isAlive(pod.get());
             if (blocks) {
                 return Optional.of((pod.isPresent() ? "pod " : "") + each);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.fixed.gossip.Holder;
-import io.fastdp.fixed.gossip.Holding;
+import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -27,7 +27,7 @@ class ArbiterTest {
     /** Each call uses a new arbiter, as after a restart. */
     private String claim(PodRef pod, String addresses) throws IOException {
         return new Arbiter(api, () -> announced)
-                .claim(new Wish(pod, "eth0", AddressList.ofPod(addresses)))
+                .claim(new AddressRequest(pod, "eth0", AddressList.ofPod(addresses)))
                 .address()
                 .getHostAddress();
     }
@@ -36,7 +36,7 @@ class ArbiterTest {
     void addressIsFreeOnceItsPodIsGoneEvenIfItsNodeStillAnnouncesIt() throws IOException {
         PodRef first = api.create("db-0");
         claim(first, "10.47.0.10");
-        announced.add(new Holder(Holding.of(Cidr.parseAddress("10.47.0.10"), first), "node01", false));
+        announced.add(new Holder(AddressUse.of(Cidr.parseAddress("10.47.0.10"), first), "node01", false));
 
         assertThatThrownBy(() -> claim(api.create("other"), "10.47.0.10"))
                 .hasMessage("waiting for a fixed address: 10.47.0.10 is held by pod shop/db-0");
@@ -46,14 +46,14 @@ class ArbiterTest {
     @Test
     void grantNamesTheRecordedAndTheAnnouncedEarlierHolders() throws IOException {
         PodRef stale = api.create("db-0");
-        announced.add(new Holder(Holding.of(Cidr.parseAddress(claim(stale, "10.47.0.10")), stale), "node01", true));
+        announced.add(new Holder(AddressUse.of(Cidr.parseAddress(claim(stale, "10.47.0.10")), stale), "node01", true));
         PodRef recorded = api.create("db-0");
         claim(recorded, "10.47.0.10");
-        Wish wish = new Wish(api.create("db-0"), "eth0", AddressList.ofPod("10.47.0.10"));
+        AddressRequest request = new AddressRequest(api.create("db-0"), "eth0", AddressList.ofPod("10.47.0.10"));
         Arbiter arbiter = new Arbiter(api, () -> announced);
 
-        assertThat(arbiter.claim(wish).replaced()).containsOnly(stale, recorded);
-        assertThat(arbiter.claim(wish).replaced()).containsOnly(stale);
+        assertThat(arbiter.claim(request).replaced()).containsOnly(stale, recorded);
+        assertThat(arbiter.claim(request).replaced()).containsOnly(stale);
     }
 
     @Test
@@ -70,7 +70,7 @@ class ArbiterTest {
     @Test
     void explicitClaimKeepsPodsAwayAlsoWhileItsNodeIsUnreachable() throws IOException {
         announced.add(
-                new Holder(new Holding(Cidr.parseAddress("10.47.0.10"), "vm1", Optional.empty()), "node02", false));
+                new Holder(new AddressUse(Cidr.parseAddress("10.47.0.10"), "vm1", Optional.empty()), "node02", false));
 
         assertThatThrownBy(() -> claim(api.create("db"), "10.47.0.10"))
                 .hasMessageEndingWith("held by vm1 on node node02");
@@ -80,7 +80,7 @@ class ArbiterTest {
     @Test
     void announcementsProtectRunningPodsAfterTheTableIsDeleted() throws IOException {
         PodRef first = api.create("db");
-        announced.add(new Holder(Holding.of(Cidr.parseAddress(claim(first, "10.47.0.10")), first), "node01", true));
+        announced.add(new Holder(AddressUse.of(Cidr.parseAddress(claim(first, "10.47.0.10")), first), "node01", true));
 
         api.deleteTable();
 
@@ -93,7 +93,7 @@ class ArbiterTest {
         for (int number = 0; number < 200; number++) {
             PodRef pod = api.create("web" + number);
             announced.add(new Holder(
-                    Holding.of(Cidr.parseAddress(claim(pod, "10.47.0.1-10.47.255.254")), pod), "node01", true));
+                    AddressUse.of(Cidr.parseAddress(claim(pod, "10.47.0.1-10.47.255.254")), pod), "node01", true));
         }
         AtomicInteger hooks = new AtomicInteger();
         api.hook = hooks::incrementAndGet;
@@ -154,10 +154,10 @@ class ArbiterTest {
                 return;
             }
             PodRef pod = api.pods.containsKey(name) && random.nextBoolean() ? api.pods.get(name) : api.create(name);
-            Wish wish = new Wish(pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())));
+            AddressRequest request = new AddressRequest(pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())));
             depth++;
             try {
-                Inet4Address address = new Arbiter(api, List::of).claim(wish).address();
+                Inet4Address address = new Arbiter(api, List::of).claim(request).address();
                 held.computeIfAbsent(pod, any -> new HashSet<>()).add(address);
                 granted++;
             } catch (IOException e) {

@@ -85,7 +85,7 @@ final class Negotiation {
      * @param present whether the peer is in the mesh
      * @param adopted the kernel's peers that no offer has named yet; this peer's key is taken from it
      */
-    void observe(boolean present, Surroundings world, Set<WireGuardKey> adopted, Duration now) {
+    void observe(boolean present, NetworkSnapshot world, Set<WireGuardKey> adopted, Duration now) {
         isPresent = present;
         needsConnection &= member.reach() != Reach.KERNEL;
         theirs = exchange.theirs().filter(offer -> present && fits(offer.settings(), world.device()));
@@ -139,7 +139,7 @@ final class Negotiation {
      * @param own that endpoint, if it is known
      */
     Optional<OfferMessage> act(
-            boolean introduces, Optional<InetSocketAddress> own, Surroundings world, Actions actions, Duration now) {
+            boolean introduces, Optional<InetSocketAddress> own, NetworkSnapshot world, Actions actions, Duration now) {
         Need need = needsConnection ? Need.CONNECTION : introduces ? Need.INTRODUCTION : Need.NONE;
         if (theirs.isPresent()) {
             Offer offer = theirs.get();
@@ -226,7 +226,7 @@ final class Negotiation {
         }
     }
 
-    private void follow(Offer offer, Surroundings world, Actions actions, Duration now) {
+    private void follow(Offer offer, NetworkSnapshot world, Actions actions, Duration now) {
         if (method == Method.NONE) {
             close();
         }

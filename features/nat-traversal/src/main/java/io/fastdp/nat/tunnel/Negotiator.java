@@ -51,7 +51,7 @@ public final class Negotiator {
     }
 
     /** Advances all negotiations, given the newest message of each peer since the last step. */
-    public Actions step(Surroundings world, Map<PeerName, OfferMessage> received, Duration now) {
+    public Actions step(NetworkSnapshot world, Map<PeerName, OfferMessage> received, Duration now) {
         if (adoptionEnd == null) {
             adoptionEnd = now.plus(HOLD);
             adopted.addAll(world.kernel().keySet());
@@ -85,7 +85,8 @@ public final class Negotiator {
         return member != null && member.reach() != Reach.TUNNEL && negotiation.wantsConnection();
     }
 
-    private void meet(PeerName name, Member member, @Nullable OfferMessage message, Surroundings world, Duration now) {
+    private void meet(
+            PeerName name, Member member, @Nullable OfferMessage message, NetworkSnapshot world, Duration now) {
         boolean needsConnection = needsConnection(name, member, world, now);
         if (needsConnection || message != null || negotiations.containsKey(name)) {
             Negotiation negotiation = with(name, member, world, now);
@@ -99,7 +100,7 @@ public final class Negotiator {
         }
     }
 
-    private Negotiation with(PeerName name, Member member, Surroundings world, Duration now) {
+    private Negotiation with(PeerName name, Member member, NetworkSnapshot world, Duration now) {
         Negotiation negotiation = negotiations.get(name);
         if (negotiation == null) {
             negotiation = new Negotiation(self.compareTo(name) < 0, run, () -> ++lastNumber, member, now);
@@ -109,7 +110,7 @@ public final class Negotiator {
         return negotiation;
     }
 
-    private boolean needsConnection(PeerName name, Member member, Surroundings world, Duration now) {
+    private boolean needsConnection(PeerName name, Member member, NetworkSnapshot world, Duration now) {
         if (member.reach() != Reach.RELAYED) {
             relayedSince.remove(name);
             return member.reach() == Reach.SLEEVE || member.reach() == Reach.TUNNEL;
@@ -121,7 +122,7 @@ public final class Negotiator {
     }
 
     /** The neighbours to ask for this node's public endpoint, the best first. */
-    private List<PeerName> introducers(Surroundings world, Duration now) {
+    private List<PeerName> introducers(NetworkSnapshot world, Duration now) {
         if (negotiations.values().stream().noneMatch(Negotiation::wantsConnection)) {
             return List.of();
         }
@@ -153,7 +154,7 @@ public final class Negotiator {
     }
 
     /** Removes the kernel's other peers, and reconnects through the adopted ones that carry frames. */
-    private void tidy(Surroundings world, Actions actions) {
+    private void tidy(NetworkSnapshot world, Actions actions) {
         Set<WireGuardKey> wanted = new HashSet<>();
         negotiations.values().forEach(negotiation -> negotiation.key().ifPresent(wanted::add));
         world.kernel().forEach((key, peer) -> {

@@ -3,12 +3,14 @@ package io.fastdp.nat.tunnel;
 import static com.google.common.net.InetAddresses.forString;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.mesh.testing.Fuzzing;
 import io.fastdp.netlink.wireguard.WireGuardKey;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class OfferMessageTest {
@@ -59,15 +61,11 @@ class OfferMessageTest {
 
     @Test
     void damagedMessageIsIgnoredOrCanBeEncodedAgain() {
-        Random random = new Random(62);
-        for (int round = 0; round < 10_000; round++) {
-            byte[] damaged = BYTES.clone();
-            damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-
+        Fuzzing.run(62, List.of(BYTES), IOException.class, damaged -> {
             Optional<OfferMessage> decoded = OfferMessage.decode(damaged);
 
             assertThat(decoded.map(OfferMessage::encode).flatMap(OfferMessage::decode))
                     .isEqualTo(decoded);
-        }
+        });
     }
 }

@@ -145,7 +145,7 @@ final class Simulation {
         }
         Offer.Settings device = new Offer.Settings(node.host.key, InetAddresses.fromInteger(RANGE), SimulatedHost.PORT);
         Actions actions = node.negotiator.step(
-                new Surroundings(device, members, outside, Set.of(), node.discovers, Set.of(), node.host.state()),
+                new NetworkSnapshot(device, members, outside, Set.of(), node.discovers, Set.of(), node.host.state()),
                 node.inbox,
                 Duration.ofMillis(now - node.startsAt));
         node.inbox = new HashMap<>();

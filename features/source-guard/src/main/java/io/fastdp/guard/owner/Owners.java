@@ -1,6 +1,7 @@
 package io.fastdp.guard.owner;
 
 import static io.fastdp.guard.owner.RankedAddresses.ABSENT;
+import static io.fastdp.guard.owner.RankedAddresses.isAllocated;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
@@ -125,7 +126,7 @@ public final class Owners {
 
     /** Whether an address was allocated to a port, even if another container owns it now. */
     public boolean wasAllocated(LinkIndex port, Address address) {
-        return held(port).rankOf(address) > 0;
+        return isAllocated(held(port).rankOf(address));
     }
 
     /**
@@ -137,7 +138,9 @@ public final class Owners {
         long rank = Math.max(epochMillis, lastRank + 1);
         for (Address each : addresses) {
             rank = Math.max(rank, rankOf(each) + 1);
-            remote.foundBeside(each).stream().filter(found -> rankOf(found) < 0).forEach(all::add);
+            remote.foundBeside(each).stream()
+                    .filter(found -> !isAllocated(rankOf(found)))
+                    .forEach(all::add);
         }
         PortAllocation known =
                 allocations.getOrDefault(port, new PortAllocation(port, name, rank, RankedAddresses.EMPTY));
@@ -166,11 +169,11 @@ public final class Owners {
                     .filter(each -> rankOf(each) == ABSENT && !reservation.refuses(port, each))
                     .toList();
             put(known.with(known.addresses()
-                    .filter((address, rank) -> rank > 0
+                    .filter((address, rank) -> isAllocated(rank)
                             || (onInterface.contains(address)
                                     && rank >= rankOf(address)
                                     && !reservation.refuses(port, address)))
-                    .with(Maps.toMap(free, each -> -known.rank()))));
+                    .with(Maps.toMap(free, each -> RankedAddresses.foundOn(known.rank())))));
         }
     }
 

@@ -39,6 +39,16 @@ public final class RankedAddresses {
         this.entries = entries;
     }
 
+    /** Whether a rank is that of an allocated address, rather than of a found or absent one. */
+    public static boolean isAllocated(long rank) {
+        return rank > 0;
+    }
+
+    /** The rank of an address that was found on an interface of this rank. */
+    static long foundOn(long interfaceRank) {
+        return -interfaceRank;
+    }
+
     /** Returns these addresses, all with the same rank. */
     public static RankedAddresses of(Collection<Address> addresses, long rank) {
         return EMPTY.with(Maps.toMap(addresses, address -> rank));
@@ -71,7 +81,7 @@ public final class RankedAddresses {
 
     /** Returns the entries without those that were only found on an interface. */
     public RankedAddresses allocated() {
-        return filter((address, rank) -> rank > 0);
+        return filter((address, rank) -> isAllocated(rank));
     }
 
     /** Returns the changes that {@link #with} needs to turn {@code before} into these entries. */

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Combines the nodes' announcements with the topology and the ring. Not thread-safe. */
-final class ClusterHoldings {
+final class ClusterAddressUses {
     /** The time in which a new agent's announcement should arrive. */
     private static final Duration GRACE_PERIOD = Duration.ofSeconds(20);
 
@@ -38,7 +38,7 @@ final class ClusterHoldings {
      */
     record View(FixedStatus status, Map<PeerName, String> nodes, Optional<String> mismatch, boolean isComplete) {}
 
-    ClusterHoldings(Cidr range) {
+    ClusterAddressUses(Cidr range) {
         this.range = range;
     }
 
@@ -75,12 +75,12 @@ final class ClusterHoldings {
         silentSince.keySet().retainAll(silent);
         List<Holder> holders = new ArrayList<>();
         nodes.forEach((name, nickName) -> Optional.ofNullable(announced.get(name)).stream()
-                .flatMap(each -> each.holdings().stream())
+                .flatMap(each -> each.uses().stream())
                 .filter(each -> range.contains(each.address()))
                 .forEach(each -> holders.add(
                         new Holder(each, LogMessageFormatter.singleLine(nickName), present.containsKey(name)))));
         holders.sort(Comparator.comparingLong(
-                        (Holder each) -> Ipv4.toLong(each.holding().address()))
+                        (Holder each) -> Ipv4.toLong(each.use().address()))
                 .thenComparing(Holder::node));
         Optional<String> mismatch = Optional.of(others)
                 .filter(all -> !all.isEmpty())

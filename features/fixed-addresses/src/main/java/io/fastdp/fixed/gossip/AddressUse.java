@@ -10,9 +10,9 @@ import java.util.Optional;
  * @param identifier the owner in the node's allocator; blank for a pod's fixed address, which the allocator does not record
  * @param pod the pod that has the address, if it is one
  */
-public record Holding(Inet4Address address, String identifier, Optional<PodRef> pod) {
-    public static Holding of(Inet4Address address, PodRef pod) {
-        return new Holding(address, "", Optional.of(pod));
+public record AddressUse(Inet4Address address, String identifier, Optional<PodRef> pod) {
+    public static AddressUse of(Inet4Address address, PodRef pod) {
+        return new AddressUse(address, "", Optional.of(pod));
     }
 
     /** Whether the API server has given the address to a pod. */

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Keeps the newest {@link Announcement} of each node. The mesh's checksums repair a lost one. Thread-safe; never blocks. */
-public final class HoldingGossip implements ComparedGossiper {
+public final class AddressUseGossip implements ComparedGossiper {
     public static final String CHANNEL = "fastdp-fixed";
 
     /** How long a silent node's announcement counts. It is also the maximum clock skew. */
@@ -46,7 +46,7 @@ public final class HoldingGossip implements ComparedGossiper {
     }
 
     /** Starts without announcements. The action runs on the mesh loop after one has arrived, and must not block. */
-    public HoldingGossip(PeerName self, InstantSource clock, Runnable onChange) {
+    public AddressUseGossip(PeerName self, InstantSource clock, Runnable onChange) {
         this.self = self;
         this.clock = clock;
         this.onChange = onChange;
@@ -60,17 +60,17 @@ public final class HoldingGossip implements ComparedGossiper {
     }
 
     /** Replaces this node's announcement, and returns the message to broadcast if it has changed or is due for renewal. */
-    public synchronized Optional<GossipData> announce(long run, Cidr range, Set<Holding> holdings) {
+    public synchronized Optional<GossipData> announce(long run, Cidr range, Set<AddressUse> uses) {
         Announcement last = nodes.get(self);
         long now = clock.millis();
         if (last != null
-                && last.equals(new Announcement(self, run, last.version(), range, holdings))
+                && last.equals(new Announcement(self, run, last.version(), range, uses))
                 && now - last.version() < RENEWAL.toMillis()) {
             return Optional.empty();
         }
         nodes.put(
                 self,
-                new Announcement(self, run, last == null ? now : Math.max(now, last.version() + 1), range, holdings));
+                new Announcement(self, run, last == null ? now : Math.max(now, last.version() + 1), range, uses));
         return parts(Set.of(self));
     }
 

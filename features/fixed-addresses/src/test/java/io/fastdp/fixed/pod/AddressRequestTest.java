@@ -17,21 +17,22 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class WishTest {
+class AddressRequestTest {
     private static final Cidr RANGE = Cidr.parse("10.47.0.0/16");
 
-    private static Optional<Wish> wish(
+    private static Optional<AddressRequest> request(
             Map<String, String> annotations, OptionalInt ordinal, String device, String... requested) throws Refusal {
         PodApi.Pod pod = new PodApi.Pod(new PodRef("shop", "db", "uid"), "uid", annotations, ordinal, false);
-        return Wish.of(pod, device, Stream.of(requested).map(Cidr::parseAddress).findFirst(), RANGE);
+        return AddressRequest.of(
+                pod, device, Stream.of(requested).map(Cidr::parseAddress).findFirst(), RANGE);
     }
 
-    private static Wish annotated(String text, OptionalInt ordinal) throws Refusal {
-        return wish(Map.of(PodApi.ADDRESS, text), ordinal, "eth0").orElseThrow();
+    private static AddressRequest annotated(String text, OptionalInt ordinal) throws Refusal {
+        return request(Map.of(PodApi.ADDRESS, text), ordinal, "eth0").orElseThrow();
     }
 
-    private static List<String> addresses(Wish wish) {
-        return wish.addresses().mapToObj(Ipv4::format).toList();
+    private static List<String> addresses(AddressRequest request) {
+        return request.addresses().mapToObj(Ipv4::format).toList();
     }
 
     @ParameterizedTest
@@ -79,26 +80,27 @@ class WishTest {
     }
 
     @Test
-    void podWithoutAnAddressOfTheRangeHasNoWish() throws Refusal {
-        assertThat(wish(Map.of(PodApi.ADDRESS, " \n"), OptionalInt.of(0), "eth0"))
+    void podWithoutAnAddressOfTheRangeRequestsNothing() throws Refusal {
+        assertThat(request(Map.of(PodApi.ADDRESS, " \n"), OptionalInt.of(0), "eth0"))
                 .isEmpty();
-        assertThat(wish(Map.of(), OptionalInt.empty(), "eth0", "10.32.0.9")).isEmpty();
-        assertThat(wish(Map.of(PodApi.ADDRESS, "10.47.0.10"), OptionalInt.empty(), "net1"))
+        assertThat(request(Map.of(), OptionalInt.empty(), "eth0", "10.32.0.9")).isEmpty();
+        assertThat(request(Map.of(PodApi.ADDRESS, "10.47.0.10"), OptionalInt.empty(), "net1"))
                 .isEmpty();
     }
 
     @Test
     void misspeltKeyIsNotIgnored() {
-        assertThatThrownBy(() -> wish(Map.of("fastdp.io/ips", "10.47.0.10"), OptionalInt.empty(), "eth0"))
+        assertThatThrownBy(() -> request(Map.of("fastdp.io/ips", "10.47.0.10"), OptionalInt.empty(), "eth0"))
                 .hasMessage("the annotation fastdp.io/ips does not exist: write fastdp.io/ip");
     }
 
     @Test
-    void requestThroughCniIsAWishAndMustAgreeWithTheAnnotation() throws Refusal {
-        assertThat(addresses(
-                        wish(Map.of(), OptionalInt.empty(), "net1", "10.47.0.9").orElseThrow()))
+    void requestThroughCniMustAgreeWithTheAnnotation() throws Refusal {
+        assertThat(addresses(request(Map.of(), OptionalInt.empty(), "net1", "10.47.0.9")
+                        .orElseThrow()))
                 .containsExactly("10.47.0.9");
-        assertThatThrownBy(() -> wish(Map.of(PodApi.ADDRESS, "10.47.0.10"), OptionalInt.empty(), "eth0", "10.32.0.9"))
+        assertThatThrownBy(
+                        () -> request(Map.of(PodApi.ADDRESS, "10.47.0.10"), OptionalInt.empty(), "eth0", "10.32.0.9"))
                 .hasMessageContaining("the CNI configuration gives this pod 10.32.0.9");
     }
 
@@ -112,10 +114,10 @@ class WishTest {
                 "all | annotation fastdp.io/allowed-ips of namespace shop: \"all\" is not an IPv4 address"
             })
     void namespaceMustAllowEveryAddress(String allowed, String error) throws Refusal {
-        Wish wish = annotated("10.47.0.10-12", OptionalInt.empty());
+        AddressRequest request = annotated("10.47.0.10-12", OptionalInt.empty());
 
-        wish.requireAllowed("10.47.0.8/30, 10.47.0.12");
-        assertThatThrownBy(() -> wish.requireAllowed(allowed)).hasMessageContaining(error);
+        request.requireAllowed("10.47.0.8/30, 10.47.0.12");
+        assertThatThrownBy(() -> request.requireAllowed(allowed)).hasMessageContaining(error);
     }
 
     @Test

@@ -14,8 +14,8 @@ import io.fastdp.mesh.topology.PeerDescription;
 import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.nat.tunnel.Member;
 import io.fastdp.nat.tunnel.Member.Reach;
+import io.fastdp.nat.tunnel.NetworkSnapshot;
 import io.fastdp.nat.tunnel.Offer;
-import io.fastdp.nat.tunnel.Surroundings;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.wireguard.WireGuardDevice;
 import java.net.Inet4Address;
@@ -28,8 +28,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Translates the snapshots of the mesh and of the forwarding state into {@link Surroundings}. Never blocks. */
-record SurroundingsReader(MeshOptions options, Mesh mesh, Supplier<ForwardingState> state) {
+/** Translates the snapshots of the mesh and of the forwarding state into a {@link NetworkSnapshot}. Never blocks. */
+record NetworkSnapshotReader(MeshOptions options, Mesh mesh, Supplier<ForwardingState> state) {
 
     /** This node's address inside the tunnels. */
     InetAddress ownAddress() {
@@ -45,11 +45,11 @@ record SurroundingsReader(MeshOptions options, Mesh mesh, Supplier<ForwardingSta
     }
 
     /** @param device must have a key */
-    Surroundings read(WireGuardDevice device) {
+    NetworkSnapshot read(WireGuardDevice device) {
         NeighbourPaths links = state.get().links();
         NatView nat = mesh.natView();
         int limit = options.targets().connectionLimit();
-        return new Surroundings(
+        return new NetworkSnapshot(
                 new Offer.Settings(device.publicKey().orElseThrow(), range(), options.wireGuardPort()),
                 members(links),
                 nat.outside(),
@@ -80,7 +80,7 @@ record SurroundingsReader(MeshOptions options, Mesh mesh, Supplier<ForwardingSta
                             new Member(
                                     peer.uid().value(),
                                     address(id),
-                                    neighbour.map(SurroundingsReader::reach).orElse(Reach.RELAYED),
+                                    neighbour.map(NetworkSnapshotReader::reach).orElse(Reach.RELAYED),
                                     neighbour.filter(it -> !it.isInWireGuard()).map(it -> connection(it, dialled)))));
         }
         return members;

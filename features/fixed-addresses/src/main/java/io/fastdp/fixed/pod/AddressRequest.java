@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
  *
  * @param spans in the order of preference; never empty
  */
-public record Wish(PodRef pod, String interfaceName, List<Span> spans) {
+public record AddressRequest(PodRef pod, String interfaceName, List<Span> spans) {
     /** The annotation applies to this interface only. */
     public static final String PRIMARY_INTERFACE = "eth0";
 
@@ -28,13 +28,13 @@ public record Wish(PodRef pod, String interfaceName, List<Span> spans) {
      * @param requested the address that the CNI call names
      * @return empty if the pod asks for no address of the fixed range
      */
-    public static Optional<Wish> of(PodApi.Pod pod, String interfaceName, Optional<Inet4Address> requested, Cidr range)
-            throws Refusal {
+    public static Optional<AddressRequest> of(
+            PodApi.Pod pod, String interfaceName, Optional<Inet4Address> requested, Cidr range) throws Refusal {
         List<Span> annotated = interfaceName.equals(PRIMARY_INTERFACE) ? annotated(pod) : List.of();
         List<Span> named =
                 requested.map(Ipv4::toLong).map(Span::ofAddress).stream().toList();
         if (annotated.isEmpty()) {
-            return requested.filter(range::contains).map(any -> new Wish(pod.ref(), interfaceName, named));
+            return requested.filter(range::contains).map(any -> new AddressRequest(pod.ref(), interfaceName, named));
         }
         for (Span each : annotated) {
             if (!Span.of(range).contains(each)) {
@@ -46,7 +46,7 @@ public record Wish(PodRef pod, String interfaceName, List<Span> spans) {
             throw invalid("the CNI configuration gives this pod " + AddressList.format(named.get(0))
                     + " instead: remove one of the two");
         }
-        return Optional.of(new Wish(pod.ref(), interfaceName, named.isEmpty() ? annotated : named));
+        return Optional.of(new AddressRequest(pod.ref(), interfaceName, named.isEmpty() ? annotated : named));
     }
 
     private static List<Span> annotated(PodApi.Pod pod) throws Refusal {
@@ -86,7 +86,7 @@ public record Wish(PodRef pod, String interfaceName, List<Span> spans) {
         return new Refusal(Refusal.Reason.INVALID, "annotation " + PodApi.ADDRESS + ": " + problem);
     }
 
-    /** Refuses the wish unless the namespace's annotation allows all its addresses. */
+    /** Refuses the request unless the namespace's annotation allows all its addresses. */
     public void requireAllowed(String annotation) throws Refusal {
         String namespace = pod.namespace();
         List<Span> forbidden;
@@ -105,8 +105,8 @@ public record Wish(PodRef pod, String interfaceName, List<Span> spans) {
         }
     }
 
-    /** Returns the wish without addresses that no pod can have, such as those of Services. */
-    public Wish without(List<Span> reserved) throws Refusal {
+    /** Returns the request without addresses that no pod can have, such as those of Services. */
+    public AddressRequest without(List<Span> reserved) throws Refusal {
         List<Span> left = spans.stream()
                 .flatMap(each -> Spans.subtract(List.of(each), reserved).stream())
                 .toList();
@@ -116,7 +116,7 @@ public record Wish(PodRef pod, String interfaceName, List<Span> spans) {
                     AddressList.format(spans.get(0))
                             + " belongs to a Service range, or is the first or last address of the subnet: choose another address");
         }
-        return new Wish(pod, interfaceName, left);
+        return new AddressRequest(pod, interfaceName, left);
     }
 
     boolean contains(long address) {

@@ -17,7 +17,7 @@ import java.util.Set;
  * @param keptPaths the addresses to which frames are sent although no connection leads there
  * @param kernel the peers of the WireGuard device
  */
-public record Surroundings(
+public record NetworkSnapshot(
         Offer.Settings device,
         Map<PeerName, Member> members,
         Set<PeerName> outside,
