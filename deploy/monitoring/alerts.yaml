@@ -118,3 +118,48 @@ groups:
         annotations:
           summary: "Network policies are not enforced on {{ $labels.instance }}"
           description: "see the agent's log: 'journalctl -u fastdp', or 'kubectl logs' on Kubernetes"
+
+      - alert: FastdpEbpfCacheOff
+        expr: fastdp_ebpf_active == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The eBPF cache does not work on {{ $labels.instance }}; 'fastdp status' names the cause"
+          description: "remove that cause, or the flag --ebpf"
+
+      - alert: FastdpNatTraversalOff
+        expr: fastdp_nat_traversal_active == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "NAT traversal does not work on {{ $labels.instance }}; 'fastdp status' names the cause"
+          description: "remove that cause, or the flag --nat-traversal"
+
+      - alert: FastdpAddressClaimRefused
+        expr: sum without (claim) (rate(fastdp_source_guard_refused_total[5m])) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A container on {{ $labels.instance }} claims an address that it does not own"
+          description: "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard"
+
+      - alert: FastdpFixedRangeMismatch
+        expr: fastdp_fixed_range_mismatch == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Other nodes have a different fixed range than {{ $labels.instance }}"
+          description: "give all nodes the same --fixed-range (FIXED_RANGE); until then, a fixed address can be given out twice"
+
+      - alert: FastdpTaskFailing
+        expr: rate(fastdp_task_failures_total{task!~"ebpf|nat"}[5m]) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The background task {{ $labels.task }} keeps failing on {{ $labels.instance }}"
+          description: "see the agent's log: 'journalctl -u fastdp', or 'kubectl logs' on Kubernetes"

@@ -19,8 +19,10 @@
 {{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString $env.DIRECT_ROUTING)) "true") }}
 {{- fail "env.DIRECT_ROUTING is on, but the nodes do not route a secondary network: remove it" }}
 {{- end }}
-{{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString $env.NAT_TRAVERSAL)) "true") }}
-{{- fail "env.NAT_TRAVERSAL is on, but a secondary network cannot use it: remove it" }}
+{{- range list "EBPF" "NAT_TRAVERSAL" }}
+{{- if and (eq $mode "secondary") (eq (include "fastdp.boolean" (toString (get $env .))) "true") }}
+{{- fail (printf "env.%s is on, but a secondary network cannot use it: remove it" .) }}
+{{- end }}
 {{- end }}
 
 {{- $presets := fromYaml (.Files.Get "presets.yaml") }}

@@ -33,6 +33,16 @@ tests:
       - {series: 'weave_ipam_pending_allocates{instance="b"}', values: '0x60'}
       - {series: 'fastdp_policies_in_force{instance="a"}', values: '0x60'}
       - {series: 'fastdp_policies_in_force{instance="b"}', values: '1x60'}
+      - {series: 'fastdp_ebpf_active{instance="a"}', values: '0x60'}
+      - {series: 'fastdp_ebpf_active{instance="b"}', values: '1x60'}
+      - {series: 'fastdp_nat_traversal_active{instance="a"}', values: '0x60'}
+      - {series: 'fastdp_nat_traversal_active{instance="b"}', values: '1x60'}
+      - {series: 'fastdp_source_guard_refused_total{instance="a"}', values: '0+6x60'}
+      - {series: 'fastdp_source_guard_refused_total{instance="b"}', values: '3x60'}
+      - {series: 'fastdp_fixed_range_mismatch{instance="a"}', values: '1x60'}
+      - {series: 'fastdp_fixed_range_mismatch{instance="b"}', values: '0x50 1x10'}
+      - {series: 'fastdp_task_failures_total{instance="a"}', values: '0+2x60'}
+      - {series: 'fastdp_task_failures_total{instance="b"}', values: '0x40 1x20'}
       - {series: 'process_start_time_seconds{instance="a"}', values: '1x40 2x4 3x4 4x9'}
       - {series: 'process_start_time_seconds{instance="b"}', values: '1x40 2x20'}
       - {series: 'fastdp_threads{instance="a"}', values: '20x60'}
@@ -54,6 +64,11 @@ tests:
           - {labels: '{alertname="FastdpAddressesOutOfReach",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpPodsWaitForAddresses",instance="a"}', value: 1}
           - {labels: '{alertname="FastdpPoliciesNotInForce",instance="a"}', value: 1}
+          - {labels: '{alertname="FastdpEbpfCacheOff",instance="a"}', value: 1}
+          - {labels: '{alertname="FastdpNatTraversalOff",instance="a"}', value: 1}
+          - {labels: '{alertname="FastdpAddressClaimRefused",instance="a"}', value: 1}
+          - {labels: '{alertname="FastdpFixedRangeMismatch",instance="a"}', value: 1}
+          - {labels: '{alertname="FastdpTaskFailing",instance="a"}', value: 1}
   # An agent stays away until it is back; an update gives it another pod, and a removed node is not missed.
   - interval: 1m
     input_series:

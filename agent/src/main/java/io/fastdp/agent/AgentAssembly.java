@@ -1,5 +1,10 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.feature.CacheFeature;
+import io.fastdp.agent.feature.Feature;
+import io.fastdp.agent.feature.FeatureContext;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.GuardFeature;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.policy.PolicyFirewall;
 import io.fastdp.agent.policy.PolicyNetwork;
@@ -10,6 +15,7 @@ import io.fastdp.agent.status.RouterCollector;
 import io.fastdp.agent.status.StatusCollector;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.concurrent.Closer;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.addressing.AllocatorWatchdog;
@@ -57,7 +63,7 @@ import io.fastdp.controller.state.StateWriter;
 import io.fastdp.diagnostics.events.ForwardingChangeLogger;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.firewall.HostRulesReconciler;
-import io.fastdp.fixed.FixedAddresses;
+import io.fastdp.guard.SourceGuard;
 import io.fastdp.ipam.journal.AllocationStore;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
@@ -76,7 +82,6 @@ import io.fastdp.policy.enforcement.PolicyHost;
 import io.fastdp.sleeve.forwarder.SleeveConnections;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -105,9 +110,8 @@ final class AgentAssembly {
     private final NetlinkKernel kernel;
     private final HttpApi api;
     private final IpsecSetup encryption;
-    private final MulticastAssembly multicast;
-    private final CacheAssembly cache;
-    private final NatAssembly nat;
+    private final Features features;
+    private final GuardFeature.Running guard;
     private final PeerName self;
     private final SecureRandom random = new SecureRandom();
     private final PeerUid uid = PeerUid.of(random.nextLong(1, Long.MAX_VALUE));
@@ -121,8 +125,6 @@ final class AgentAssembly {
     private final ServiceRangeReconciler services = new ServiceRangeReconciler(containers.writeLock(), problems);
     private final AlignedClock clock = AlignedClock.start();
     private Optional<HostIsolation> isolation = Optional.empty();
-    private volatile Optional<FixedAddresses> fixed = Optional.empty();
-    private GuardAssembly guard = GuardAssembly.NONE;
     private Optional<HostRulesReconciler> firewall = Optional.empty();
     /** The mesh's thread reads this too. */
     private volatile Optional<IpamIntegration> addresses = Optional.empty();
@@ -133,7 +135,7 @@ final class AgentAssembly {
             Optional<HostRulesReconciler> firewall,
             ServiceRangeReconciler services,
             PolicyHost policyHost,
-            Optional<FixedAddresses> fixed) {}
+            Features features) {}
 
     AgentAssembly(
             LaunchConfig config,
@@ -145,9 +147,8 @@ final class AgentAssembly {
         this.kernel = kernel;
         this.api = api;
         this.encryption = new IpsecSetup(kernel, config.mesh());
-        this.multicast = new MulticastAssembly(config.datapath(), kernel);
-        this.cache = new CacheAssembly(config, kernel);
-        this.nat = new NatAssembly(config.mesh(), kernel);
+        this.features = new Features(new FeatureContext(config, kernel, clock, problems, parts));
+        this.guard = features.get(GuardFeature.Running.class);
         this.parts = parts;
         this.onEnd = onEnd;
         this.self = PeerName.parse(config.identity().name().orElseThrow());
@@ -160,7 +161,7 @@ final class AgentAssembly {
         // The store's lock detects another running agent, whose devices must not be changed.
         Optional<AllocationStore> store = fresh ? Optional.empty() : openStore();
         try {
-            cache.stopPredecessor();
+            features.instances().forEach(Feature.Instance::stopPredecessor);
             encryption.closePort();
             BridgeState bridge = config.role() == NetworkRole.SECONDARY
                     ? selectIsolated(node)
@@ -214,7 +215,7 @@ final class AgentAssembly {
                         kernelCounters,
                         problems,
                         parts);
-        guard = GuardAssembly.open(config, self, kernel, bridge, problems, parts);
+        guard.open(self, bridge);
         Attacher attacher = attacher(dataPath, node.route());
         DatapathPorts vports = dataPath.ports(config.mesh().vxlanPort());
         AdoptedState adopted = AdoptedState.read(self, file, store, dataPath, encryption.read(parts, vports), attacher);
@@ -248,7 +249,7 @@ final class AgentAssembly {
                 ours -> gossip.announce(channel, ours),
                 moves.andThen(writer::save)
                         .andThen(new ForwardingChangeLogger())
-                        .andThen(state -> multicast.onRoutesChanged()),
+                        .andThen(state -> features.onRoutesChanged()),
                 queue);
         AgentLoop loop = parts.add(new AgentLoop(initial, queue, effects, clock));
         addresses = store.map(journal -> addressing(journal, mesh));
@@ -273,15 +274,26 @@ final class AgentAssembly {
             Runnable announceLeave)
             throws IOException {
         HostBridge host = host(node, forwarder, attacher, adopted);
-        cache.start(forwarder, host.attached(), parts);
-        DirectRoutingAssembly direct = directRouting(forwarder);
         firewall = FirewallAssembly.start(config, self, kernel, host, allocator(), services, api)
                 .map(parts::add);
-        firewall.ifPresent(direct::useFirewall);
-        AgentFacade.Backend backend = backend(forwarder, host, status(node, forwarder, host, direct), announceLeave);
-        start(node, forwarder, host, direct, adopted);
+        AgentFacade.Backend backend = backend(forwarder, host, status(node, forwarder, host), announceLeave);
+        var forFeatures = new FeatureContext.Node(
+                forwarder.mesh(),
+                forwarder.loop()::state,
+                forwarder.programmer(),
+                forwarder.dataPath(),
+                forwarder.sleeve(),
+                adopted.ipsec().isPresent(),
+                node.route(),
+                host.attached(),
+                backend.containers().attachments(),
+                allocator(),
+                services::ranges,
+                firewall,
+                features);
+        start(node, forwarder, host, forFeatures, adopted);
         startMaintenance(node, forwarder, host, ports);
-        return new Started(backend, firewall, services, policyHost(node, forwarder, host), fixed);
+        return new Started(backend, firewall, services, policyHost(node, forwarder, host), features);
     }
 
     private AgentFacade.Backend backend(
@@ -295,17 +307,6 @@ final class AgentAssembly {
                 AttachExecutor.afterTimeout()));
         PeerRpc rpc = parts.add(PeerRpc.on(mesh, config.mesh(), forwarder.gossip()));
         var attachments = new AttachmentService(config, executor, addresses.map(IpamIntegration::host));
-        fixed = config.ipam()
-                .fixedRange()
-                .map(range -> parts.add(new FixedAddresses(
-                        range,
-                        new FixedAddresses.Node(
-                                mesh,
-                                allocator().orElseThrow(),
-                                attachments,
-                                host.attached(),
-                                services::ranges,
-                                problems))));
         CounterCollector counters = forwarder.counters(kernelCounters, queue, moves);
         var forRuntimes = new ContainerServices(attachments, executor, forwarder.names(config, self, parts));
         GatewayReservationReleaser.install(rpc, attachments);
@@ -318,16 +319,16 @@ final class AgentAssembly {
     private PolicyHost policyHost(DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host) {
         Mesh mesh = forwarder.mesh();
         BridgeType type = forwarder.dataPath().devices().type();
+        Runnable clearCache = features.get(CacheFeature.Running.class).cache()::clear;
         return new PolicyHost(
                 kernel,
                 host.forPolicies(forwarder.programmer()),
-                new PolicyNetwork(type, allocator(), config.ipam(), mesh, forwarder.loop()::state, cache::clear),
+                new PolicyNetwork(type, allocator(), config.ipam(), mesh, forwarder.loop()::state, clearCache),
                 new PolicyFirewall(firewall, () -> node.selector().restartIfWeaveNpcChanged(restart(mesh))),
                 api::serveMetrics);
     }
 
-    private StatusCollector status(
-            DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host, DirectRoutingAssembly direct) {
+    private StatusCollector status(DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host) {
         return new StatusCollector(
                 new RouterCollector(
                         forwarder.mesh(), forwarder.loop()::state, clock, forwarder.dataPath(), node.mtu()::current),
@@ -337,13 +338,7 @@ final class AgentAssembly {
                         firewall,
                         allocator(),
                         config.ipam().ipv6()),
-                () -> new AgentStatus.Features(
-                        direct.status(),
-                        cache.status(),
-                        multicast.status(),
-                        guard.status(),
-                        nat.status(),
-                        fixed.map(FixedAddresses::status)),
+                () -> new AgentStatus.Features(features.snapshots(), problems.failuresByTask()),
                 problems,
                 forwarder.sleeve().isPresent());
     }
@@ -362,21 +357,11 @@ final class AgentAssembly {
         AttachedContainers attached = new AttachedContainers(queue, guard.ownership());
         HostBridge.followContainers(attached, forwarder.dataPath(), kernel, self, parts);
         HostGateway gateway = HostGateway.open(config, attacher);
-        guard.start(forwarder, attached, gateway, adopted.attached());
+        guard.adopt(
+                new SourceGuard.Agent(
+                        forwarder.mesh(), forwarder.loop()::state, forwarder.programmer(), attached, gateway),
+                adopted.attached());
         return new HostBridge(devices, attacher, attached, gateway);
-    }
-
-    private DirectRoutingAssembly directRouting(ForwardingComponents forwarder) {
-        DirectRoutingAssembly direct = new DirectRoutingAssembly(
-                config,
-                forwarder.dataPath().devices().type(),
-                forwarder.loop()::state,
-                addresses.map(IpamIntegration::host),
-                services::ranges,
-                clock,
-                cache);
-        direct.start(kernel, forwarder.mesh(), parts);
-        return direct;
     }
 
     private OverlaySwitch overlay(DataPath dataPath, Optional<SleeveForwarder> sleeve) {
@@ -418,10 +403,11 @@ final class AgentAssembly {
             DeviceSetupContext node,
             ForwardingComponents forwarder,
             HostBridge host,
-            DirectRoutingAssembly direct,
+            FeatureContext.Node forFeatures,
             AdoptedState adopted)
             throws IOException {
         List<String> targets = adopted.targets(config.mesh());
+        features.instances().forEach(each -> each.prepare(forFeatures));
         adopted.kernel().takeover().run();
         forwarder.programmer().start(adopted.ipsec());
         if (addresses.isPresent()) {
@@ -432,7 +418,6 @@ final class AgentAssembly {
                             host.attacher().bridgeAddresses(),
                             host.attached().lastPublished());
         }
-        direct.allowAllocation();
         BridgeState bridge = forwarder.dataPath().devices();
         parts.add(LocalEndpointWatch.start(
                 kernel,
@@ -445,10 +430,11 @@ final class AgentAssembly {
         LOG.info("Sniffing traffic on {}", bridge.sniffing());
         parts.add(UnderlayWatch.start(
                 kernel, node.plan(), change -> forwarder.mesh().networkChanged()));
-        multicast.start(forwarder, uid, parts);
-        nat.prepare(forwarder, node.route(), parts);
+        for (Feature.Instance<?> each : features.instances()) {
+            each.start(forFeatures);
+        }
         forwarder.mesh().start();
-        nat.start(forwarder, adopted.ipsec().isPresent());
+        features.instances().forEach(each -> each.onMeshStarted(forFeatures));
         forwarder
                 .mesh()
                 .connectWhenKnown(targets)
@@ -487,7 +473,7 @@ final class AgentAssembly {
     private void onMesh(MeshEvent event) {
         if (event instanceof MeshEvent.ViewChanged changed) {
             queue.post(new AgentEvent.MeshChanged(changed.view()));
-            multicast.onRoutesChanged();
+            features.onRoutesChanged();
             addresses.ifPresent(each -> each.onView(changed.view()));
         } else if (event instanceof MeshEvent.TargetsChanged changed) {
             addresses.ifPresent(each -> each.onTargets(changed));

@@ -1,5 +1,6 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.cni.CniSocket;
@@ -45,12 +46,9 @@ final class AgentStartup {
             facade.setPolicies(parts.add(policies));
             containers.attachments().admitBy(policies::admit);
         });
-        agent.fixed()
-                .ifPresent(fixed -> FixedAddressAssembly.start(
-                        fixed,
-                        extension.podApi(),
-                        facade.policies(),
-                        agent.backend().rpc()));
+        for (Feature.Instance<?> feature : agent.features().instances()) {
+            feature.onPlatformReady(agent.backend().rpc(), extension.podApi(), facade.policies());
+        }
         facade.setRunning(agent.backend());
         api.startSampling();
         DiagnosticsAssembly.registerRpcHandlers(config, kernel, extension, facade, findings, parts);

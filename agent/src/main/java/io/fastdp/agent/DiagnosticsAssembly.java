@@ -24,6 +24,7 @@ import io.fastdp.diagnostics.trace.CaptureRpcHandler;
 import io.fastdp.diagnostics.trace.NextHopRpcHandler;
 import io.fastdp.diagnostics.trace.TraceRpcHandler;
 import io.fastdp.diagnostics.verify.VerifyRpcHandler;
+import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.netlink.NetlinkKernel;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -61,8 +62,8 @@ final class DiagnosticsAssembly {
         HostResourceNames names = HostResourceNames.of(config);
         StatusSource pages = new InProcessDoctorClient(agent);
         rpc.register(DoctorRpcHandler.KIND, findings);
-        Function<InetAddress, GroupView> groups = group -> GroupView.of(
-                group, extension.allowsMulticast(), agent.status().features().multicast());
+        Function<InetAddress, GroupView> groups = group ->
+                GroupView.of(group, extension.allowsMulticast(), agent.status().feature(MulticastStatus.class));
         VerifyRpcHandler tests = parts.add(new VerifyRpcHandler(
                 kernel,
                 agent.attachments().orElseThrow(),

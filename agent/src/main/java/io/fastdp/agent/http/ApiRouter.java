@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.fastdp.agent.feature.FixedRangeFormatter;
 import io.fastdp.agent.http.WebPageFindings.NodeCheck;
 import io.fastdp.agent.http.template.Template;
 import io.fastdp.agent.http.template.TemplateException;

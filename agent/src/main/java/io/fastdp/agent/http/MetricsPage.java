@@ -1,8 +1,11 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentCounters.Durations;
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.Metrics;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.ipam.AllocatorStatus;
@@ -61,17 +64,18 @@ final class MetricsPage {
         status.router()
                 .podMtu()
                 .ifPresent(pod -> page.gauge("fastdp_pod_mtu_bytes", "MTU that new containers get.", pod.mtu()));
-        status.features().directRouting().map(DirectRoutingMetrics::of).ifPresent(page.metrics::addAll);
-        status.features().ebpf().map(CacheMetrics::of).ifPresent(page.metrics::addAll);
         page.gauge(
                 "fastdp_failed_connections",
                 "Failed connections, without those that a healthy mesh has.",
                 status.router().connections().stream()
                         .filter(ConnectionReport::isFault)
                         .count());
-        page.metrics.addAll(NatFormatter.metrics(status));
-        status.features().multicast().map(MulticastMetrics::of).ifPresent(page.metrics::addAll);
-        status.features().guard().map(SourceGuardMetrics::of).ifPresent(page.metrics::addAll);
+        page.metrics.add(NatFormatter.peersReached(status.router()));
+        Features.ALL.forEach(feature -> page.metrics.addAll(Features.metrics(feature, status)));
+        page.metrics.add(Metrics.counter(
+                "fastdp_task_failures",
+                "Failures of the features' background tasks.",
+                Metrics.by("task", status.features().failures())));
         status.policies().ifPresent(page::policies);
         status.names().ifPresent(names -> page.gauge("weave_dns_entries", "Number of DNS entries.", names.own()));
         page.process(process);

@@ -5,6 +5,7 @@ import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
@@ -83,7 +84,7 @@ public record MetricsSample(
                 sleeve,
                 broken,
                 countedTraffic().map(tunnelled -> tunnelled.plus(directTraffic(status))),
-                status.features().multicast().map(MulticastStatus::copies),
+                status.feature(MulticastStatus.class).map(MulticastStatus::copies),
                 status.policies()
                         .map(PolicyStatus::counts)
                         .map(counts -> sum(counts.dropped()))
@@ -97,8 +98,7 @@ public record MetricsSample(
     }
 
     static Traffic directTraffic(AgentStatus status) {
-        return status.features()
-                .directRouting()
+        return status.feature(DirectRoutingStatus.class)
                 .map(routing ->
                         new Traffic(routing.received().bytes(), routing.sent().bytes()))
                 .orElse(new Traffic(0, 0));

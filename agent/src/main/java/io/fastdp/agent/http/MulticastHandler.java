@@ -9,6 +9,7 @@ import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.config.UnavailableFeatureMessages;
+import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.Group;
 import java.net.InetAddress;
 import java.util.Optional;
@@ -19,7 +20,7 @@ final class MulticastHandler {
 
     static ApiResponse answer(AgentControl agent, ApiRequest request) {
         AgentStatus status = agent.status();
-        if (status.features().multicast().isEmpty()) {
+        if (status.feature(MulticastStatus.class).isEmpty()) {
             return status.health().started()
                     ? ApiResponse.error(404, UnavailableFeatureMessages.SNOOPING)
                     : ApiRouter.starting();
@@ -31,7 +32,7 @@ final class MulticastHandler {
             return ApiResponse.error(400, String.valueOf(e.getMessage()));
         }
         GroupListingBuilder builder =
-                new GroupListingBuilder(status.features().multicast().get(), status.router());
+                new GroupListingBuilder(status.feature(MulticastStatus.class).get(), status.router());
         GroupListing listing =
                 group.isPresent() ? builder.of(group.get(), agent.containers()) : builder.all(agent.containers());
         return request.acceptsJson() || request.isTrue("json")

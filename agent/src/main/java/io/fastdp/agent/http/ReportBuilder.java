@@ -1,5 +1,9 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.agent.feature.DirectRoutingFormatter;
+import io.fastdp.agent.feature.FixedRangeFormatter;
+import io.fastdp.agent.feature.MulticastFormatter;
+import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -8,7 +12,11 @@ import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.CacheReport;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.ebpf.CacheStatus;
+import io.fastdp.fixed.FixedStatus;
+import io.fastdp.guard.GuardStatus;
+import io.fastdp.multicast.MulticastStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,7 +42,6 @@ final class ReportBuilder {
 
     private static AgentReport of(AgentStatus status, RouterReport router, boolean tables) {
         AgentStatus.Host host = status.host();
-        AgentStatus.Features features = status.features();
         List<Problem> problems = new ArrayList<>(ProblemCollector.withNotReadyReason(status));
         status.health().hang().ifPresent(text -> problems.add(new Problem(ProblemCode.AGENT_HUNG, text)));
         return new AgentReport(
@@ -46,12 +53,13 @@ final class ReportBuilder {
                 host.ipam().map(IpamFormatter::report),
                 host.ipv6(),
                 host.formerIpv6(),
-                features.directRouting().map(DirectRoutingFormatter::report),
-                features.ebpf().map(ReportBuilder::report),
+                status.feature(DirectRoutingStatus.class).map(DirectRoutingFormatter::report),
+                status.feature(CacheStatus.class).map(ReportBuilder::report),
                 NatFormatter.report(status),
-                features.fixed().map(FixedRangeFormatter::report),
-                features.multicast().map(multicast -> MulticastFormatter.report(multicast, status.router())),
-                features.guard().map(guard -> guard.state().code()),
+                status.feature(FixedStatus.class).map(FixedRangeFormatter::report),
+                status.feature(MulticastStatus.class)
+                        .map(multicast -> MulticastFormatter.report(multicast, status.router())),
+                status.feature(GuardStatus.class).map(guard -> guard.state().code()),
                 status.names().map(names -> DnsHandler.report(names, tables)),
                 Optional.of(status.parts()),
                 Optional.of(problems),

@@ -1,6 +1,10 @@
 package io.fastdp.agent.http;
 
 import com.google.common.collect.Iterators;
+import io.fastdp.agent.feature.DirectRoutingFormatter;
+import io.fastdp.agent.feature.Feature;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.controller.config.NetworkRole;
@@ -63,18 +67,10 @@ final class StatusText {
         line(page, "TrustedSubnets", list(router.trustedSubnets()));
         status.dataPath().fallbackDescription().ifPresent(type -> line(page, "BridgeType", type));
         router.podMtu().ifPresent(pod -> line(page, "PodMTU", pod.mtu() + " (" + pod.reason() + ")"));
-        status.features()
-                .directRouting()
-                .ifPresent(routing -> line(page, "DirectRouting", DirectRoutingFormatter.summary(routing)));
-        status.features().ebpf().ifPresent(cache -> line(page, "eBPF", cache.summary()));
-        NatFormatter.report(status).ifPresent(nat -> line(page, "NATTraversal", nat.summary()));
-        status.features()
-                .multicast()
-                .ifPresent(multicast -> line(page, "Multicast", MulticastFormatter.summary(multicast)));
-        status.features()
-                .guard()
-                .ifPresent(guard -> line(page, "SourceGuard", guard.state().text()));
-        status.features().fixed().ifPresent(fixed -> line(page, "FixedRange", FixedRangeFormatter.summary(fixed)));
+        for (Feature<?> feature : Features.ALL) {
+            String label = feature.declaration().label();
+            Features.summary(feature, status).ifPresent(text -> line(page, label, text));
+        }
         status.host().rules().ifPresent(rules -> line(page, "HostRules", rules.toString()));
         services(page, status);
         return page.toString();

@@ -57,11 +57,9 @@ final class WebPageData {
                         "podMtu", new JsonObject().with("mtu", pod.mtu()).with("why", pod.reason())));
         status.host().rules().ifPresent(rules -> all.with("rules", rules.toString()));
         status.dataPath().fallbackDescription().ifPresent(type -> all.with("bridgeType", type));
-        status.features()
-                .directRouting()
+        status.feature(DirectRoutingStatus.class)
                 .ifPresent(routing -> all.with("directRouting", DirectRoutingFormatter.summary(routing)));
-        status.features()
-                .multicast()
+        status.feature(MulticastStatus.class)
                 .ifPresent(multicast -> all.with("multicast", MulticastFormatter.webPage(multicast, status.router())));
         NatFormatter.report(status).ifPresent(nat -> all.with("natTraversal", nat.summary()));
         status.host().ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));

@@ -1,5 +1,6 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.ConnectionRouting;
 import io.fastdp.base.json.JsonObject;

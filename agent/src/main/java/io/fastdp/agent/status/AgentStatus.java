@@ -6,18 +6,13 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.RouterReport;
-import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
-import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.firewall.RulesStatus;
-import io.fastdp.fixed.FixedStatus;
-import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
-import io.fastdp.multicast.MulticastStatus;
-import io.fastdp.nat.NatStatus;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -67,14 +62,21 @@ public record AgentStatus(
             List<IpPrefix> formerIpv6,
             Optional<RulesStatus> rules) {}
 
-    /** The optional features of the data path. Each is empty if it is off, the guard only on a secondary network. */
-    public record Features(
-            Optional<DirectRoutingStatus> directRouting,
-            Optional<CacheStatus> ebpf,
-            Optional<MulticastStatus> multicast,
-            Optional<GuardStatus> guard,
-            Optional<NatStatus> nat,
-            Optional<FixedStatus> fixed) {}
+    /**
+     * The optional features.
+     *
+     * @param snapshots one for each feature that is on, each of another class
+     * @param failures how often each background task has failed
+     */
+    public record Features(List<?> snapshots, Map<String, Long> failures) {}
+
+    /** Returns a feature's snapshot; empty if the feature is off. */
+    public <S> Optional<S> feature(Class<S> type) {
+        return features.snapshots.stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
+    }
 
     /** What is shown before the agent has published anything. */
     public static AgentStatus starting(String version, HostResourceNames parts) {
@@ -85,13 +87,7 @@ public record AgentStatus(
                 RouterReport.EMPTY,
                 new DataPathReport(DataPathReport.Type.UNKNOWN, List.of()),
                 new Host(NetworkRole.PRIMARY, Optional.empty(), Optional.empty(), List.of(), Optional.empty()),
-                new Features(
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()),
+                new Features(List.of(), Map.of()),
                 Optional.empty(),
                 Optional.empty());
     }

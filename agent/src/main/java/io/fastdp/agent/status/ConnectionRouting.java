@@ -19,9 +19,8 @@ public final class ConnectionRouting {
 
     public ConnectionRouting(AgentStatus status) {
         boolean ipv6 = status.host().ipv6().filter(Ipv6Range::only).isPresent();
-        unavailable = status.features().directRouting().flatMap(DirectRoutingStatus::unavailable);
-        status.features()
-                .directRouting()
+        unavailable = status.feature(DirectRoutingStatus.class).flatMap(DirectRoutingStatus::unavailable);
+        status.feature(DirectRoutingStatus.class)
                 .ifPresent(routing -> routing.paths().stream()
                         .filter(path -> path.ipv6() == ipv6)
                         .forEach(path -> byPeer.put(path.peer().toString(), path)));

@@ -1,12 +1,10 @@
 package io.fastdp.agent.teardown;
 
+import io.fastdp.agent.feature.Features;
 import io.fastdp.controller.bridge.NetworkTeardown;
-import io.fastdp.direct.DirectRouting;
-import io.fastdp.ebpf.CacheRemoval;
 import io.fastdp.firewall.RulesRemoval;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.firewall.table.AgentTable.Scope;
-import io.fastdp.nat.NatTraversal;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -22,9 +20,7 @@ public final class NodeTeardown {
     /** Removes the devices, and all else except the firewall rules. */
     public static List<String> removeNetwork(NetlinkKernel kernel, String bridge, String datapath) throws IOException {
         List<String> removed = new ArrayList<>(NetworkTeardown.removeAll(kernel, bridge, datapath));
-        removed.addAll(NatTraversal.remove(kernel));
-        removed.addAll(CacheRemoval.detach(kernel));
-        DirectRouting.remove(kernel); // Its tables record the settings to restore.
+        removed.addAll(Features.removeAll(kernel));
         removed.addAll(AgentTable.removeAll(kernel, Scope.DATA_PATH, Scope.ISOLATION));
         return removed;
     }
@@ -33,9 +29,7 @@ public final class NodeTeardown {
     public static List<String> handBackNetwork(NetlinkKernel kernel, String bridge, String datapath)
             throws IOException {
         List<String> removed = new ArrayList<>(NetworkTeardown.handBack(kernel, bridge, datapath));
-        removed.addAll(NatTraversal.remove(kernel));
-        removed.addAll(CacheRemoval.detach(kernel));
-        DirectRouting.remove(kernel);
+        removed.addAll(Features.removeAll(kernel));
         removed.addAll(AgentTable.removeAll(kernel, Scope.DATA_PATH));
         return removed;
     }

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.ebpf.CacheTraffic;
+import io.fastdp.fixed.FixedStatus;
 import io.fastdp.guard.GuardStatus;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.nat.NatStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,8 +75,12 @@ class MetricsDocumentTest {
                         .with(new CacheStatus(
                                 CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), List.of(), CacheTraffic.NONE))
                         .with(new NatStatus(Optional.empty(), Map.of()))
-                        .with(MulticastStatuses.small().features().multicast().orElseThrow())
-                        .with(DirectStatuses.with().features().directRouting().orElseThrow())
+                        .with(MulticastStatuses.small()
+                                .feature(MulticastStatus.class)
+                                .orElseThrow())
+                        .with(DirectStatuses.with()
+                                .feature(DirectRoutingStatus.class)
+                                .orElseThrow())
                         .build(),
                 MetricsPageTest.counters(),
                 MetricsPageTest.PROCESS);
@@ -84,6 +92,8 @@ class MetricsDocumentTest {
                         StatusBuilder.ready()
                                 .with(tunnels)
                                 .with(names)
+                                .with(new FixedStatus(Cidr.parse("10.47.0.0/16"), List.of(), Optional.empty()))
+                                .failures(Map.of("fixed", 0L))
                                 .with(new GuardStatus(GuardStatus.State.ON, Map.of()))
                                 .build(),
                         MetricsPageTest.counters(),

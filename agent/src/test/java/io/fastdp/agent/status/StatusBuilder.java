@@ -10,17 +10,12 @@ import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.report.RouterReport.HeldPeer;
 import io.fastdp.diagnostics.report.RouterReport.MacOwner;
-import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
-import io.fastdp.ebpf.CacheStatus;
 import io.fastdp.firewall.RulesStatus;
-import io.fastdp.fixed.FixedStatus;
-import io.fastdp.guard.GuardStatus;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
-import io.fastdp.multicast.MulticastStatus;
-import io.fastdp.nat.NatStatus;
 import io.fastdp.policy.enforcement.PolicyStatus;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,12 +29,8 @@ public final class StatusBuilder {
     private Optional<AllocatorStatus> ipam;
     private Optional<Ipv6Range> ipv6;
     private Optional<RulesStatus> rules;
-    private Optional<DirectRoutingStatus> directRouting;
-    private Optional<CacheStatus> ebpf;
-    private Optional<MulticastStatus> multicast;
-    private Optional<GuardStatus> guard;
-    private Optional<NatStatus> nat;
-    private final Optional<FixedStatus> fixed;
+    private final Map<Class<?>, Object> features = new HashMap<>();
+    private Map<String, Long> failures = Map.of();
     private Optional<DnsStatus> names;
     private Optional<PolicyStatus> policies;
     private Optional<RouterReport.PodMtu> podMtu;
@@ -59,12 +50,7 @@ public final class StatusBuilder {
         ipam = base.host().ipam();
         ipv6 = base.host().ipv6();
         rules = base.host().rules();
-        directRouting = base.features().directRouting();
-        ebpf = base.features().ebpf();
-        multicast = base.features().multicast();
-        guard = base.features().guard();
-        nat = base.features().nat();
-        fixed = base.features().fixed();
+        base.features().snapshots().forEach(this::with);
         names = base.names();
         policies = base.policies();
         podMtu = base.router().podMtu();
@@ -109,28 +95,14 @@ public final class StatusBuilder {
         return this;
     }
 
-    public StatusBuilder with(DirectRoutingStatus value) {
-        directRouting = Optional.of(value);
+    /** Sets a feature's snapshot. */
+    public StatusBuilder with(Object snapshot) {
+        features.put(snapshot.getClass(), snapshot);
         return this;
     }
 
-    public StatusBuilder with(CacheStatus value) {
-        ebpf = Optional.of(value);
-        return this;
-    }
-
-    public StatusBuilder with(NatStatus value) {
-        nat = Optional.of(value);
-        return this;
-    }
-
-    public StatusBuilder with(MulticastStatus value) {
-        multicast = Optional.of(value);
-        return this;
-    }
-
-    public StatusBuilder with(GuardStatus value) {
-        guard = Optional.of(value);
+    public StatusBuilder failures(Map<String, Long> value) {
+        failures = value;
         return this;
     }
 
@@ -224,7 +196,7 @@ public final class StatusBuilder {
                 router,
                 dataPath,
                 new AgentStatus.Host(base.host().role(), ipam, ipv6, base.host().formerIpv6(), rules),
-                new AgentStatus.Features(directRouting, ebpf, multicast, guard, nat, fixed),
+                new AgentStatus.Features(List.copyOf(features.values()), failures),
                 names,
                 policies);
     }

@@ -7,6 +7,8 @@ package io.fastdp.base.log;
 public enum ProblemCode {
     /** The agent's main loop is stuck. */
     AGENT_HUNG,
+    /** A background task has failed unexpectedly, and is being retried. */
+    TASK_FAILED,
     /** Another program changed network devices, and containers are disconnected. */
     DEVICES_CHANGED,
     /** The kernel rejected a change of flows, vports, devices or IPsec. */

@@ -51,12 +51,12 @@ public final class ReceiveLoop {
             try {
                 step.receive();
                 delay = Duration.ZERO;
-            } catch (IOException e) {
+            } catch (IOException | RuntimeException e) {
                 if (closed.isInstance(e)) {
                     return;
                 }
                 if (delay.isZero()) {
-                    log.accept(String.valueOf(e.getMessage()));
+                    log.accept(e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
                 }
                 delay = BACKOFF.next(delay);
                 pause.accept(delay);

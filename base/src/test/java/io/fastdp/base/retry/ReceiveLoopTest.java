@@ -56,6 +56,18 @@ class ReceiveLoopTest {
     }
 
     @Test
+    void anUnexpectedExceptionDoesNotEndTheLoop() {
+        run(
+                () -> {
+                    throw new IllegalStateException("bug");
+                },
+                WORKS,
+                CLOSED);
+
+        assertThat(logged).containsExactly("java.lang.IllegalStateException: bug");
+    }
+
+    @Test
     void anInterruptEndsTheLoop() {
         try {
             run(Thread.currentThread()::interrupt);

@@ -48,7 +48,12 @@ class AlertAdviceTest {
                     "FastdpDirectRoutingBlocked",
                     node -> node.directRouting =
                             DirectRoutingCheckTest.routing(DirectRoutingCheckTest.path(2, 4, "probes_lost"))),
-            Map.entry("FastdpOverloaded", node -> node.agentGrown.put(StatusSource.Counter.UPCALLS_LOST, 9L)),
+            Map.entry("FastdpEbpfCacheOff", reported("'EBPF':{'State':'no_tcx','Summary':'off','Containers':0,'Cards':[]}")),
+Map.entry("FastdpNatTraversalOff", reported("'NATTraversal':{'Summary':'off','Error':'no WireGuard','Port':6785,'Waiting':[]}")),
+Map.entry("FastdpAddressClaimRefused", problem("address_claim_refused")),
+Map.entry("FastdpFixedRangeMismatch", problem("fixed_range_mismatch")),
+Map.entry("FastdpTaskFailing", problem("task_failed")),
+Map.entry("FastdpOverloaded", node -> node.agentGrown.put(StatusSource.Counter.UPCALLS_LOST, 9L)),
             Map.entry("FastdpForeignFlows", node -> node.agentGrown.put(StatusSource.Counter.FOREIGN_FLOWS, 9L)),
             Map.entry("FastdpAddressesOutOfReach", node -> node.ipam = node.ipam.replace("true", "false")),
             Map.entry(
@@ -57,6 +62,17 @@ class AlertAdviceTest {
 
     private static Consumer<SimulatedReadings> connection(String connection) {
         return node -> node.connections = List.of(connection);
+    }
+
+private static Consumer<SimulatedReadings> problem(String code) {
+return reported("'Problems':[{'Code':'" + code + "','Text':'a problem'}]");
+}
+
+    private static Consumer<SimulatedReadings> reported(String member) {
+        return node -> {
+            node.connections = List.of();
+            node.codes = "," + member.replace('\'', '"');
+        };
     }
 
     @Test
@@ -70,7 +86,10 @@ class AlertAdviceTest {
     private static String advice(Consumer<SimulatedReadings> fault) {
         SimulatedReadings node = new SimulatedReadings();
         fault.accept(node);
-        return node.first().toDo().replace(PEER, "NAME");
+        List<Finding> all = new ArrayList<>(node.findings());
+CacheAdvice.note(node.report(), false).ifPresent(all::add);
+all.addAll(NatAdvice.notes(node.report()));
+return all.get(0).toDo().replace(PEER, "NAME");
     }
 
     @SuppressWarnings("unchecked")

@@ -226,7 +226,7 @@ final class SimulatedReadings {
                 List.of());
     }
 
-    private AgentReport report() {
+    AgentReport report() {
         String allocator = ipam.isEmpty() ? "" : ",\"IPAM\":{\"PendingAllocates\":null," + ipam + "}";
         String text =
                 "{\"Router\":{\"Name\":\"00:00:00:00:00:01\",\"NickName\":\"node01\",\"UnicastRoutes\":[],\"MACs\":null,%s,\"Connections\":[%s]}%s%s}"

@@ -2,6 +2,7 @@ package io.fastdp.controller.config;
 
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -21,10 +22,7 @@ import java.util.OptionalInt;
  * @param hooks the firewall hooks for a network policy controller
  * @param masqueradeLocal whether traffic to local containers is masqueraded, off by {@code --no-masq-local}
  * @param rules where the host's packet filter rules are kept, {@code --host-rules}
- * @param directRouting whether packets to nodes on the same segment may bypass the tunnel, {@code --direct-routing}
- * @param ebpf whether established connections skip the bridge and netfilter, {@code --ebpf}
- * @param multicastSnooping whether a group's frames are sent only towards its subscribers, {@code
- *     --multicast-snooping}
+ * @param featureFlags the value of each optional feature's flag, by the flag's name
  * @param sourceGuard whether containers are kept from claiming others' addresses, off by {@code --source-guard=false}
  * @param role whether this is the containers' main network or an additional one, {@code --secondary}
  */
@@ -39,9 +37,7 @@ public record DatapathOptions(
         ExternalPolicyMode hooks,
         boolean masqueradeLocal,
         FirewallMode rules,
-        boolean directRouting,
-        boolean ebpf,
-        boolean multicastSnooping,
+        Map<String, String> featureFlags,
         boolean sourceGuard,
         NetworkRole role) {
 
@@ -62,9 +58,7 @@ public record DatapathOptions(
                 others,
                 masqueradeLocal,
                 rules,
-                directRouting,
-                ebpf,
-                multicastSnooping,
+                featureFlags,
                 sourceGuard,
                 role);
     }

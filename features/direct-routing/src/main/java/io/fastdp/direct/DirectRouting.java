@@ -1,8 +1,7 @@
 package io.fastdp.direct;
 
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.retry.Backoff;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.kernel.HostIpsec;
@@ -20,8 +19,6 @@ import java.net.Inet4Address;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,13 +28,8 @@ import org.slf4j.LoggerFactory;
  * over with a backoff. Thread-safe.
  */
 public final class DirectRouting implements Closeable {
-    static final String THREAD = "fastdp-direct";
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectRouting.class);
-
-    private static final Backoff RETRY = new Backoff(DirectPaths.TICK, Duration.ofMinutes(1));
-    /** A session that lasts this long resets the backoff. */
-    private static final Duration STABLE = Duration.ofSeconds(10);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -46,35 +38,28 @@ public final class DirectRouting implements Closeable {
     private final DirectRoutingHost host;
     private final OfferChannel offers;
     private final DirectSession.Totals totals = new DirectSession.Totals();
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final SupervisedLoop loop;
+    private boolean hasCheckedFormerRoutes;
     private final long origin = System.nanoTime();
 
     private volatile DirectRoutingStatus status;
 
-    private DirectRouting(LaunchConfig config, NetlinkKernel kernel, Mesh mesh, DirectRoutingHost host) {
+    private DirectRouting(
+            LaunchConfig config, NetlinkKernel kernel, Mesh mesh, DirectRoutingHost host, OpenProblems problems) {
         this.config = config;
         this.kernel = kernel;
         this.host = host;
+        this.loop = new SupervisedLoop("direct", "Direct routing has failed, so packets use the tunnel", problems);
         this.offers = new OfferChannel(mesh);
         this.status = totals.unavailable(host.obstacle().orElse(TunnelReason.NO_PROBE_ADDRESS), Optional.empty());
     }
 
     /** Starts direct routing. Call this before the mesh starts. */
-    public static DirectRouting start(LaunchConfig config, NetlinkKernel kernel, Mesh mesh, DirectRoutingHost host) {
-        DirectRouting routing = new DirectRouting(config, kernel, mesh, host);
-        Threads.start(THREAD, routing::run);
+    public static DirectRouting start(
+            LaunchConfig config, NetlinkKernel kernel, Mesh mesh, DirectRoutingHost host, OpenProblems problems) {
+        DirectRouting routing = new DirectRouting(config, kernel, mesh, host, problems);
+        routing.loop.start(routing::run, routing::onFailure);
         return routing;
-    }
-
-    /**
-     * Winds down what an earlier agent with direct routing has left, for an agent without it.
-     *
-     * @param removed is called when nothing is left, at once if there was nothing
-     * @return the task that removes it after a grace period; empty if there is nothing to remove
-     */
-    public static Optional<Closeable> retire(NetlinkKernel kernel, Runnable removed) {
-        return Retirement.start(kernel, removed);
     }
 
     /** Removes all kernel state of direct routing. No agent with direct routing may be running. */
@@ -91,56 +76,43 @@ public final class DirectRouting implements Closeable {
         return Duration.ofNanos(System.nanoTime() - origin);
     }
 
-    private void run() {
-        Retirement.removeFormerRoutes(kernel);
-        int failures = 0;
-        Duration pause = Duration.ZERO;
-        try {
-            while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
-                Optional<Inet4Address> probeAddress = usableProbeAddress();
-                if (probeAddress.isEmpty()) {
-                    status =
-                            totals.unavailable(host.obstacle().orElse(TunnelReason.NO_PROBE_ADDRESS), Optional.empty());
-                    pause = DirectPaths.TICK;
-                    continue;
-                }
-                Duration began = now();
-                attempt(probeAddress.get());
-                failures = now().minus(began).compareTo(STABLE) >= 0 ? 0 : failures + 1;
-                pause = RETRY.delay(failures);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            stopped.countDown();
-        }
-    }
-
-    private Optional<Inet4Address> usableProbeAddress() {
-        return host.obstacle().isPresent() ? Optional.empty() : host.probeAddress();
-    }
-
     /** Runs one session, and leaves all packets in the tunnel afterwards. */
-    private void attempt(Inet4Address probeAddress) throws InterruptedException {
-        Optional<String> earlierError = status.error();
-        try {
-            runSession(probeAddress);
-            status = totals.unavailable(TunnelReason.PROBING, Optional.empty());
-        } catch (IOException | RuntimeException e) {
-            Optional<String> error =
-                    Optional.of(e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
-            if (!error.equals(earlierError)) {
-                LOG.warn("Direct routing has failed, so packets use the tunnel; retrying: {}", error.get());
-                LOG.debug("The cause of that failure", e);
-            }
-            status = totals.unavailable(TunnelReason.KERNEL_ERROR, error);
+    private void run() throws IOException, InterruptedException {
+        if (!hasCheckedFormerRoutes) {
+            Retirement.removeFormerRoutes(kernel);
+            hasCheckedFormerRoutes = true;
         }
+        while (loop.nextRound()) {
+            Optional<Inet4Address> probeAddress = usableProbeAddress();
+            if (probeAddress.isPresent()) {
+                try {
+                    runSession(probeAddress.get());
+                    status = totals.unavailable(TunnelReason.PROBING, Optional.empty());
+                    return;
+                } finally {
+                    stopSending();
+                }
+            }
+            status = totals.unavailable(host.obstacle().orElse(TunnelReason.NO_PROBE_ADDRESS), Optional.empty());
+            loop.awaitChange(DirectPaths.TICK);
+        }
+    }
+
+    private void onFailure(String error) {
+        status = totals.unavailable(TunnelReason.KERNEL_ERROR, Optional.of(error));
+    }
+
+    private void stopSending() {
         try {
             DirectKernel.stopSending(kernel);
             host.clearCache();
         } catch (IOException e) {
             LOG.warn("Unable to stop direct routing at once; it ends with its lease: {}", e.getMessage());
         }
+    }
+
+    private Optional<Inet4Address> usableProbeAddress() {
+        return host.obstacle().isPresent() ? Optional.empty() : host.probeAddress();
     }
 
     private void runSession(Inet4Address probeAddress) throws IOException, InterruptedException {
@@ -161,7 +133,7 @@ public final class DirectRouting implements Closeable {
                     new AddressPlanner(host.state().self(), ranges, installed.adoptedSources(), now()),
                     totals,
                     this::now);
-            while (closed.getCount() > 0 && usableProbeAddress().equals(Optional.of(probeAddress))) {
+            while (loop.nextRound() && usableProbeAddress().equals(Optional.of(probeAddress))) {
                 ipsec.refresh(now());
                 if (!session.tick()) {
                     LOG.info("Reinstalling direct routing, because its port or the bridge has changed");
@@ -176,8 +148,7 @@ public final class DirectRouting implements Closeable {
     /** Stops sending directly, because nothing would watch the paths. Packets of peers are still received. */
     @Override
     public void close() {
-        closed.countDown();
-        if (!Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT)) {
+        if (!loop.stopAndJoin(STOP_TIMEOUT)) {
             LOG.warn("Direct routing has not stopped in time; it ends with its lease");
         }
     }

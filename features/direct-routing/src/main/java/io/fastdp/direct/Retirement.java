@@ -1,6 +1,7 @@
 package io.fastdp.direct;
 
-import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.direct.kernel.DirectKernel;
 import io.fastdp.direct.kernel.FormerRoutes;
 import io.fastdp.direct.path.DirectPaths;
@@ -8,8 +9,6 @@ import io.fastdp.netlink.NetlinkKernel;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Removes the kernel state of direct routing after the agent was restarted without the flag. The node stops sending at
  * once, but goes on receiving for as long as a peer may still send. Thread-safe.
  */
-final class Retirement {
+public final class Retirement {
     private static final Logger LOG = LoggerFactory.getLogger(Retirement.class);
 
     private Retirement() {}
@@ -25,8 +24,10 @@ final class Retirement {
     /**
      * Returns empty if no earlier agent has left anything. Closing the result cancels the removal, which the next agent
      * then starts again.
+     *
+     * @param removed is called when nothing is left, at once if there was nothing
      */
-    static Optional<Closeable> start(NetlinkKernel kernel, Runnable removed) {
+    public static Optional<Closeable> start(NetlinkKernel kernel, OpenProblems problems, Runnable removed) {
         removeFormerRoutes(kernel);
         try {
             if (!DirectKernel.isInstalled(kernel)) {
@@ -38,9 +39,18 @@ final class Retirement {
             // What cannot be read may exist, so it is removed all the same.
             LOG.warn("Unable to look for the state of direct routing, or to stop it: {}", e.getMessage());
         }
-        CountDownLatch closed = new CountDownLatch(1);
-        Threads.start(DirectRouting.THREAD, () -> remove(kernel, removed, closed));
-        return Optional.of(closed::countDown);
+        var loop = new SupervisedLoop("direct", "Unable to remove the rules and the port of direct routing", problems);
+        loop.start(() -> remove(kernel, removed, loop), error -> {});
+        return Optional.of(loop::stop);
+    }
+
+    private static void remove(NetlinkKernel kernel, Runnable removed, SupervisedLoop loop) throws IOException {
+        if (loop.pause(DirectPaths.ACCEPT_LEASE)) {
+            DirectKernel.remove(kernel);
+            removed.run();
+            LOG.info("Removed the rules and the port of direct routing, which is now off");
+            loop.stop();
+        }
     }
 
     /** Removes what an agent of an earlier release has left. Its peers have stopped sending when it disconnected. */
@@ -53,23 +63,6 @@ final class Retirement {
             LOG.warn(
                     "Unable to remove the routes of an earlier release's direct routing; the next start retries: {}",
                     e.getMessage());
-        }
-    }
-
-    private static void remove(NetlinkKernel kernel, Runnable removed, CountDownLatch closed) {
-        try {
-            while (!closed.await(DirectPaths.ACCEPT_LEASE.toMillis(), TimeUnit.MILLISECONDS)) {
-                try {
-                    DirectKernel.remove(kernel);
-                    removed.run();
-                    LOG.info("Removed the rules and the port of direct routing, which is now off");
-                    return;
-                } catch (IOException e) {
-                    LOG.warn("Unable to remove the rules and the port of direct routing; retrying: {}", e.getMessage());
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.fastdp.ebpf;
 
-import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.retry.Backoff;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.ebpf.CachePrograms.Program;
@@ -23,8 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,10 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionCache implements AttachedContainers.Listener, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionCache.class);
 
-    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
-
     private final NetlinkKernel kernel;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final SupervisedLoop loop;
 
     private volatile CacheStatus status = CacheStatus.off(State.STARTING, Optional.empty());
     private volatile List<Attachment> containers = List.of();
@@ -49,6 +45,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     private @Nullable Loaded loaded;
 
     private long nextExtension = System.nanoTime();
+    private boolean isClean;
 
     private record Loaded(CachePrograms programs, ContainerMap map) {}
 
@@ -62,18 +59,17 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     public record Network(
             Optional<String> bridge, int vxlanPort, Optional<IpPrefix> directRange, Supplier<Set<InetAddress>> peers) {}
 
-    public ConnectionCache(NetlinkKernel kernel) {
+    public ConnectionCache(NetlinkKernel kernel, OpenProblems problems) {
+        this.loop = new SupervisedLoop("ebpf", "The eBPF cache is off, because of an error", problems);
         this.kernel = kernel;
     }
 
-    /** Starts the thread, with the cache on. */
-    public void start(Network network) {
-        Threads.start("fastdp-ebpf", () -> run(Optional.of(network)));
-    }
-
-    /** Starts the thread, with the cache off. */
-    public void retire() {
-        Threads.start("fastdp-ebpf", () -> run(Optional.empty()));
+    /** Starts the thread. Without a network, the cache stays off. */
+    public void start(Optional<Network> network) {
+        loop.start(
+                () -> run(network),
+                error -> status = CacheStatus.off(State.KERNEL_ERROR, Optional.of(error)),
+                () -> Duration.ofNanos(nextExtension - System.nanoTime()));
     }
 
     /** Returns the latest snapshot, without blocking. */
@@ -119,47 +115,25 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
         loaded = null;
     }
 
-    private void run(Optional<Network> network) {
+    private void run(Optional<Network> network) throws IOException {
+        State next = State.STARTING;
         try {
-            int failures = 0;
-            boolean isClean = false;
-            do {
-                if (network.isPresent() && attempt(network.get())) {
-                    failures = 0;
-                    isClean = false;
-                } else if (!isClean && closed.getCount() > 0) {
-                    isClean = removeLeftovers();
+            if (network.isPresent()) {
+                next = obstacle(network.get()).orElse(next);
+                if (next == State.STARTING) {
+                    runSession(network.get());
                 }
-                extendEntriesIfDue();
-            } while (!closed.await(
-                    Math.min(RETRY.delay(failures++).toNanos(), nextExtension - System.nanoTime()),
-                    TimeUnit.NANOSECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Runs the cache until it must stop. Returns whether it has worked at all. */
-    private boolean attempt(Network network) {
-        CacheStatus before = status;
-        CacheStatus after;
-        try {
-            Optional<State> obstacle = obstacle(network);
-            if (obstacle.isEmpty()) {
-                runSession(network);
             }
-            after = CacheStatus.off(obstacle.orElse(State.STARTING), Optional.empty());
-        } catch (IOException | RuntimeException e) {
-            String error = e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString();
-            after = CacheStatus.off(State.KERNEL_ERROR, Optional.of(error));
-            LOG.debug("The eBPF cache has failed", e);
+        } finally {
+            extendEntriesIfDue();
+            // Programs that have just worked stay attached for the next attempt.
+            isClean = status.state() != State.ON && (isClean || loop.isStopped() || removeLeftovers());
         }
-        boolean hasWorked = status.state() == State.ON;
-        if (after.state() != State.STARTING && (hasWorked || !after.equals(before))) {
+        CacheStatus after = CacheStatus.off(next, Optional.empty());
+        if (next != State.STARTING && !after.equals(status)) {
             LOG.warn("The eBPF cache is {}", after.summary());
         }
         status = after;
-        return hasWorked;
     }
 
     private static Optional<State> obstacle(Network network) throws IOException {
@@ -191,7 +165,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
             try {
                 turnOn(new Loaded(programs, map), network);
                 boolean qdiscsChanged = false;
-                while (isOn() && hasBridgeNetfilter()) {
+                while (loop.nextRound() && isOn() && hasBridgeNetfilter()) {
                     status = session.tick(containers, network.peers().get(), qdiscsChanged);
                     extendEntriesIfDue();
                     qdiscsChanged = qdiscs.await(CacheSession.TICK);
@@ -210,12 +184,12 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     }
 
     private synchronized boolean isOn() {
-        return loaded != null && closed.getCount() > 0;
+        return loaded != null;
     }
 
     private boolean removeLeftovers() {
         try {
-            CacheRemoval.detach(kernel, () -> closed.getCount() == 0);
+            CacheRemoval.detach(kernel, loop::isStopped);
             AgentTable.EBPF.remove(kernel);
             return true;
         } catch (IOException e) {
@@ -242,7 +216,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     /** Turns the programs off. They stay attached, because detaching them from many links would delay a restart. */
     @Override
     public void close() {
-        closed.countDown();
+        loop.stop();
         turnOff();
     }
 }

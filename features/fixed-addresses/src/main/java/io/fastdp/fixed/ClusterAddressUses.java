@@ -33,10 +33,9 @@ final class ClusterAddressUses {
      * What the nodes have announced.
      *
      * @param nodes the nicknames of the reachable nodes that have a fixed range
-     * @param mismatch names the nodes with another setting, for people
      * @param isComplete whether no reachable node's announcement is still expected
      */
-    record View(FixedStatus status, Map<PeerName, String> nodes, Optional<String> mismatch, boolean isComplete) {}
+    record View(FixedStatus status, Map<PeerName, String> nodes, boolean isComplete) {}
 
     ClusterAddressUses(Cidr range) {
         this.range = range;
@@ -79,14 +78,14 @@ final class ClusterAddressUses {
                 .filter(each -> range.contains(each.address()))
                 .forEach(each -> holders.add(
                         new Holder(each, LogMessageFormatter.singleLine(nickName), present.containsKey(name)))));
-        holders.sort(Comparator.comparingLong(
-                        (Holder each) -> Ipv4.toLong(each.use().address()))
-                .thenComparing(Holder::node));
+        holders.sort(
+                Comparator.comparingLong((Holder each) -> Ipv4.toLong(each.use().address()))
+                        .thenComparing(Holder::node));
         Optional<String> mismatch = Optional.of(others)
                 .filter(all -> !all.isEmpty())
                 .map(all -> "this node has the fixed range " + range + ", but "
                         + LogMessageFormatter.singleLine(Abridged.join(all, MAX_NAMED)));
-        return new View(new FixedStatus(range, List.copyOf(holders)), Map.copyOf(present), mismatch, isComplete);
+        return new View(new FixedStatus(range, List.copyOf(holders), mismatch), Map.copyOf(present), isComplete);
     }
 
     private boolean isOverdue(PeerName peer, Set<PeerName> silent, Duration now) {

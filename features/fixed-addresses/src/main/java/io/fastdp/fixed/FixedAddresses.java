@@ -2,16 +2,16 @@ package io.fastdp.fixed;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.cache.CacheBuilder;
-import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.config.Ipv6Range;
-import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.fixed.gossip.AddressUseGossip;
+import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.fixed.pod.Grant;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
@@ -36,15 +36,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the fixed range on one node. The thread {@code fastdp-fixed} announces who uses its addresses here, and passes the
@@ -52,7 +49,6 @@ import org.slf4j.LoggerFactory;
  * addresses to pods. Thread-safe.
  */
 public final class FixedAddresses implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(FixedAddresses.class);
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
@@ -71,8 +67,7 @@ public final class FixedAddresses implements Closeable {
     private final AddressUseGossip gossip;
     private final GossipChannel channel;
     private final ClusterAddressUses uses;
-    private final Semaphore changes = new Semaphore(0);
-    private final Thread thread = Threads.of("fastdp-fixed", this::run);
+    private final SupervisedLoop loop;
     private final Stopwatch uptime = Stopwatch.createStarted();
     /** The addresses that pods have been given, and that are on no interface yet. */
     private final Set<AddressUse> granted = untilAttached();
@@ -100,8 +95,9 @@ public final class FixedAddresses implements Closeable {
     public FixedAddresses(Cidr range, Node node) {
         this.range = range;
         this.node = node;
+        this.loop = new SupervisedLoop("fixed", "Cannot update the fixed addresses", node.problems());
         this.uses = new ClusterAddressUses(range);
-        this.view = new ClusterAddressUses.View(new FixedStatus(range, List.of()), Map.of(), Optional.empty(), false);
+        this.view = new ClusterAddressUses.View(new FixedStatus(range, List.of(), Optional.empty()), Map.of(), false);
         this.gossip = new AddressUseGossip(node.mesh().view().self(), InstantSource.system(), this::changed);
         this.channel = node.mesh().channel(AddressUseGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
@@ -124,7 +120,7 @@ public final class FixedAddresses implements Closeable {
         GrantConfirmations confirmations = new GrantConfirmations(transport, () -> view.nodes(), CONFIRMATION_TIMEOUT);
         pods = api.map(client -> new PodAddresses(this, node, client, policies, confirmations));
         pods.ifPresent(node.attachments()::fixAddressesBy);
-        thread.start();
+        loop.start(this::run, error -> {}, () -> LIST_TIMEOUT);
     }
 
     /** Returns the latest snapshot, without blocking. */
@@ -168,24 +164,14 @@ public final class FixedAddresses implements Closeable {
     }
 
     void changed() {
-        changes.release();
+        loop.wake();
     }
 
-    private void run() {
-        try {
-            while (!Thread.currentThread().isInterrupted()) {
-                changes.drainPermits();
-                try {
-                    update();
-                } catch (ExecutionException | TimeoutException | RuntimeException e) {
-                    LOG.warn("Cannot update the fixed addresses; retrying: {}", e.toString());
-                    Thread.sleep(LIST_TIMEOUT.toMillis());
-                }
-                Thread.sleep(MIN_INTERVAL.toMillis());
-                var unused = changes.tryAcquire(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void run() throws InterruptedException, ExecutionException, TimeoutException {
+        while (loop.nextRound()) {
+            update();
+            loop.pause(MIN_INTERVAL);
+            loop.awaitChange(INTERVAL);
         }
     }
 
@@ -203,9 +189,10 @@ public final class FixedAddresses implements Closeable {
                 topology.peers().stream().map(PeerDescription::summary).toList();
         ClusterAddressUses.View next = uses.update(gossip.all(), reachable, owners, uptime.elapsed());
         boolean isStarting = reachable.size() == 1 && uptime.elapsed().compareTo(START_TIME) < 0;
-        view = new ClusterAddressUses.View(next.status(), next.nodes(), next.mismatch(), next.isComplete() && !isStarting);
+        view = new ClusterAddressUses.View(next.status(), next.nodes(), next.isComplete() && !isStarting);
 
-        next.mismatch()
+        next.status()
+                .mismatch()
                 .ifPresentOrElse(
                         text -> node.problems().report(CAUSE, ProblemCode.FIXED_RANGE_MISMATCH, text),
                         () -> node.problems().resolve(CAUSE));
@@ -270,7 +257,7 @@ public final class FixedAddresses implements Closeable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        loop.interrupt();
         pods.ifPresent(PodAddresses::close);
     }
 }

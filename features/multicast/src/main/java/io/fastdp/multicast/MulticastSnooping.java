@@ -2,8 +2,8 @@ package io.fastdp.multicast;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshView;
@@ -22,12 +22,8 @@ import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs multicast snooping on one node. It announces the memberships that {@link Snooper} learns. The thread {@code
@@ -36,21 +32,22 @@ import org.slf4j.LoggerFactory;
  */
 public final class MulticastSnooping implements Closeable {
     private static final Duration TICK = Duration.ofSeconds(1);
-    private static final Logger LOG = LoggerFactory.getLogger(MulticastSnooping.class);
 
     private final NetlinkKernel kernel;
-    private final Semaphore changes = new Semaphore(0);
+    private final OpenProblems problems;
+    private final SupervisedLoop loop;
     private final Stopwatch clock = Stopwatch.createStarted();
 
     private volatile LocalMembers local = LocalMembers.UNKNOWN;
     private volatile MulticastStatus status =
             new MulticastStatus(local, ImmutableMap.of(), HopFilter.FLOOD, Optional.empty(), CopyCounts.ZERO);
     private volatile @Nullable Snooper snooper;
-    private volatile @Nullable Thread thread;
-    private volatile boolean closed;
 
     /** Nothing is learnt or filtered until {@link #start}. */
-    public MulticastSnooping(NetlinkKernel kernel) {
+    public MulticastSnooping(NetlinkKernel kernel, OpenProblems problems) {
+        this.problems = problems;
+        this.loop =
+                new SupervisedLoop("multicast", "Multicast snooping has failed, so all groups are flooded", problems);
         this.kernel = kernel;
     }
 
@@ -63,18 +60,16 @@ public final class MulticastSnooping implements Closeable {
     public void start(
             String bridge, Mesh mesh, PeerUid self, Supplier<ForwardingState> state, Optional<SleeveForwarder> sleeve) {
         SubscriptionGossip gossip = SubscriptionGossip.on(mesh, self, this::replan);
-        snooper = Snooper.start(kernel, bridge, members -> {
+        snooper = Snooper.start(kernel, bridge, problems, members -> {
             local = members;
             gossip.announce(members.subscription());
         });
-        thread = Threads.start("fastdp-multicast", () -> run(mesh, gossip, state, sleeve));
+        loop.start(() -> run(mesh, gossip, state, sleeve), this::onFailure);
     }
 
     /** Makes the thread plan the filter again, because the mesh or the forwarding state has changed. Does not block. */
     public void replan() {
-        if (changes.availablePermits() == 0) {
-            changes.release();
-        }
+        loop.wake();
     }
 
     /** Returns the latest snapshot, without blocking. */
@@ -87,37 +82,30 @@ public final class MulticastSnooping implements Closeable {
             Mesh mesh,
             SubscriptionGossip gossip,
             Supplier<ForwardingState> forwarding,
-            Optional<SleeveForwarder> sleeve) {
+            Optional<SleeveForwarder> sleeve)
+            throws InterruptedException {
         FilterPlanner planner = new FilterPlanner();
         try (Filters filters = new Filters(kernel, sleeve)) {
-            while (!closed) {
-                changes.drainPermits();
+            while (loop.nextRound()) {
                 MeshView view = mesh.view();
                 ForwardingState state = forwarding.get();
                 ImmutableMap<PeerName, Subscription> peers = AbsentAgents.mark(gossip.subscriptions(view), state);
                 HopFilter filter = planner.plan(view, state, peers, clock.elapsed());
                 filters.apply(filter, state, clock.elapsed());
                 status = new MulticastStatus(local, peers, filter, filters.kernelError(), filters.copies());
-                var unused = changes.tryAcquire(TICK.toMillis(), TimeUnit.MILLISECONDS);
+                loop.awaitChange(TICK);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            LOG.error("Multicast snooping has failed, so this node floods all groups until its agent restarts", e);
-            status = new MulticastStatus(
-                    local, ImmutableMap.of(), HopFilter.FLOOD, Optional.of(e.toString()), status.copies());
         }
+    }
+
+    private void onFailure(String error) {
+        status = new MulticastStatus(local, ImmutableMap.of(), HopFilter.FLOOD, Optional.of(error), status.copies());
     }
 
     /** Ends the filtering, so that this node floods all groups again. */
     @Override
     public void close() {
-        closed = true;
-        changes.release();
         Optional.ofNullable(snooper).ifPresent(Snooper::close);
-        Thread running = thread;
-        if (running != null) {
-            Uninterruptibles.joinUninterruptibly(running, TICK);
-        }
+        loop.stopAndJoin(TICK);
     }
 }

@@ -1,9 +1,8 @@
 package io.fastdp.nat;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.concurrent.Closer;
-import io.fastdp.base.concurrent.Threads;
-import io.fastdp.base.retry.Backoff;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.mesh.Mesh;
@@ -30,10 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +45,6 @@ public final class NatTraversal implements Closeable {
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration TICK_DURING_ATTEMPT = Duration.ofMillis(100);
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
-    private static final Backoff RETRY = new Backoff(Duration.ofMillis(200), Duration.ofMinutes(1));
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final MeshOptions options;
@@ -59,15 +54,20 @@ public final class NatTraversal implements Closeable {
     private final Negotiator negotiator;
     private final OfferInbox inbox = new OfferInbox();
     private final GossipChannel channel;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final SupervisedLoop loop;
     private final long origin = System.nanoTime();
 
-    private volatile @Nullable Thread thread;
     private volatile NatStatus status = NatStatus.STARTING;
     private Set<MeshTunnel> published = Set.of();
 
     /** Registers with the mesh, which must not have started yet. */
-    public NatTraversal(MeshOptions options, NetlinkKernel kernel, Mesh mesh, Supplier<ForwardingState> state) {
+    public NatTraversal(
+            MeshOptions options,
+            NetlinkKernel kernel,
+            Mesh mesh,
+            Supplier<ForwardingState> state,
+            OpenProblems problems) {
+        this.loop = new SupervisedLoop("nat", "NAT traversal is off", problems);
         this.options = options;
         this.kernel = kernel;
         this.mesh = mesh;
@@ -85,7 +85,8 @@ public final class NatTraversal implements Closeable {
      * @param lacking what this node lacks for NAT traversal, for people; then nothing is started
      */
     public void start(Optional<String> lacking) {
-        lacking.ifPresentOrElse(this::fail, () -> thread = Threads.start("fastdp-nat", this::run));
+        lacking.ifPresent(reason -> LOG.warn("NAT traversal is off: {}", reason));
+        lacking.ifPresentOrElse(this::fail, () -> loop.start(this::run, this::fail));
     }
 
     /** Removes all kernel state of NAT traversal; returns what was removed, for the operator. No agent may use it. */
@@ -102,34 +103,20 @@ public final class NatTraversal implements Closeable {
         return Duration.ofNanos(System.nanoTime() - origin);
     }
 
-    private void run() {
-        try {
-            int failures = 0;
-            do {
-                try (Closer parts = new Closer()) {
-                    runSession(new TunnelLink(kernel, options, parts));
-                } catch (IOException | RuntimeException e) {
-                    LOG.debug("NAT traversal has failed", e);
-                    failures = status.error().isEmpty() ? 0 : failures + 1;
-                    fail(e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
-                }
-            } while (!closed.await(RETRY.delay(failures).toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private void run() throws IOException, InterruptedException {
+        try (Closer parts = new Closer()) {
+            runSession(new TunnelLink(kernel, options, parts));
         }
     }
 
     private void fail(String error) {
-        if (!status.error().equals(Optional.of(error))) {
-            LOG.warn("NAT traversal is off: {}", error);
-        }
         status = NatStatus.failed(error);
     }
 
     private void runSession(TunnelLink link) throws IOException, InterruptedException {
         Duration nextAudit = Duration.ZERO;
         Map<PeerName, OfferMessage> received = Map.of();
-        while (closed.getCount() > 0) {
+        while (loop.nextRound()) {
             if (now().compareTo(nextAudit) >= 0) {
                 nextAudit = now().plus(AUDIT_INTERVAL);
                 link.reconcile(snapshots.ownAddress());
@@ -174,11 +161,7 @@ public final class NatTraversal implements Closeable {
     /** Stops the thread. The device and its tunnels stay, and the next agent adopts them. */
     @Override
     public void close() {
-        closed.countDown();
-        Thread running = thread;
-        if (running != null) {
-            running.interrupt();
-            Uninterruptibles.joinUninterruptibly(running, STOP_TIMEOUT);
-        }
+        loop.interrupt();
+        loop.stopAndJoin(STOP_TIMEOUT);
     }
 }

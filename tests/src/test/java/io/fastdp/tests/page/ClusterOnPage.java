@@ -216,16 +216,11 @@ public final class ClusterOnPage implements StubAgent {
                         Optional.empty(),
                         List.of(),
                         Optional.of(new RulesStatus("nftables", ""))),
-                new AgentStatus.Features(
-                        Optional.empty(),
-                        Optional.empty(),
-                        feature == Feature.SNOOPING ? Optional.of(snooping()) : Optional.empty(),
-                        Optional.empty(),
-                        Optional.of(new NatStatus(
-                                        Optional.empty(),
-                                        Map.of(PeerName.parse(name(CUT_OFF)), Obstacle.SYMMETRIC_NAT)))
-                                .filter(any -> feature == Feature.NAT_TRAVERSAL),
-                        Optional.empty()),
+                new AgentStatus.Features(switch (feature) {
+case SNOOPING -> List.of(snooping());
+case NAT_TRAVERSAL -> List.of(new NatStatus(Optional.empty(), Map.of(PeerName.parse(name(CUT_OFF)), Obstacle.SYMMETRIC_NAT)));
+default -> List.of();
+}, Map.of()),
                 Optional.empty(),
                 Optional.of(enforced()));
     }

@@ -1,7 +1,7 @@
 package io.fastdp.agent.cli.client;
 
-import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.launch.ManifestVariables;
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.diagnostics.events.EventFile;
 import java.io.IOException;

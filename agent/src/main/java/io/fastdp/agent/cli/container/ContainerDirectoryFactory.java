@@ -2,8 +2,8 @@ package io.fastdp.agent.cli.container;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
-import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.diagnostics.DockerRuntime;
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.config.DockerOptions;
 import io.fastdp.diagnostics.lookup.AgentNameLookup;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;

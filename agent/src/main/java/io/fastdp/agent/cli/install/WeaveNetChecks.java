@@ -1,6 +1,6 @@
 package io.fastdp.agent.cli.install;
 
-import io.fastdp.agent.cli.launch.LaunchFlag;
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.file.Directories;
 import java.io.IOException;
 import java.nio.file.Path;

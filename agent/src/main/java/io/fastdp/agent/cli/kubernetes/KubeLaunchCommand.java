@@ -7,14 +7,15 @@ import io.fastdp.agent.cli.launch.FlagValues;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.agent.cli.launch.LaunchConfigReader;
-import io.fastdp.agent.cli.launch.LaunchFlag;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.cli.launch.PeerNameDerivation;
 import io.fastdp.agent.cli.terminal.Console;
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
 import io.fastdp.agent.kubernetes.MembershipMarker;
 import io.fastdp.agent.kubernetes.PeerNameOverride;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.firewall.ExternalPolicyMode;
@@ -267,9 +268,11 @@ public final class KubeLaunchCommand {
     private void dropStaleState(
             KubernetesClusterClient cluster, String name, String dbPrefix, MembershipMarker membership)
             throws IOException {
-        boolean hasJoined = membership.exists() || AgentFile.WEAVE_DATABASE.find(dbPrefix).isPresent();
+        boolean hasJoined =
+                membership.exists() || AgentFile.WEAVE_DATABASE.find(dbPrefix).isPresent();
         if (!hasJoined
-                || (AgentFile.IPAM_JOURNAL.find(dbPrefix).isEmpty() && AgentFile.WEAVE_DATABASE.find(dbPrefix).isEmpty())) {
+                || (AgentFile.IPAM_JOURNAL.find(dbPrefix).isEmpty()
+                        && AgentFile.WEAVE_DATABASE.find(dbPrefix).isEmpty())) {
             return;
         }
         try {

@@ -1,8 +1,9 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.cli.launch.LaunchFlag.Kind;
 import io.fastdp.agent.cli.terminal.BooleanText;
 import io.fastdp.agent.cli.terminal.UnicodeDash;
+import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.flag.LaunchFlag.Kind;
 import io.fastdp.base.text.SpellingSuggestion;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,7 @@
 package io.fastdp.agent.cli.launch;
 
-import io.fastdp.agent.cli.launch.LaunchFlag.Kind;
+import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.flag.LaunchFlag.Kind;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
 import java.math.BigDecimal;

@@ -1,6 +1,9 @@
 package io.fastdp.agent.cli.launch;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.agent.feature.Feature;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.Ipv6Range;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Validates flag values and builds the agent's configuration from them. Where Weave Net has the same check, the error
@@ -111,9 +115,12 @@ public final class LaunchConfigReader {
         if (role() != NetworkRole.SECONDARY) {
             return;
         }
-        refuse(LaunchFlag.DIRECT_ROUTING, "the host does not route its packets");
-        refuse(LaunchFlag.EBPF, "the host does not track its connections");
-        refuse(LaunchFlag.NAT_TRAVERSAL, "it leaves the host's routing to the primary network");
+        for (Feature<?> feature : Features.ALL) {
+            Feature.Declaration<?> declared = feature.declaration();
+            if (!declared.whyNotSecondary().isEmpty()) {
+                refuse(declared.flags().get(0), declared.whyNotSecondary());
+            }
+        }
         refuse(LaunchFlag.EXPECT_NPC, "network policies do not apply to it");
         refuse(LaunchFlag.NO_BRIDGED_FASTDP, "its isolation from the host needs a Linux bridge");
         refuseIf(
@@ -278,9 +285,7 @@ public final class LaunchConfigReader {
                 values.on(LaunchFlag.EXPECT_NPC) ? ExternalPolicyMode.ON : ExternalPolicyMode.OFF,
                 !values.on(LaunchFlag.NO_MASQ_LOCAL),
                 ruleTables(),
-                values.on(LaunchFlag.DIRECT_ROUTING),
-                values.on(LaunchFlag.EBPF),
-                values.on(LaunchFlag.MULTICAST_SNOOPING),
+                Features.flags().collect(Collectors.toUnmodifiableMap(LaunchFlag::flagName, values::text)),
                 values.on(LaunchFlag.SOURCE_GUARD),
                 role());
     }

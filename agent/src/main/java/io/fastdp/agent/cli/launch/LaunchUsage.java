@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.launch;
 import io.fastdp.agent.cli.help.CommandHelp;
 import io.fastdp.agent.cli.help.HelpFormatter;
 import io.fastdp.agent.cli.terminal.Command;
+import io.fastdp.agent.flag.LaunchFlag;
 import java.util.EnumMap;
 import java.util.Map;
 
@@ -39,7 +40,7 @@ public final class LaunchUsage {
             }
         }
         ignored.forEach((group, terms) -> help.entry(WITHOUT_EFFECT, terms, group.title + " (" + group.reason + ")."));
-        for (LaunchVariable variable : LaunchVariable.values()) {
+        for (LaunchVariable variable : LaunchVariable.all()) {
             help.variable(
                     variable.name(),
                     "Sets `" + variable.flag().dashed() + "`"

@@ -1,32 +1,19 @@
 package io.fastdp.agent.cli.launch;
 
 import io.fastdp.agent.cli.terminal.BooleanText;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.flag.LaunchFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** The environment variables that provide defaults for launch flags. */
-public enum LaunchVariable {
-    WEAVE_PASSWORD(LaunchFlag.PASSWORD),
-    WEAVE_PASSWORD_FILE(LaunchFlag.PASSWORD_FILE),
-    WEAVE_MTU(LaunchFlag.MTU),
-    WEAVE_PORT(LaunchFlag.PORT),
-    WEAVE_NO_FASTDP(LaunchFlag.NO_FASTDP),
-    WEAVE_NO_BRIDGED_FASTDP(LaunchFlag.NO_BRIDGED_FASTDP),
-    WEAVE_HTTP_ADDR(LaunchFlag.HTTP_ADDR),
-    WEAVE_STATUS_ADDR(LaunchFlag.STATUS_ADDR),
-    WEAVE_METRICS_ADDR(LaunchFlag.METRICS_ADDR),
-    IPALLOC_RANGE6(LaunchFlag.IPALLOC_RANGE6),
-    DIRECT_ROUTING(LaunchFlag.DIRECT_ROUTING),
-    EBPF(LaunchFlag.EBPF),
-    MULTICAST_SNOOPING(LaunchFlag.MULTICAST_SNOOPING),
-    FIXED_RANGE(LaunchFlag.FIXED_RANGE),
-    NAT_TRAVERSAL(LaunchFlag.NAT_TRAVERSAL),
-    TUNNEL_RANGE(LaunchFlag.TUNNEL_RANGE),
-    SECONDARY_NETWORK(LaunchFlag.SECONDARY),
-    SOURCE_GUARD(LaunchFlag.SOURCE_GUARD),
-    DOCKER_HOST(LaunchFlag.DOCKER_API),
-    IPTABLES_BACKEND(LaunchFlag.HOST_RULES);
+/** An environment variable that provides the default of a launch flag. */
+public record LaunchVariable(String name, LaunchFlag flag) {
+    public static final LaunchVariable WEAVE_PASSWORD = new LaunchVariable("WEAVE_PASSWORD", LaunchFlag.PASSWORD);
+    public static final LaunchVariable WEAVE_PASSWORD_FILE =
+            new LaunchVariable("WEAVE_PASSWORD_FILE", LaunchFlag.PASSWORD_FILE);
+    static final LaunchVariable SECONDARY_NETWORK = new LaunchVariable("SECONDARY_NETWORK", LaunchFlag.SECONDARY);
 
     /** The variables with which Weave Net's script found Docker and ran its containers. They have no effect here. */
     private static final List<String> UNUSED_DOCKER_VARIABLES = List.of(
@@ -42,19 +29,31 @@ public enum LaunchVariable {
 
     static final String WHY_UNUSED = "the agent does not run in a container, and finds Docker through --docker-api";
 
-    private final LaunchFlag flag;
-
-    LaunchVariable(LaunchFlag flag) {
-        this.flag = flag;
+    static LaunchVariable of(LaunchFlag flag) {
+        return new LaunchVariable(flag.name(), flag);
     }
 
-    LaunchFlag flag() {
-        return flag;
+    static List<LaunchVariable> all() {
+        Stream<LaunchVariable> general = Stream.of(
+                WEAVE_PASSWORD,
+                WEAVE_PASSWORD_FILE,
+                new LaunchVariable("WEAVE_MTU", LaunchFlag.MTU),
+                new LaunchVariable("WEAVE_PORT", LaunchFlag.PORT),
+                new LaunchVariable("WEAVE_NO_FASTDP", LaunchFlag.NO_FASTDP),
+                new LaunchVariable("WEAVE_NO_BRIDGED_FASTDP", LaunchFlag.NO_BRIDGED_FASTDP),
+                new LaunchVariable("WEAVE_HTTP_ADDR", LaunchFlag.HTTP_ADDR),
+                new LaunchVariable("WEAVE_STATUS_ADDR", LaunchFlag.STATUS_ADDR),
+                new LaunchVariable("WEAVE_METRICS_ADDR", LaunchFlag.METRICS_ADDR),
+                of(LaunchFlag.IPALLOC_RANGE6),
+                SECONDARY_NETWORK,
+                new LaunchVariable("DOCKER_HOST", LaunchFlag.DOCKER_API),
+                new LaunchVariable("IPTABLES_BACKEND", LaunchFlag.HOST_RULES));
+        return Stream.concat(general, Features.flags().map(LaunchVariable::of)).toList();
     }
 
     /** Applies each non-empty variable as the default of its flag. */
     static void apply(Map<String, String> environment, FlagValues values) throws FlagException {
-        for (LaunchVariable variable : values()) {
+        for (LaunchVariable variable : all()) {
             Optional<String> value = variable.read(environment);
             if (value.isPresent()) {
                 values.fallback(variable.flag, variable.checked(value.get()));
@@ -75,12 +74,12 @@ public enum LaunchVariable {
         return Optional.ofNullable(environment.get(name()))
                 .filter(value -> !value.isEmpty())
                 // Kubernetes sets WEAVE_PORT=tcp://… in pods of a namespace with a service called "weave"
-                .filter(value -> this != WEAVE_PORT || !value.contains("://"));
+                .filter(value -> flag != LaunchFlag.PORT || !value.contains("://"));
     }
 
     /** Whether any value turns the switch on, as Weave Net's scripts have it for their own variables. */
     boolean isOnWheneverSet() {
-        return this == WEAVE_NO_FASTDP || this == WEAVE_NO_BRIDGED_FASTDP;
+        return flag == LaunchFlag.NO_FASTDP || flag == LaunchFlag.NO_BRIDGED_FASTDP;
     }
 
     private String checked(String value) throws FlagException {

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.launch;
 
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.controller.addressing.RouteOverlap;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.ipam.address.Cidr;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Option;
+import io.fastdp.agent.flag.LaunchFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +24,7 @@ class BooleanSettingsTest {
         assertThat(List.of(
                         variables.isPrepared(),
                         FlagParser.parse(List.of("--no-dns=" + word)).on(LaunchFlag.NO_DNS),
-                        LaunchVariable.SOURCE_GUARD.isOn(Map.of("SOURCE_GUARD", word)),
+                        LaunchVariable.of(LaunchFlag.SOURCE_GUARD).isOn(Map.of("SOURCE_GUARD", word)),
                         Arguments.parse(List.of("--json=" + word), Set.of(Option.JSON), "")
                                 .has(Option.JSON)))
                 .containsOnly(isOn);

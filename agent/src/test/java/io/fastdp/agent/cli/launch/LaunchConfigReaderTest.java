@@ -227,7 +227,10 @@ class LaunchConfigReaderTest {
     @ParameterizedTest
     @CsvSource({"1, true", "True, true", "0, false", "false, false", "'', false"})
     void theVariableTurnsDirectRoutingOnOrOff(String value, boolean on) throws FlagException {
-        assertThat(read(Map.of("DIRECT_ROUTING", value)).datapath().directRouting())
+        assertThat(Boolean.parseBoolean(read(Map.of("DIRECT_ROUTING", value))
+                        .datapath()
+                        .featureFlags()
+                        .get("direct-routing")))
                 .isEqualTo(on);
     }
 

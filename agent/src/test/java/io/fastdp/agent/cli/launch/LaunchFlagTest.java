@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.agent.flag.LaunchFlag;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -111,12 +112,12 @@ class LaunchFlagTest {
 
     @Test
     void variablesArePinned() {
-        List<String> actual = Arrays.stream(LaunchVariable.values())
+        List<String> actual = LaunchVariable.all().stream()
                 .map(variable -> variable.name() + " " + variable.flag().flagName())
                 .toList();
 
         assertThat(actual)
-                .containsExactly(
+                .containsExactlyInAnyOrder(
                         "WEAVE_PASSWORD password",
                         "WEAVE_PASSWORD_FILE password-file",
                         "WEAVE_MTU mtu",

@@ -1,8 +1,8 @@
 package io.fastdp.multicast.snoop;
 
 import com.google.common.collect.ImmutableSetMultimap;
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.log.OpenProblems;
+import io.fastdp.base.retry.SupervisedLoop;
 import io.fastdp.multicast.group.FloodReason;
 import io.fastdp.multicast.group.LocalMembers;
 import io.fastdp.multicast.membership.MembershipTable;
@@ -26,7 +26,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,20 +68,24 @@ public final class Snooper implements Closeable {
     private final Consumer<LocalMembers> listener;
     private final MembershipTable table = new MembershipTable();
     private final long start = System.nanoTime();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final SupervisedLoop loop;
     private volatile @Nullable PacketPoll waiting;
     private LocalMembers published = LocalMembers.UNKNOWN;
 
-    /** Whether a failure has been logged, and snooping has not worked since. */
-    private boolean failing;
-
     private boolean listingFails;
 
-    private Snooper(NetlinkKernel kernel, String bridgeName, int receiveBytes, Consumer<LocalMembers> listener) {
+    private Snooper(
+            NetlinkKernel kernel,
+            String bridgeName,
+            int receiveBytes,
+            OpenProblems problems,
+            Consumer<LocalMembers> listener) {
         this.kernel = kernel;
         this.bridgeName = bridgeName;
         this.receiveBytes = receiveBytes;
         this.listener = listener;
+        this.loop = new SupervisedLoop(
+                "snoop", "Unable to learn multicast memberships, so this node is sent all groups", problems);
     }
 
     /**
@@ -91,34 +94,20 @@ public final class Snooper implements Closeable {
      *
      * @param listener is called on that thread after each change, and must not block
      */
-    public static Snooper start(NetlinkKernel kernel, String bridgeName, Consumer<LocalMembers> listener) {
-        return start(kernel, bridgeName, RECEIVE_BYTES, listener);
+    public static Snooper start(
+            NetlinkKernel kernel, String bridgeName, OpenProblems problems, Consumer<LocalMembers> listener) {
+        return start(kernel, bridgeName, RECEIVE_BYTES, problems, listener);
     }
 
-    static Snooper start(NetlinkKernel kernel, String bridgeName, int receiveBytes, Consumer<LocalMembers> listener) {
-        Snooper snooper = new Snooper(kernel, bridgeName, receiveBytes, listener);
-        Threads.start("fastdp-snoop", snooper::run);
+    static Snooper start(
+            NetlinkKernel kernel,
+            String bridgeName,
+            int receiveBytes,
+            OpenProblems problems,
+            Consumer<LocalMembers> listener) {
+        Snooper snooper = new Snooper(kernel, bridgeName, receiveBytes, problems, listener);
+        snooper.loop.start(snooper::listen, error -> snooper.publish(CANNOT_SNOOP), () -> RETRY);
         return snooper;
-    }
-
-    private void run() {
-        do {
-            try {
-                listen();
-            } catch (IOException e) {
-                onFailure(e.getMessage(), null);
-            } catch (RuntimeException e) {
-                onFailure(e.toString(), e);
-            }
-        } while (!Uninterruptibles.awaitUninterruptibly(closed, RETRY));
-    }
-
-    private void onFailure(@Nullable String reason, @Nullable RuntimeException bug) {
-        if (!isClosed() && !failing) {
-            LOG.warn("Unable to learn multicast memberships, so this node is sent all groups: {}", reason, bug);
-        }
-        failing = true;
-        publish(CANNOT_SNOOP);
     }
 
     /** Returns when the snooper is closed. If the bridge goes down or is removed, the socket throws. */
@@ -143,7 +132,7 @@ public final class Snooper implements Closeable {
     private void serve(MembershipSocket socket, PacketPoll poll, BridgeView view, RouteNetlink route)
             throws IOException {
         Duration previous = now();
-        while (!isClosed()) {
+        while (loop.nextRound()) {
             // The timers get a time at which all earlier frames are certain to have been read.
             Duration now = now();
             view.update();
@@ -161,7 +150,7 @@ public final class Snooper implements Closeable {
                 previous = now();
             }
             publish(table.members());
-            if (!complete && Uninterruptibles.awaitUninterruptibly(closed, REST)) {
+            if (!complete && !loop.pause(REST)) {
                 return;
             }
             long untilTimer = table.nextTimer().minus(now()).toMillis() + 1;
@@ -226,9 +215,8 @@ public final class Snooper implements Closeable {
     }
 
     private void publish(LocalMembers members) {
-        if (!members.equals(published) && !isClosed()) {
+        if (!members.equals(published) && !loop.isStopped()) {
             published = members;
-            failing &= members.flood().isPresent();
             listener.accept(members);
         }
     }
@@ -237,14 +225,10 @@ public final class Snooper implements Closeable {
         return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    private boolean isClosed() {
-        return closed.getCount() == 0;
-    }
-
     /** Ends the thread, which closes its sockets; idempotent, does not wait. */
     @Override
     public void close() {
-        closed.countDown();
+        loop.stop();
         PacketPoll poll = waiting;
         if (poll != null) {
             poll.wake();

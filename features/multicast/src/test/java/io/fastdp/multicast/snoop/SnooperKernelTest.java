@@ -199,7 +199,7 @@ class SnooperKernelTest {
     void reportsThatOverrunTheSocketAreAskedForAgain() throws Exception {
         Host container = bridge.container();
         snooper = bridge.node.namespace.call(
-                () -> Snooper.start(NetlinkKernel.host(), TestBridge.NAME, 16_384, this::onChange));
+                () -> Snooper.start(NetlinkKernel.host(), TestBridge.NAME, 16_384, new OpenProblems(), this::onChange));
         await(this::isSettled);
         listenerRuns.acquire();
         container.join("239.1.1.1");
@@ -235,7 +235,7 @@ class SnooperKernelTest {
 
     private void start() throws IOException {
         snooper =
-                bridge.node.namespace.call(() -> Snooper.start(NetlinkKernel.host(), TestBridge.NAME, this::onChange));
+                bridge.node.namespace.call(() -> Snooper.start(NetlinkKernel.host(), TestBridge.NAME, new OpenProblems(), this::onChange));
     }
 
     private void onChange(LocalMembers change) {

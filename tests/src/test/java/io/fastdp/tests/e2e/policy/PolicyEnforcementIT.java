@@ -94,7 +94,7 @@ class PolicyEnforcementIT {
             agent.request("POST", "/connect?peer=127.0.0.1:9").orFail();
             // Only an agent with --direct-routing or --multicast-snooping has the metrics of that flag.
             Set<String> asked = Monitoring.ours().metrics().stream()
-                    .filter(name -> !name.startsWith("fastdp_direct_") && !name.startsWith("fastdp_multicast_"))
+                    .filter(name -> !name.matches("fastdp_(direct|multicast|ebpf|nat_traversal|fixed|task)_.*"))
                     .collect(Collectors.toSet());
             assertThat(asked).isNotEmpty();
             Await.until(

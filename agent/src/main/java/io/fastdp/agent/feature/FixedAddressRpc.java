@@ -1,36 +1,29 @@
-package io.fastdp.agent;
+package io.fastdp.agent.feature;
 
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.fixed.FixedAddresses;
-import io.fastdp.fixed.PodPolicies;
 import io.fastdp.fixed.pod.Grant;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.policy.enforcement.PolicyControl;
-import io.fastdp.policy.model.NamespacedName;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** Connects {@link FixedAddresses} to network policies, and to the other nodes' agents. */
-final class FixedAddressAssembly {
+/** Connects {@link FixedAddresses} to the other nodes' agents. */
+final class FixedAddressRpc {
     static final RpcKind<Request, Response> KIND =
             RpcKind.of("confirm-fixed-address", RpcKind.Access.MEMBERS, Request.class, Response.class);
 
-    private FixedAddressAssembly() {}
+    private FixedAddressRpc() {}
 
     record Pod(String namespace, String name, String uid) implements JsonRecord {
         static Pod of(PodRef pod) {
@@ -48,14 +41,7 @@ final class FixedAddressAssembly {
     /** @param claimant the holder of an explicit claim of the address */
     record Response(Optional<String> claimant) implements JsonRecord {}
 
-    /** @param api present on Kubernetes */
-    static void start(
-            FixedAddresses fixed, Optional<ApiServerClient> api, Optional<PolicyControl> policies, PeerRpc rpc) {
-        fixed.start(api, new Policies(policies), (node, grant, timeout) -> send(rpc, node, grant, timeout));
-        rpc.register(KIND, (requester, request) -> handle(fixed, request));
-    }
-
-    private static CompletionStage<Optional<String>> send(PeerRpc rpc, PeerName node, Grant grant, Duration timeout) {
+    static CompletionStage<Optional<String>> send(PeerRpc rpc, PeerName node, Grant grant, Duration timeout) {
         Request request = new Request(
                 grant.address().getHostAddress(),
                 Pod.of(grant.pod()),
@@ -70,7 +56,7 @@ final class FixedAddressAssembly {
         });
     }
 
-    private static Response handle(FixedAddresses fixed, Request request) throws IOException, InterruptedException {
+    static Response handle(FixedAddresses fixed, Request request) throws IOException, InterruptedException {
         try {
             return new Response(fixed.confirm(new Grant(
                     Cidr.parseAddress(request.address()),
@@ -78,21 +64,6 @@ final class FixedAddressAssembly {
                     request.replaced().stream().map(Pod::toRef).collect(Collectors.toSet()))));
         } catch (IllegalArgumentException | ExecutionException | TimeoutException e) {
             throw new IOException("the address cannot be confirmed: " + e.getMessage(), e);
-        }
-    }
-
-    /** Does nothing on a node that enforces no policies. */
-    private record Policies(Optional<PolicyControl> control) implements PodPolicies {
-        @Override
-        public void setHolders(Map<InetAddress, Set<String>> uids) {
-            control.ifPresent(it -> it.setFixedAddresses(uids));
-        }
-
-        @Override
-        public CompletionStage<Void> forget(Set<PodRef> gone) {
-            control.ifPresent(it ->
-                    gone.forEach(pod -> it.forgetPod(new NamespacedName(pod.namespace(), pod.name()), pod.uid())));
-            return control.map(PolicyControl::sync).orElseGet(() -> CompletableFuture.completedFuture(null));
         }
     }
 }

@@ -1,4 +1,4 @@
-package io.fastdp.agent.cli.launch;
+package io.fastdp.agent.flag;
 
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.NetworkRole;
@@ -242,7 +242,7 @@ public enum LaunchFlag {
     }
 
     /** The type of a flag's value. */
-    enum Kind {
+    public enum Kind {
         SWITCH,
         TEXT,
         SECRET,
@@ -252,7 +252,7 @@ public enum LaunchFlag {
     }
 
     /** A section of the help, or a feature of Weave Net that fastdp lacks. */
-    enum Group {
+    public enum Group {
         CONNECTIONS("Connections to other nodes", ""),
         ENCRYPTION("Encryption", ""),
         ADDRESSES("Container addresses", ""),
@@ -271,9 +271,9 @@ public enum LaunchFlag {
         PROCESSES("Location of the proc file system", "processes are looked up in /proc"),
         PROXY("Docker API proxy", UnavailableFeatureMessages.PROXY);
 
-        final String title;
+        public final String title;
         /** Why the flags have no effect, which is logged if one is set; empty if they have one. */
-        final String reason;
+        public final String reason;
 
         Group(String title, String reason) {
             this.title = title;
@@ -281,15 +281,15 @@ public enum LaunchFlag {
         }
     }
 
-    static Optional<LaunchFlag> named(String name) {
+    public static Optional<LaunchFlag> named(String name) {
         return Optional.ofNullable(BY_NAME.get(name));
     }
 
-    String flagName() {
+    public String flagName() {
         return flagName;
     }
 
-    Kind kind() {
+    public Kind kind() {
         return kind;
     }
 
@@ -297,20 +297,20 @@ public enum LaunchFlag {
         return defaultValue;
     }
 
-    Group group() {
+    public Group group() {
         return group;
     }
 
-    boolean hasEffect() {
+    public boolean hasEffect() {
         return group.reason.isEmpty();
     }
 
-    String help() {
+    public String help() {
         return help;
     }
 
     /** Returns the flag as the help lists it, such as {@code --port PORT (6783)}. */
-    String term() {
+    public String term() {
         String shown = defaultValue.isEmpty() ? "" : " (" + defaultValue + ")";
         return kind == Kind.SWITCH ? dashed() : dashed() + " " + placeholder + shown;
     }

@@ -1,4 +1,4 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.feature;
 
 import io.fastdp.agent.groups.GroupListing.FloodedNode;
 import io.fastdp.agent.groups.GroupListingBuilder;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * Summarizes multicast snooping for the overview, the report and the web page. Probes and scrapes ask for these often,
  * so nothing here visits the groups of other nodes. Pure.
  */
-final class MulticastFormatter {
+public final class MulticastFormatter {
     /** The nodes that the web page names for each reason. */
     private static final int NAMED = 3;
 
@@ -47,7 +47,7 @@ final class MulticastFormatter {
     }
 
     /** The section {@code Multicast} of the report. */
-    static MulticastReport report(MulticastStatus status, RouterReport router) {
+    public static MulticastReport report(MulticastStatus status, RouterReport router) {
         CopyCounts copies = status.copies();
         return new MulticastReport(
                 status.kernelError(),
@@ -64,7 +64,7 @@ final class MulticastFormatter {
     }
 
     /** The data of the web page's section on multicast. */
-    static JsonObject webPage(MulticastStatus status, RouterReport router) {
+    public static JsonObject webPage(MulticastStatus status, RouterReport router) {
         Map<String, List<FloodedNode>> byReason = new GroupListingBuilder(status, router)
                 .flooded().stream()
                         .collect(Collectors.groupingBy(FloodedNode::reason, LinkedHashMap::new, Collectors.toList()));

@@ -1,4 +1,4 @@
-package io.fastdp.agent;
+package io.fastdp.agent.feature;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,19 +9,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class FixedAddressAssemblyTest {
+class FixedAddressRpcTest {
     @Test
     void confirmationHasTheDocumentedFormat() throws IOException {
         String text = """
                 {"address":"10.47.0.10","pod":{"namespace":"shop","name":"db-0","uid":"new"},\
                 "replaced":[{"namespace":"shop","name":"db-0","uid":"old"}]}""";
-        var kind = FixedAddressAssembly.KIND;
+        var kind = FixedAddressRpc.KIND;
 
         var request = kind.readRequest(JsonField.parse(text.getBytes(StandardCharsets.UTF_8)));
 
         assertThat(kind.name()).isEqualTo("confirm-fixed-address");
         assertThat(JsonWriter.compact(kind.arguments(request))).isEqualTo(text);
-        assertThat(JsonWriter.compact(new FixedAddressAssembly.Response(Optional.of("vm"))))
+        assertThat(JsonWriter.compact(new FixedAddressRpc.Response(Optional.of("vm"))))
                 .isEqualTo("{\"claimant\":\"vm\"}");
     }
 }

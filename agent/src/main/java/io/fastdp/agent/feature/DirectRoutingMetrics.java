@@ -1,7 +1,7 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.feature;
 
-import static io.fastdp.agent.http.Metrics.counter;
-import static io.fastdp.agent.http.Metrics.gauge;
+import static io.fastdp.agent.status.Metrics.counter;
+import static io.fastdp.agent.status.Metrics.gauge;
 
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.direct.path.TunnelReason;

@@ -1,4 +1,4 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.feature;
 
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.JsonObject;
@@ -7,10 +7,10 @@ import io.fastdp.fixed.FixedStatus;
 import java.util.List;
 
 /** Describes the fixed range for the report, the status and the list of addresses. Pure. */
-final class FixedRangeFormatter {
+public final class FixedRangeFormatter {
     private FixedRangeFormatter() {}
 
-    static FixedRangeReport report(FixedStatus fixed) {
+    public static FixedRangeReport report(FixedStatus fixed) {
         return new FixedRangeReport(
                 fixed.range().toString(),
                 fixed.holders().stream()
@@ -29,8 +29,8 @@ final class FixedRangeFormatter {
     }
 
     /** The member {@code fixed} of {@code GET /ip}. */
-    static List<JsonObject> pods(AgentStatus status) {
-        return status.features().fixed().stream()
+    public static List<JsonObject> pods(AgentStatus status) {
+        return status.feature(FixedStatus.class).stream()
                 .flatMap(fixed -> report(fixed).pods().stream())
                 .map(each -> new JsonObject()
                         .with("addr", each.address())

@@ -1,11 +1,11 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.feature;
 
 import io.fastdp.agent.status.AgentStatus;
+import io.fastdp.agent.status.Metrics;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.NatReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.nat.NatStatus;
-import io.fastdp.nat.tunnel.Obstacle;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,19 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Describes how the other nodes are reached, and NAT traversal, for the report and the metrics. Pure. */
-final class NatFormatter {
+public final class NatFormatter {
     private NatFormatter() {}
 
     /** Returns empty without the flag. */
-    static Optional<NatReport> report(AgentStatus status) {
+    public static Optional<NatReport> report(AgentStatus status) {
         RouterReport router = status.router();
-        return status.features()
-                .nat()
+        return status.feature(NatStatus.class)
                 .map(nat -> new NatReport(
                         summary(nat, router), nat.error(), router.portOrDefault() + 2, waiting(nat, router)));
     }
 
-    private static String summary(NatStatus nat, RouterReport router) {
+    static String summary(NatStatus nat, RouterReport router) {
         if (nat.error().isPresent()) {
             return "off: " + nat.error().get();
         }
@@ -68,8 +67,8 @@ final class NatFormatter {
         return all;
     }
 
-    static List<MetricSnapshot> metrics(AgentStatus status) {
-        RouterReport router = status.router();
+    /** Every agent has this metric, also without NAT traversal. */
+    public static MetricSnapshot peersReached(RouterReport router) {
         List<RouterReport.UnicastRoute> routes = router.unicastRoutes().stream()
                 .filter(route -> !route.dest().equals(router.name()))
                 .toList();
@@ -78,23 +77,9 @@ final class NatFormatter {
                 .count();
         long tunnelled = tunnelled(router);
         long direct = Math.max(0, routes.size() - relayed - tunnelled);
-        List<MetricSnapshot> metrics = new ArrayList<>(List.of(Metrics.gauge(
+        return Metrics.gauge(
                 "fastdp_peers_reached",
                 "Other nodes that traffic reaches, by path.",
-                Metrics.by("path", Map.of("direct", direct, "wireguard", tunnelled, "relayed", relayed)))));
-        status.features().nat().ifPresent(nat -> {
-            Map<String, Long> waiting = new HashMap<>();
-            List.of(Obstacle.values()).forEach(obstacle -> waiting.put(obstacle.code(), 0L));
-            nat.waiting().values().forEach(obstacle -> waiting.merge(obstacle.code(), 1L, Long::sum));
-            metrics.add(Metrics.gauge(
-                    "fastdp_nat_traversal_active",
-                    "Whether NAT traversal works on this node (1) or not (0).",
-                    nat.error().isEmpty() ? 1 : 0));
-            metrics.add(Metrics.gauge(
-                    "fastdp_nat_traversal_waiting",
-                    "Nodes to which a WireGuard tunnel is wanted but missing, by reason.",
-                    Metrics.by("reason", waiting)));
-        });
-        return metrics;
+                Metrics.by("path", Map.of("direct", direct, "wireguard", tunnelled, "relayed", relayed)));
     }
 }

@@ -1,4 +1,4 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.status;
 
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -10,14 +10,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Builds Prometheus gauges and counters. Pure. */
-final class Metrics {
+public final class Metrics {
     private Metrics() {}
 
-    static MetricSnapshot gauge(String name, String help, Number value) {
+    public static MetricSnapshot gauge(String name, String help, Number value) {
         return gauge(name, help, Map.of(Labels.EMPTY, value));
     }
 
-    static MetricSnapshot gauge(String name, String help, Map<Labels, ? extends Number> series) {
+    public static MetricSnapshot gauge(String name, String help, Map<Labels, ? extends Number> series) {
         GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
         series.forEach((labels, value) -> gauge.dataPoint(GaugeDataPointSnapshot.builder()
                 .value(value.doubleValue())
@@ -26,11 +26,11 @@ final class Metrics {
         return gauge.build();
     }
 
-    static MetricSnapshot counter(String name, String help, Number value) {
+    public static MetricSnapshot counter(String name, String help, Number value) {
         return counter(name, help, Map.of(Labels.EMPTY, value));
     }
 
-    static MetricSnapshot counter(String name, String help, Map<Labels, ? extends Number> series) {
+    public static MetricSnapshot counter(String name, String help, Map<Labels, ? extends Number> series) {
         CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
         series.forEach((labels, value) -> counter.dataPoint(CounterDataPointSnapshot.builder()
                 .value(value.doubleValue())
@@ -40,7 +40,7 @@ final class Metrics {
     }
 
     /** One series for each value of a label. */
-    static Map<Labels, Long> by(String label, Map<String, Long> values) {
+    public static Map<Labels, Long> by(String label, Map<String, Long> values) {
         Map<Labels, Long> series = new HashMap<>();
         values.forEach((key, value) -> series.put(Labels.of(label, key), value));
         return series;

@@ -1,4 +1,4 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.feature;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.status.ConnectionRouting;
@@ -10,11 +10,11 @@ import io.fastdp.direct.DirectRoutingStatus.Path;
 import java.util.List;
 
 /** Renders the state of direct routing for the status pages and the report. Pure. */
-final class DirectRoutingFormatter {
+public final class DirectRoutingFormatter {
     private DirectRoutingFormatter() {}
 
     /** The value of the line {@code DirectRouting} of {@code fastdp status}. */
-    static String summary(DirectRoutingStatus status) {
+    public static String summary(DirectRoutingStatus status) {
         if (status.unavailable().isPresent()) {
             return "unavailable (" + TunnelReasonText.of(status.unavailable().get())
                     + status.error().map(error -> ": " + error).orElse("") + ")";
@@ -32,7 +32,7 @@ final class DirectRoutingFormatter {
     }
 
     /** What {@code fastdp status connections} adds to a connection's line, with a leading space; may be empty. */
-    static String attribute(ConnectionRouting routing, ConnectionReport connection) {
+    public static String attribute(ConnectionRouting routing, ConnectionReport connection) {
         return routing.isDirect(connection)
                 ? " direct"
                 : routing.whyTunnelled(connection)
@@ -41,7 +41,7 @@ final class DirectRoutingFormatter {
     }
 
     /** The section {@code DirectRouting} of the report. */
-    static DirectRoutingReport report(DirectRoutingStatus status) {
+    public static DirectRoutingReport report(DirectRoutingStatus status) {
         return new DirectRoutingReport(
                 status.unavailable(),
                 status.error(),

@@ -1,0 +1,5 @@
+/** Connects the optional features' modules to the agent. Start at {@link io.fastdp.agent.feature.Feature}. */
+@NullMarked
+package io.fastdp.agent.feature;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,68 @@
+package io.fastdp.tests.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.fastdp.agent.feature.Feature;
+import io.fastdp.agent.feature.Features;
+import io.fastdp.agent.flag.LaunchFlag;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The scripts, the chart and the manual cannot read {@link Features}, so their lists are compared with it. */
+class FeatureListsTest {
+    static Stream<Feature.Declaration<?>> features() {
+        return Features.ALL.stream().map(Feature::declaration);
+    }
+
+    @ParameterizedTest
+    @MethodSource("features")
+    void chartRefusesExactlyWhatASecondaryAgentRefuses(Feature.Declaration<?> feature) {
+        String variable = "env." + feature.flags().get(0).name();
+
+        var rendering = assertThatCode(() -> Manifest.renderChart("mode=secondary", variable + "=1"));
+
+        if (feature.whyNotSecondary().isEmpty()) {
+            rendering.doesNotThrowAnyException();
+        } else {
+            rendering.hasMessageContaining(variable + " is on");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.fastdp.agent.feature.Features#flags")
+    void weaveScriptKnowsTheVariableAndWhetherTheFlagHasAValue(LaunchFlag flag) throws IOException {
+        String script = Files.readString(Path.of("../agent/src/dist/bin/weave"));
+
+        assertThat(script).containsPattern(" " + flag.name() + "[ ;]");
+        assertThat(script.contains(flag.dashed() + " |")).isEqualTo(flag.kind() == LaunchFlag.Kind.SWITCH);
+    }
+
+    @ParameterizedTest
+    @MethodSource("features")
+    void manualListsTheFeatureAndItsStatusLine(Feature.Declaration<?> feature) throws IOException {
+        LaunchFlag flag = feature.flags().get(0);
+
+        assertThat(page("reference/configuration.md")).contains("| `" + flag.dashed() + "` | `" + flag.name() + "` |");
+        assertThat(page("operate/operations.md")).contains("`" + feature.label() + "`");
+    }
+
+    /** {@code MetricsDocumentTest} compares that page with the agent's metrics. */
+    @Test
+    void alertsAndPanelsUseOnlyDocumentedMetrics() throws IOException {
+        String documented = page("reference/metrics.md");
+
+        assertThat(Monitoring.ours().metrics())
+                .isNotEmpty()
+                .allMatch(name -> documented.contains("`" + name.replaceFirst("_seconds_.*", "_seconds")));
+    }
+
+    private static String page(String name) throws IOException {
+        return Files.readString(Path.of("../docs", name));
+    }
+}
