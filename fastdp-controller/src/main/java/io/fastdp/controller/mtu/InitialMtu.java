@@ -40,7 +40,7 @@ public final class InitialMtu {
         }
         PodMtu expected = expected();
         return existing.isPresent() && existing.getAsInt() < expected.mtu()
-                ? new PodMtu(existing.getAsInt(), "as before; no peer has answered yet")
+                ? new PodMtu(existing.getAsInt(), "as before; paths are not measured yet")
                 : expected;
     }
 
@@ -52,7 +52,7 @@ public final class InitialMtu {
                 .filter(mtu -> mtu < LOOPBACK)
                 .min();
         if (targets.isPresent()) {
-            return new PodMtu(targets.getAsInt(), "routes to the peers given; none has answered yet");
+            return new PodMtu(targets.getAsInt(), "routes to the peers given; paths are not measured yet");
         }
         int elsewhere = DEFAULT_ROUTE_PROBES.stream()
                 .mapToInt(this::fits)
@@ -60,7 +60,7 @@ public final class InitialMtu {
                 .findFirst()
                 .orElse(LOOPBACK);
         return elsewhere < LOOPBACK
-                ? new PodMtu(elsewhere, "default route; no peer has answered yet")
+                ? new PodMtu(elsewhere, "default route; paths are not measured yet")
                 : new PodMtu(PodMtu.WEAVE_NET, "no route to any peer");
     }
 
