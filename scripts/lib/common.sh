@@ -6,25 +6,52 @@ die() {
     exit 1
 }
 
-# Prints the packages of one group that are not installed.
-missing_packages() {
+# An ordinary user's search path lacks the directories of ip and nft on some systems.
+case :$PATH: in *:/usr/sbin:*) ;; *) PATH=$PATH:/usr/sbin:/sbin ;; esac
+
+# missing_tools GROUP...: prints the Debian package and the command of each tool of these groups that is not installed.
+missing_tools() {
     sed 's/#.*//' "$root/scripts/lib/packages" | while read -r group package command _; do
-        [ "$group" = "$1" ] || continue
-        PATH=$PATH:/usr/sbin:/sbin command -v "$command" >/dev/null 2>&1 || echo "$package"
-    done
+        case " $* " in *" $group "*) ;; *) continue ;; esac
+        case $command in /*) [ -e "$command" ] ;; *) command -v "$command" >/dev/null ;; esac || echo "$package $command"
+    done | sort -u
 }
 
-# need GROUP...: installs the missing Debian packages of these groups.
-need() {
-    missing=$(for group in "$@"; do missing_packages "$group"; done)
-    [ -n "$missing" ] || return 0
-    # shellcheck disable=SC2086
-    set -- $missing
-    command -v apt-get >/dev/null 2>&1 || die "please install what your distribution has for these Debian packages: $*"
-    [ "$(id -u)" = 0 ] || die "please install first (as root): apt-get install --no-install-recommends $*"
-    echo "installing Debian packages: $*" >&2
-    install_packages "$@" || die "apt-get could not install: $*"
+missing_commands() { missing_tools "$@" | cut -d ' ' -f 2 | paste -sd ' ' -; }
+
+# provide GROUP...: installs the missing tools of these groups. If it cannot, it names all of them and fails.
+provide() {
+    packages=$(missing_tools "$@" | cut -d ' ' -f 1 | uniq | paste -sd ' ' -)
+    [ -n "$packages" ] || return 0
+    if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then
+        echo "installing Debian packages: $packages" >&2
+        # shellcheck disable=SC2086
+        install_packages $packages || :
+        packages=$(missing_tools "$@" | cut -d ' ' -f 1 | uniq | paste -sd ' ' -)
+        [ -n "$packages" ] || return 0
+    fi
+    echo "These tools are missing: $(missing_commands "$@")" >&2
+    echo "On Debian, run this as root: apt-get install --no-install-recommends $packages" >&2
+    return 1
 }
+
+# need GROUP...: provides tools without which the script cannot go on.
+need() { provide "$@" || die "install the missing tools, or use scripts/dev-container"; }
+
+# want GROUP...: provides the tools of the build, and those of these groups, without which some tests are skipped.
+want() {
+    ! provide build "$@" || return 0
+    if [ "${FASTDP_REQUIRE_TOOLS-}" = 1 ] || [ -n "$(missing_tools build)" ]; then
+        die "install the missing tools, or use scripts/dev-container"
+    fi
+    echo "The tests that need them will be skipped." >&2
+}
+
+# Root in a container may lack the capabilities, so the kernel is asked.
+may_create_namespaces() { unshare --mount --net sh -c 'mount -t tmpfs tmpfs /mnt' 2>/dev/null; }
+
+# Prints those of the packages that apt can install. Ubuntu has no user-mode-linux, for example.
+available() { env LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } /Candidate: [0-9]/ { print name }'; }
 
 # A policy-rc.d that says "no" keeps package scripts from starting daemons (openvswitch-switch would). A lock serializes
 # installations, because several labs may start at once and apt would refuse the second.
@@ -39,7 +66,7 @@ install_packages() (
     fi
     export DEBIAN_FRONTEND=noninteractive
     log=$(mktemp)
-    if { apt-get update -q && apt-get install -q -y --no-install-recommends "$@"; } >"$log" 2>&1 </dev/null; then
+    if { apt-get update -q && available "$@" | xargs apt-get install -q -y --no-install-recommends; } >"$log" 2>&1 </dev/null; then
         rm -f "$log"
         # The daemons must not start at the next boot either.
         case " $* " in *" prometheus "*) systemctl disable prometheus >/dev/null 2>&1 || : ;; esac
@@ -84,6 +111,9 @@ maven() {
         return 1
     }
 }
+
+# Compiles the program and all tests without static checks. It reuses what scripts/build has compiled.
+build_tests() { maven package -Punchecked -T 2 -DskipTests; }
 
 # source_of CLASS: the file of a test class or benchmark in a package below $sources.
 source_of() {

@@ -42,7 +42,7 @@ not_passed() {
     done
 }
 
-# The static checks and unit tests read nearly every file, so their results are kept only while no file changes.
+# The unit tests read nearly every file, so their results are kept only while no file changes.
 unit_reports=$root/target/unit-all
 unit_results_are_kept() {
     unit_inputs="$(digest_sources) ${JAVA_HOME-}"
@@ -53,6 +53,6 @@ unit_results_are_kept() {
 
 keep_unit_results() {
     mkdir -p "$unit_reports"
-    for each in $(in_modules target/surefire-reports); do cp "$each"/TEST-*.xml "$unit_reports"; done
+    for each in $(in_modules target/unchecked/surefire-reports); do cp "$each"/TEST-*.xml "$unit_reports"; done
     echo "$unit_inputs" >"$unit_reports/inputs"
 }

@@ -1,11 +1,11 @@
 # shellcheck shell=sh disable=SC2154
 # Distributes end-to-end classes over concurrent labs. Sourced by scripts/test, which provides `root`, `reports`, `with`,
-# `without` and `not_passed`.
+# `without`, `not_passed`, `may_skip` and `start_static_checks`.
 # Labs of one kernel get the same list, and each runs the next class that no other has started.
 
 # These start first, so that none of them is left to run alone at the end.
 slowest="TraceIT RealKubernetesIT RealKubernetesIpv6IT RealKubernetesQuickStartIT PolicyTruthTableIT KubernetesPeersIT PolicyEnforcementIT DockerRestartIT"
-slowest="RandomFaultsIT FaultPlansIT $slowest HostRepairIT DoctorIT BootstrapIT"
+slowest="RandomFaultsIT FaultPlansIT FastPathDifferentialIT AddressOwnershipIT $slowest HostRepairIT DoctorIT BootstrapIT"
 
 cpus=$(sed -n 's/^Cpus_allowed_list:[[:space:]]*//p' /proc/self/status)
 first_cpu=${cpus%%[,-]*}
@@ -41,6 +41,11 @@ provide_tools() {
         export FASTDP_PREVIOUS_BUILD
         FASTDP_PREVIOUS_BUILD=$("$root/scripts/lib/released-build" --program 290da586 2>"$reports/previous-build.log") ||
             echo previous-build >>"$reports/broken"
+    fi
+    if [ -n "$(with '.*latestProgram' "$@")" ]; then
+        export FASTDP_LATEST_BUILD
+        FASTDP_LATEST_BUILD=$("$root/scripts/lib/released-build" --program 6ae3d3f6 2>"$reports/latest-build.log") ||
+            echo latest-build >>"$reports/broken"
     fi
 }
 
@@ -113,21 +118,40 @@ on_host() {
     in_lab host "$1" "$cpus" $host_classes
 }
 
+# runnable KERNEL CLASS...: those classes whose tools and privileges exist. In a run that may skip, the reason for each of the
+# others goes to the file `skipped`.
+runnable() {
+    kernel=$1
+    shift
+    for class; do
+        groups=lab
+        case $class in Docker* | DnsServerIT) groups="lab docker" ;; CniPluginIT) groups="lab pods" ;; esac
+        [ "$kernel" = host ] || { [ -n "$host_serves" ] && [ -d /sys/module/openvswitch ]; } || groups="$groups uml"
+        # shellcheck disable=SC2086
+        lacking=$([ -z "$may_skip" ] || missing_commands $groups)
+        [ -n "$host_serves" ] || [ "$kernel" != host ] || lacking=${lacking:-the privilege to create network namespaces}
+        if [ -z "$lacking" ]; then echo "$class"; else echo "needs $lacking" >>"$reports/skipped"; fi
+    done
+}
+
 # run_in_labs CLASS...
 # shellcheck disable=SC2046,SC2086 # lists of class names
 run_in_labs() {
     qemu_classes=$(not_passed qemu $(with @FullKernel "$@"))
     set -- $(without @FullKernel "$@")
     host_classes='' openvswitch_classes=$*
-    if [ $# -gt 0 ] && host_kernel_serves; then
+    host_serves=$([ $# -eq 0 ] || ! host_kernel_serves || echo yes)
+    # User-mode Linux is too slow to stand in for the host's kernel in a quick run.
+    if [ -n "$host_serves$may_skip" ]; then
         host_classes=$(with @AnyKernel "$@")
         openvswitch_classes=$(without @AnyKernel "$@")
         [ -d /sys/module/openvswitch ] || host_classes="$(with @EachKernel "$@") $host_classes"
-        host_classes=$(slowest_first $(not_passed host $host_classes))
+        host_classes=$(slowest_first $(runnable host $(not_passed host $host_classes)))
     fi
-    openvswitch_classes=$(not_passed auto $openvswitch_classes)
+    openvswitch_classes=$(runnable auto $(not_passed auto $openvswitch_classes))
     provide_tools $qemu_classes $host_classes $openvswitch_classes
     fetch_programs $host_classes
+    start_static_checks
     FASTDP_E2E_CLASSES=$(echo $qemu_classes $host_classes $openvswitch_classes | wc -w)
     FASTDP_E2E_BEGUN=$(date +%s)
     export FASTDP_E2E_CLASSES FASTDP_E2E_BEGUN

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -24,6 +25,7 @@ final class ExclusionSimulationTest {
     private static final Span UNIVERSE = Span.of(RANGE);
 
     @Test
+    @Tag("slow")
     void everyUsableAddressIsHandedOutOnceAndTheRingThenRests() {
         LongStream.rangeClosed(1, Integer.getInteger("fastdp.simulation.schedules", 30))
                 .forEach(seed -> new History(seed).run());

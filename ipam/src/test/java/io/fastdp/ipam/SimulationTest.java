@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ final class SimulationTest {
     private static final int ENOUGH_TO_SEE_ALL = 50;
 
     @Test
+    @Tag("slow")
     void noAddressIsGivenTwiceAndTheClusterRecovers() {
         Long replayed = Long.getLong("fastdp.simulation.seed");
         int schedules = replayed != null ? 1 : Integer.getInteger("fastdp.simulation.schedules", ENOUGH_TO_SEE_ALL);

@@ -220,7 +220,7 @@ class KernelTransportTest {
 
     @Test
     void datagramLargerThanTheSystemsLimitIsRefusedWithoutRoot() throws IOException {
-        assumeFalse(KernelAccess.isRoot(), "needs a user other than root");
+        assumeFalse(KernelAccess.isNetAdmin(), "needs a process without CAP_NET_ADMIN");
         ByteBuffer large = large();
         try (NetlinkTransport transport = open()) {
             assertThatThrownBy(() -> transport.send(large))
@@ -231,7 +231,7 @@ class KernelTransportTest {
 
     @Test
     void datagramsOfOtherProcessesAreDropped() throws NetlinkException {
-        KernelAccess.require(KernelAccess.isRoot(), "needs root: a datagram is sent to another netlink socket");
+        KernelAccess.requireRoot();
         int attacker = LibC.socket(LibC.AF_NETLINK, LibC.SOCK_RAW | LibC.SOCK_CLOEXEC, NetlinkProtocol.ROUTE.number());
         try (NetlinkTransport transport = open()) {
             ByteBuffer forged = LibC.allocate(20);

@@ -1,7 +1,6 @@
 package io.fastdp.netlink;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -36,9 +35,7 @@ class NativeLayoutTest {
     @ParameterizedTest
     @ValueSource(strings = {"x86_64-linux-gnu-gcc", "aarch64-linux-gnu-gcc"})
     void constantsAndLayoutsAreThoseOfTheHeaders(String compiler, @TempDir Path folder) throws Exception {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":")).anyMatch(each -> Files.exists(Path.of(each, compiler))),
-                "there is no " + compiler);
+        KernelAccess.requirePrograms(compiler);
         String layouts = REFERENCE
                 .matcher(Files.readString(Path.of("src/test/resources/native-layout.c")))
                 .replaceAll(NativeLayoutTest::resolve);

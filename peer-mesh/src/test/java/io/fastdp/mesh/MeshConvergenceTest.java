@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class MeshConvergenceTest {
@@ -113,6 +114,7 @@ class MeshConvergenceTest {
     }
 
     @Test
+    @Tag("slow")
     void hundredPeersConverge() {
         MeshHarness harness = new MeshHarness(20240506);
         List<Host> hosts = new ArrayList<>();

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class MeshOverTcpTest {
 
     /** The name server starts later than the host, and first returns an old address of the other peer. */
     @Test
+    @Tag("slow")
     void peerIsFoundWhenItsNameGetsAnAddressAndWhenThatChanges() throws Exception {
         List<InetAddress> answers = new ArrayList<>(List.of(InetAddress.getByName("127.0.0.9"), loopback()));
         AtomicBoolean known = new AtomicBoolean();
@@ -172,6 +174,7 @@ class MeshOverTcpTest {
 
     /** The kernel connects to the loopback address instead, and reports that as the other end. */
     @Test
+    @Tag("slow")
     void wildcardAddressIsDialledAgainAfterItsConnectionEnds() throws Exception {
         try (Mesh a = peer(1, Optional.empty(), eventsOfA)) {
             a.start();

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,7 @@ class LastReleaseTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void callsAreAnsweredAsBefore(Release release) throws IOException {
         SoftAssertions all = new SoftAssertions();
         StringBuilder answers = new StringBuilder();

@@ -13,6 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ class UnderlayWatchKernelTest {
                 "ip rule add from 192.0.2.1 table 7 | a routing rule changed",
                 "ip -6 rule add from 2001:db8::1 table 7 | a routing rule changed"
             })
+    @Tag("slow")
     void changeIsReported(String command, String report) throws Exception {
         watch();
 

@@ -9,6 +9,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +41,7 @@ class HeldPeersSimulationTest {
     }
 
     @InKernel
+    @Tag("slow")
     void aRollingRestartOfAFullMeshLosesNoFrame(Kind kind) {
         simulate(kind, true, (cluster, size, random) -> {
             for (int node = 1; node <= size; node++) {

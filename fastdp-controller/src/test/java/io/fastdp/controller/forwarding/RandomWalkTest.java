@@ -36,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random events in random order: the flow table must stay valid. Failures show the seed and the events. */
@@ -46,6 +47,7 @@ class RandomWalkTest {
     private static final List<CloseReason> REASONS = List.of(CloseReason.values());
 
     @Test
+    @Tag("slow")
     void theTableStaysValidAfterAnyEvents() throws IOException {
         for (int seed = 0; seed < WALKS; seed++) {
             new Walk(seed).run();

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -359,6 +360,7 @@ class CacheProgramsKernelTest {
     /** A damaged packet either takes the ordinary path unchanged, or still has the learnt addresses and ports. */
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void malformedPacketsAreNeverDroppedOrMisdirected(IpVersion version) throws IOException {
         TestFrame out = outgoing(version);
         Random random = new Random(61);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.NftChain;
 import io.fastdp.netlink.nft.NftChange;
@@ -22,17 +23,14 @@ import io.fastdp.policy.table.RuleEncoder;
 import io.fastdp.policy.table.Table;
 import io.fastdp.policy.table.TableDiff;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,18 +40,9 @@ public class KernelTablesKernelTest {
     private NetworkNamespace namespace;
     private KernelTables kernel;
 
-    /** Skips the test without root, or fails where kernels are required. */
-    public static void requireRoot() throws IOException {
-        boolean root = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0;
-        if (!root && "1".equals(System.getenv("FASTDP_REQUIRE_KERNEL"))) {
-            Assertions.fail("needs root");
-        }
-        Assumptions.assumeTrue(root, "needs root: a network namespace is made");
-    }
-
     @BeforeEach
     void open() throws IOException {
-        requireRoot();
+        KernelAccess.requireRoot();
         namespace = NetworkNamespace.create();
         kernel = KernelTables.open(namespace.kernel());
     }
@@ -96,6 +85,7 @@ public class KernelTablesKernelTest {
 
     /** Writes the tables of all cases one after the other. */
     @Test
+    @Tag("slow")
     void kernelAcceptsTheTablesOfAllCases() throws IOException {
         for (Case given : (Iterable<Case>) VectorCasesTest.cases()::iterator) {
             Scene scene = scene(given.json().get("world").asText());

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +129,7 @@ class IptablesBackendKernelTest {
 
     @ParameterizedTest
     @MethodSource("foreignRules")
+    @Tag("slow")
     void aRuleOfNftAmongThoseOfIptablesHidesNone(String rule) throws IOException {
         inside(Flavour.NFT, (tables, set) -> {
             IptablesBackend backend = backend(tables, set);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class IptablesBackendTest {
@@ -35,6 +36,7 @@ class IptablesBackendTest {
     }
 
     @Test
+    @Tag("slow")
     void rulesThatAreNeverFoundAfterwardsDoNotPileUp() {
         FakeIptables tables = new FakeIptables(Flavour.LEGACY);
         tables.shown = Optional.of("*filter\nCOMMIT\n");

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Events of the running kernel about changes in a network namespace for each test. */
@@ -79,6 +80,7 @@ class NftEventsKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void lostEventsAreReported() throws IOException {
         NftSet marks = NftSet.of("marks", FieldType.MARK);
         List<NftElement> many = new ArrayList<>();

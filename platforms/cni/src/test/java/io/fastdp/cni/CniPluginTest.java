@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -489,6 +490,7 @@ class CniPluginTest {
 
     /** Every answer must be readable for a runtime. */
     @Test
+    @Tag("slow")
     void mutatedCallsGetAnAnswer() throws JsonProcessingException {
         SplittableRandom random = new SplittableRandom(5);
         String valid = new String(

@@ -27,6 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -362,6 +363,7 @@ class PeerListReconcilerTest {
     }
 
     @Test
+    @Tag("slow")
     void outageOfAnHourCausesFewRequests() {
         startBoth();
         Duration end = timer.passed().plusHours(1);

@@ -7,6 +7,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.wire.SessionKey;
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.InetSocketName;
@@ -33,8 +34,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
 
 /** Two connected hosts on the real kernel, each with a container and a forwarder that captures its frames. */
 final class SleeveHosts implements Closeable {
@@ -49,7 +48,7 @@ final class SleeveHosts implements Closeable {
     private final Optional<SessionKey> key;
 
     SleeveHosts(int cableMtu, int containerMtu, Optional<SessionKey> key) throws IOException {
-        requireRoot();
+        KernelAccess.requireRoot();
         try (RouteNetlink route = RouteNetlink.open(left.network.kernel())) {
             route.links()
                     .create(LinkSpec.veth(
@@ -93,7 +92,7 @@ final class SleeveHosts implements Closeable {
         private @Nullable SleeveForwarder forwarder;
 
         Host(int number) throws IOException {
-            requireRoot();
+            KernelAccess.requireRoot();
             this.number = number;
             name = PeerName.of(number);
             mac = MacAddress.of(0x0200_0000_0000L | number);
@@ -228,13 +227,5 @@ final class SleeveHosts implements Closeable {
     @Override
     public void close() {
         List.of(left, right).forEach(Host::close);
-    }
-
-    private static void requireRoot() {
-        boolean root = "root".equals(System.getProperty("user.name"));
-        if (!root && "1".equals(System.getenv("FASTDP_REQUIRE_KERNEL"))) {
-            Assertions.fail("needs root: network namespaces and links are made");
-        }
-        Assumptions.assumeTrue(root, "needs root: network namespaces and links are made");
     }
 }

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the manual keeps every flag, variable, metric, path and command that users look up in it. */
+@Tag("slow")
 class DocumentedNamesTest {
 
     private static final Path ROOT = Path.of("..");

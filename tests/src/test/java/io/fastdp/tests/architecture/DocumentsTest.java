@@ -11,9 +11,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the documents' links, script names and references to ADRs. */
+@Tag("slow")
 class DocumentsTest {
 
     private static final Path ROOT = Path.of("..");

@@ -2,8 +2,8 @@ package io.fastdp.tests.cni;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.tests.cni.FakeAgent.Step;
 import io.fastdp.tests.cni.Plugin.Answer;
 import java.io.IOException;
@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,9 +68,7 @@ class FastdpCniTest {
     @Test
     void itCompilesForArm64() throws Exception {
         String compiler = "aarch64-linux-gnu-gcc";
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(":")).anyMatch(each -> Files.exists(Path.of(each, compiler))),
-                "there is no " + compiler);
+        KernelAccess.requirePrograms(compiler);
 
         compile(compiler, "-O2", "-static", "-o", folder.resolve("arm64").toString());
 

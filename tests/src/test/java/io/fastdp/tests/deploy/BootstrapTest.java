@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code bootstrap-node} from an unpacked archive, on a simulated root file system. The tests of the package {@code io.fastdp.agent.cli.install} cover the single checks. */
+@Tag("slow")
 class BootstrapTest {
 
     @TempDir

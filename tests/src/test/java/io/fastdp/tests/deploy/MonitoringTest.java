@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.marcnuri.helm.Helm;
 import io.fabric8.kubernetes.api.model.ContainerPort;
-import io.fastdp.tests.page.BackgroundInstallation;
+import io.fastdp.netlink.KernelAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the alert rules and the dashboard's queries with promtool. */
+@Tag("slow")
 class MonitoringTest {
     @TempDir
     private Path folder;
@@ -104,7 +106,7 @@ class MonitoringTest {
     }
 
     private String promtool(String... arguments) throws IOException, InterruptedException {
-        BackgroundInstallation.await();
+        KernelAccess.requirePrograms("promtool");
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)

@@ -8,6 +8,7 @@ import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.Thorough;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TagFilter;
@@ -16,6 +17,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Checks the division of the end-to-end tests between {@code scripts/test} and {@code scripts/test --rest}. */
+@Tag("slow")
 class SmokeSelectionTest {
     private static final Set<Class<?>> SMOKE = classesWith(Smoke.TAG + " & !" + Thorough.TAG);
 

@@ -2,6 +2,7 @@ package io.fastdp.tests.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.KernelAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class Environment {
 
     /** Requires root, which is enough for nodes without openvswitch. */
     public static void requireRoot() {
-        require("root".equals(System.getProperty("user.name")), "root");
+        KernelAccess.requireRoot();
     }
 
     /** Requires a kernel that only this lab uses, so that a test may unload modules. */

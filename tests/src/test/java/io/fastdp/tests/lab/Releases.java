@@ -27,6 +27,11 @@ public final class Releases {
         return builtFile("FASTDP_PREVIOUS_BUILD", "bin/fastdp");
     }
 
+    /** Like {@link #previousProgram}, for the latest release, which {@code scripts/lib/schedule-labs.sh} names. */
+    public static Path latestProgram() {
+        return builtFile("FASTDP_LATEST_BUILD", "bin/fastdp");
+    }
+
     /** Returns {@code bin/fastdp} of the release 88542840, which only {@code scripts/bench} builds. */
     public static Path earlierProgram() {
         return builtFile("FASTDP_EARLIER_BUILD", "bin/fastdp");

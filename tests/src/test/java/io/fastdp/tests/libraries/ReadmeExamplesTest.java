@@ -1,9 +1,9 @@
 package io.fastdp.tests.libraries;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fastdp.mesh.Mesh;
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkSocket;
 import io.fastdp.odp.OdpClient;
 import io.fastdp.sleeve.path.SleevePath;
@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The examples in the READMEs compile and run with only the module and its declared dependencies. */
+@Tag("slow")
 class ReadmeExamplesTest {
     private static final Path PROJECT = Path.of("..");
     private static final Map<String, Class<?>> MODULES = Map.of(
@@ -47,11 +49,9 @@ class ReadmeExamplesTest {
     @ParameterizedTest
     @MethodSource("examples")
     void programPrintsWhatTheReadmeShows(ReadmeExample example) throws Exception {
-        assumeTrue(
-                !example.source().contains("Needs root")
-                        || "root".equals(System.getProperty("user.name"))
-                        || "1".equals(System.getenv("FASTDP_REQUIRE_KERNEL")),
-                "needs root");
+        if (example.source().contains("Needs root")) {
+            KernelAccess.requireRoot();
+        }
         Path source = Files.writeString(folder.resolve(example.name() + ".java"), example.source());
         String libraries = libraries(example.module());
 
@@ -68,7 +68,7 @@ class ReadmeExamplesTest {
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        Path declared = PROJECT.resolve(module).resolve("target/runtime-class-path");
+        Path declared = built.resolveSibling("runtime-class-path");
         return built + File.pathSeparator + Files.readString(declared);
     }
 }

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Sends multicast frames through random clusters with multicast snooping. A failure names its seed. The system property
  * {@code fastdp.snooping.seeds} sets the number of clusters for each test.
  */
+@Tag("slow")
 class SnoopingSimulationTest {
     private static final int SEEDS = Integer.getInteger("fastdp.snooping.seeds", 40);
 

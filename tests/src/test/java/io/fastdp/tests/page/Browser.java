@@ -3,6 +3,7 @@ package io.fastdp.tests.page;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fastdp.netlink.KernelAccess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -72,7 +73,7 @@ public final class Browser implements AutoCloseable {
     }
 
     private Browser() throws IOException {
-        BackgroundInstallation.await();
+        KernelAccess.requirePrograms("chromium");
         profile = Files.createTempDirectory("fastdp-browser");
         List<String> command = new ArrayList<>(List.of(
                 "chromium",

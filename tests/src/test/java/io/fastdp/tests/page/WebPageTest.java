@@ -16,9 +16,11 @@ import java.util.Optional;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the agent's web page, including its accessibility, in a real browser. */
+@Tag("slow")
 class WebPageTest {
     private static final int MOST_OCTETS = 300_000;
     private static final String DIAGNOSED = "document.querySelectorAll('#findings .todo').length === 3";
@@ -39,7 +41,9 @@ class WebPageTest {
     @AfterAll
     static void end() throws IOException {
         cluster.close();
-        browser.close();
+        if (browser != null) { // It is null if the tests were skipped.
+            browser.close();
+        }
     }
 
     @Test

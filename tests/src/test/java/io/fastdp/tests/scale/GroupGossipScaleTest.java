@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the bytes that multicast snooping adds to the gossip of a large cluster. */
+@Tag("slow")
 class GroupGossipScaleTest {
     /** Connecting 100 simulated agents takes most of a minute, so only {@code scripts/test --all} has that many. */
     private static final int NODES = "yes".equals(System.getenv("FASTDP_E2E_THOROUGH")) ? 100 : 16;

@@ -8,11 +8,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs small versions of the scenarios in {@code ScaleBench}, and checks bytes sent and simulated time. */
+@Tag("slow")
 class ScaleTest {
     private static final int SIZE = 24;
     private static final Duration MINUTE = Duration.ofMinutes(1);

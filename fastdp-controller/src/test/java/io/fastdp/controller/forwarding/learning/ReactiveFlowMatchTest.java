@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -257,6 +258,7 @@ public class ReactiveFlowMatchTest {
     }
 
     @Test
+    @Tag("slow")
     void flowsForFramesOfPodsAreLimitedAndOthersCounted() {
         for (int type = 0x600; type <= 0xffff; type += 13) {
             scene.missed(tagged(type, 0x8100), HERE, AT_2);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.controller.attach.PodRef;
-import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.fixed.gossip.AddressUse;
+import io.fastdp.fixed.gossip.Holder;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ArbiterTest {
@@ -107,6 +108,7 @@ class ArbiterTest {
      * and no announcement arrives, as between partitioned nodes.
      */
     @Test
+    @Tag("slow")
     void noTwoExistingPodsEverHoldOneAddress() {
         int granted = 0;
         for (long seed = 0; seed < 300; seed++) {
@@ -154,7 +156,8 @@ class ArbiterTest {
                 return;
             }
             PodRef pod = api.pods.containsKey(name) && random.nextBoolean() ? api.pods.get(name) : api.create(name);
-            AddressRequest request = new AddressRequest(pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())));
+            AddressRequest request =
+                    new AddressRequest(pod, "eth0", AddressList.ofPod(WISHES.get(number % WISHES.size())));
             depth++;
             try {
                 Inet4Address address = new Arbiter(api, List::of).claim(request).address();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,6 +36,7 @@ class GossipSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("slow")
     void beliefsAreStaleOnlyBrieflyAndConverge(long seed) {
         SnoopingMesh mesh = new SnoopingMesh(seed);
         Random random = new Random(seed);

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends VXLAN packets through the filter on the real kernel, over the loopback device of a new network namespace. */
@@ -167,6 +168,7 @@ class VxlanFilterKernelTest {
     }
 
     @Test
+    @Tag("slow")
     void renewalsExtendTheLease() throws IOException {
         Duration lease = Duration.ofSeconds(2);
         inside(lease, true, (kernel, filter) -> {

@@ -3,6 +3,7 @@ package io.fastdp.multicast.snoop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.log.OpenProblems;
 import io.fastdp.multicast.group.FloodReason;
 import io.fastdp.multicast.group.Group;
 import io.fastdp.multicast.group.LocalMembers;
@@ -27,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -35,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The snooper with the IGMP and MLD of real kernels. Most tests wait for its timers, and so cover several cases. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SnooperKernelTest {
     private static final String ETHERNET_IPV4 = "01005e000001" + "020000000001" + "0800";
     private static final String ETHERNET_IPV6 = "333300000001" + "020000000001" + "86dd";
@@ -234,8 +237,8 @@ class SnooperKernelTest {
     }
 
     private void start() throws IOException {
-        snooper =
-                bridge.node.namespace.call(() -> Snooper.start(NetlinkKernel.host(), TestBridge.NAME, new OpenProblems(), this::onChange));
+        snooper = bridge.node.namespace.call(
+                () -> Snooper.start(NetlinkKernel.host(), TestBridge.NAME, new OpenProblems(), this::onChange));
     }
 
     private void onChange(LocalMembers change) {

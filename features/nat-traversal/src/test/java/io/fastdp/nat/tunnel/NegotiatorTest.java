@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,6 +126,7 @@ class NegotiatorTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
+    @Tag("slow")
     void everyPairThatCanBeDirectBecomesDirectAndStaysSo(long seed) {
         Simulation large = new Simulation(seed);
         List<Router> homes = List.of(Router.STRICT, Router.STRICT, Router.OPEN, Router.OPEN, Router.SYMMETRIC);

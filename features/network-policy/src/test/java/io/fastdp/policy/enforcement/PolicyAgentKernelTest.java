@@ -12,6 +12,7 @@ import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.kubernetes.testing.FakeApiServer.Fault;
 import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.kubernetes.watch.ClusterWatch;
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkTransport;
@@ -34,7 +35,6 @@ import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,15 +46,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Runs with a fake API server, and nftables in a network namespace without traffic. */
 @Execution(ExecutionMode.CONCURRENT) // several tests wait for the agent's retry intervals
+@Tag("slow")
 class PolicyAgentKernelTest {
     private static final String NODE = "n1";
     private static final long LIMIT_NANOS = Duration.ofSeconds(60).toNanos();
@@ -67,11 +67,7 @@ class PolicyAgentKernelTest {
 
     @BeforeEach
     void open() throws IOException {
-        boolean root = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid") == 0;
-        if (!root && "1".equals(System.getenv("FASTDP_REQUIRE_KERNEL"))) {
-            Assertions.fail("needs root");
-        }
-        Assumptions.assumeTrue(root, "needs root: a network namespace is made");
+        KernelAccess.requireRoot();
         namespace = NetworkNamespace.create();
         host = new FakeHost(namespace.kernel());
         server = new FakeApiServer(InetAddress.getLoopbackAddress(), 0);

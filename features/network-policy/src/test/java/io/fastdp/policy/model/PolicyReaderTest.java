@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -153,6 +154,7 @@ class PolicyReaderTest {
 
     /** Reading any tree ends, and returns a policy that isolates pods. */
     @Test
+    @Tag("slow")
     void anyTreeIsRead() {
         Random random = new Random(7);
         for (int i = 0; i < 5000; i++) {

@@ -2,6 +2,7 @@ package io.fastdp.policy.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
@@ -15,7 +16,6 @@ import io.fastdp.netlink.nft.NftSet;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
-import io.fastdp.policy.KernelTablesKernelTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +117,7 @@ class TableDiffTest {
     /** The real kernel refuses steps that refer to missing parts, or delete parts in use. */
     @Test
     void anyTableBecomesAnyOther() throws IOException {
-        KernelTablesKernelTest.requireRoot();
+        KernelAccess.requireRoot();
         Random random = new Random(3);
         try (NetworkNamespace namespace = NetworkNamespace.create();
                 NftNetlink nft = NftNetlink.open(namespace.kernel())) {

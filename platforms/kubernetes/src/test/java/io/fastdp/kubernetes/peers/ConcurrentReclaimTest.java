@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many peers reclaim lost ones at once, in randomly interleaved steps, over one list with optimistic locking. */
@@ -20,6 +21,7 @@ class ConcurrentReclaimTest {
     private static final int TURNS = 1_000;
 
     @Test
+    @Tag("slow")
     void eachVanishedPeerIsTakenOverByOneSurvivorOnce() {
         for (int seed = 1; seed <= CLUSTERS; seed++) {
             Cluster cluster = new Cluster(seed);

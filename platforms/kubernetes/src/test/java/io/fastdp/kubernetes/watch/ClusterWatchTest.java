@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the watch against a fake API server over real HTTP, with shortened delays. */
@@ -216,6 +217,7 @@ class ClusterWatchTest {
     }
 
     @Test
+    @Tag("slow")
     void missingRightIsNamedAndRetriedSlowly() {
         server.failing(request -> Optional.of(Fault.status(timer.passed().toHours() < 1 ? 403 : 500)));
         ClusterWatch watch = new ClusterWatch(api, LIMITS, timer);
@@ -257,6 +259,7 @@ class ClusterWatchTest {
 
     /** As after a restore from an old backup: the server waits for versions that are far away. */
     @Test
+    @Tag("slow")
     void silentWatchIsFollowedByAList() {
         watch(new ClusterWatch.Limits(Duration.ofSeconds(20), Duration.ofSeconds(9), 3, 10_000));
 

@@ -23,16 +23,27 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * {@code fastdp doctor} reports each injected fault first, and reports nothing on a healthy node. Takes half a minute.
+ * {@code fastdp doctor} reports each injected fault first, and reports nothing on a healthy node.
  */
 @AnyKernel
-@Smoke
 class DoctorIT {
     private static final String[] FLAGS = {"--host-rules=auto", "--no-fastdp"};
     private static final String DROP =
             "nft add table inet fault && nft 'add chain inet fault c { type filter hook %s priority 0; }'"
                     + " && nft add rule inet fault c %s drop";
     private static final String UNDO = "nft delete table inet fault";
+
+    @Smoke
+    @Test
+    void blockedPortIsNamed() {
+        try (NodePair pair = NodePair.startSleeveOnly()) {
+            expect(
+                    pair.cluster().node(1),
+                    DROP.formatted("input", "udp dport 6783"),
+                    UNDO,
+                    "critical: this host's firewall drops incoming UDP 6783");
+        }
+    }
 
     @Test
     void eachFaultIsNamedFirstAndAHealthyNodeHasNone() throws IOException {

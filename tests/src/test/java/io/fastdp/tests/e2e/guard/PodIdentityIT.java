@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.traffic.EchoCounters;
@@ -17,6 +18,7 @@ class PodIdentityIT {
     private static final String FLOATING = "10.32.99.99";
 
     @Test
+    @Smoke
     void aPodGetsNothingWithAnothersAddressAndItsOwnRightsWithAFloatingOne() throws Exception {
         try (KubernetesNode kubernetes = new KubernetesNode()) {
             kubernetes.allow("db", "web");

@@ -8,7 +8,6 @@ import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.Test;
 
 /** Containers cannot take the traffic of other containers or of a bridge, on any data path. */
 @EachKernel
-@Smoke
 class SourceGuardIT {
     @Test
     void claimsAreRefusedCountedAndReportedAlsoWhileTheAgentsAreDown() {

@@ -12,15 +12,33 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.faults.HostInterference;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The agent repairs what other programs or operators change on the host, and pod traffic resumes. */
 @AnyKernel
-@Smoke
 class HostRepairIT {
     /** It looks every few seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @Smoke
+    @Test
+    void bridgeThatWasSetDownComesUpAgain() {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Agent agent = node.launch(List.of(), "--no-openvswitch");
+            agent.awaitReady();
+
+            node.run("ip", "link", "set", "weave", "down").orFail();
+
+            Await.until(
+                    "the bridge to be up",
+                    LIMIT,
+                    agent::log,
+                    () -> node.run("ip", "link", "show", "weave", "up").output().contains("weave"));
+        }
+    }
 
     @ParameterizedTest
     @CsvSource({"--no-fastdp, sleeve", "--no-openvswitch, fastdp"})

@@ -9,7 +9,6 @@ import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.FakeSystemd;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.Test;
 
 /** Sets up a node with {@code bootstrap-node} from an unpacked archive. Only systemd is faked. */
 @AnyKernel
-@Smoke
 class BootstrapIT {
     @Test
     void aHostJoinsAndLeavesWithoutATrace() throws Exception {

@@ -7,6 +7,7 @@ import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.host.FakeSystemd;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * agents are real.
  */
 @AnyKernel
+@Smoke
 class ReplaceWeaveNetIT {
     /** Knows the container {@code weave}, which runs as long as there is the file {@code runs}, and the volume of {@code weavedb}. */
     private static final String DOCKER = """

@@ -76,7 +76,7 @@ class RealKubernetesIT {
     }
 
     private void applyManifest() throws IOException {
-        kubernetes.apply(manifest());
+        kubernetes.apply(manifest("{name: FIXED_RANGE, value: 10.47.0.0/24}"));
     }
 
     /** The manifest with further variables, such as {@code {name: A, value: b}}, and with those that the lab asks for. */
@@ -101,8 +101,11 @@ class RealKubernetesIT {
 
     @Test
     void podsAreConnectedAndProtectedWhileAgentsAreReplaced() throws IOException {
-        run(pod("web", 1) + pod("stranger", 1) + pod("client", 2) + WEB_SERVICE);
-        TestPod web = kubernetes.pod("web");
+        kubernetes.kubectl("annotate", "namespace", "default", "fastdp.io/allowed-ips=10.47.0.10");
+String fixed = pod("web", 1).replace("labels:", "annotations: {fastdp.io/ip: 10.47.0.10}, labels:");
+run(fixed + pod("stranger", 1) + pod("client", 2) + WEB_SERVICE);
+TestPod web = kubernetes.pod("web");
+assertThat(web.address()).isEqualTo("10.47.0.10");
         TestPod stranger = kubernetes.pod("stranger");
         TestPod client = kubernetes.pod("client");
         Service service = new Service(SERVICE, web);
