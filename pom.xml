@@ -45,14 +45,14 @@
     <!-- scripts/coverage puts JaCoCo's agent here. -->
     <test.javaagent/>
 
-    <jnr-ffi.version>2.3.4</jnr-ffi.version>
-    <jffi.version>1.4.3</jffi.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <jnr-ffi.version>2.3.7</jnr-ffi.version>
+    <jffi.version>1.4.7</jffi.version>
+    <netty.version>4.2.21.Final</netty.version>
     <jackson.version>2.22.4</jackson.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <guava.version>33.8.0-jre</guava.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <bouncycastle.version>1.83</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <prometheus.version>1.9.0</prometheus.version>
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>

@@ -31,14 +31,18 @@ final class LibSodium {
 
     private static final Optional<LibSodium> LOADED = load();
 
+    /** jffi unloads a library that is no longer reachable, and the addresses below would then crash the process. */
+    private final Library library;
+
     private final long seal;
     private final long open;
 
     private LibSodium(Library library) {
-        seal = symbol(library, "crypto_secretbox_detached");
-        open = symbol(library, "crypto_secretbox_open_detached");
+        this.library = library;
+        seal = symbol("crypto_secretbox_detached");
+        open = symbol("crypto_secretbox_open_detached");
         // Selects the fast implementation for this processor.
-        INVOKER.invokeN0(NONE, symbol(library, "sodium_init"));
+        INVOKER.invokeN0(NONE, symbol("sodium_init"));
     }
 
     /** The library; absent if this machine has none. */
@@ -54,7 +58,7 @@ final class LibSodium {
                 .map(LibSodium::new);
     }
 
-    private static long symbol(Library library, String name) {
+    private long symbol(String name) {
         long address = library.getSymbolAddress(name);
         if (address == 0) {
             throw new UnsatisfiedLinkError("libsodium has no " + name);
