@@ -2,7 +2,7 @@ package io.fastdp.agent.diagnostics;
 
 import com.google.common.base.Throwables;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
-import io.fastdp.diagnostics.doctor.Finding;
+import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.ApiServerClient;

@@ -2,8 +2,8 @@ package io.fastdp.agent.diagnostics;
 
 import com.google.common.net.HostAndPort;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
-import io.fastdp.diagnostics.doctor.Finding;
-import io.fastdp.diagnostics.doctor.Finding.Severity;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.finding.Finding.Severity;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.docker.DaemonSettings;

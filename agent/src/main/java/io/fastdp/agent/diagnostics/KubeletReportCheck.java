@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
-import io.fastdp.diagnostics.doctor.Finding;
+import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.host.CniNetworks;
 import io.fastdp.diagnostics.report.AgentReport;

@@ -1,13 +1,18 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.agent.feature.DirectRoutingFormatter;
+import io.fastdp.agent.feature.MulticastFormatter;
+import io.fastdp.agent.feature.NatFormatter;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
-import io.fastdp.diagnostics.doctor.Finding;
+import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.policy.blocked.BlockedPort;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package io.fastdp.agent.http;
 
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
-import io.fastdp.diagnostics.doctor.Finding;
-import io.fastdp.diagnostics.doctor.NodeFindings;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import io.fastdp.diagnostics.report.Advice;
 import java.time.Duration;
 import java.time.Instant;

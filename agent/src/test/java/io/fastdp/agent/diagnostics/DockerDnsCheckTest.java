@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Maps;
 import com.google.common.net.HostAndPort;
 import io.fastdp.base.json.JsonField;
-import io.fastdp.diagnostics.doctor.Finding;
+import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.docker.ContainerInfo;
 import io.fastdp.docker.DockerNetwork;

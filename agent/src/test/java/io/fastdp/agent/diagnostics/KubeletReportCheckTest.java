@@ -3,7 +3,7 @@ package io.fastdp.agent.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.fastdp.diagnostics.doctor.Finding;
+import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
-import io.fastdp.diagnostics.doctor.Finding;
-import io.fastdp.diagnostics.doctor.NodeFindings;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.fastdp.diagnostics.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.fastdp.diagnostics.doctor.AgentProcess;
+import io.fastdp.diagnostics.doctor.reading.AgentProcess;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
 import java.io.InputStream;

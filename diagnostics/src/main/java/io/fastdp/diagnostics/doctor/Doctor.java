@@ -5,12 +5,33 @@ import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.NetAdminCapability;
-import io.fastdp.diagnostics.doctor.NodeReadings.Devices;
-import io.fastdp.diagnostics.doctor.NodeReadings.Duplicate;
-import io.fastdp.diagnostics.doctor.NodeReadings.Filter;
-import io.fastdp.diagnostics.doctor.NodeReadings.Host;
-import io.fastdp.diagnostics.doctor.NodeReadings.HostFiles;
-import io.fastdp.diagnostics.doctor.NodeReadings.Service;
+import io.fastdp.diagnostics.doctor.check.AttachedBridgeCheck;
+import io.fastdp.diagnostics.doctor.check.Checks;
+import io.fastdp.diagnostics.doctor.check.HostRulesCheck;
+import io.fastdp.diagnostics.doctor.check.PodCheck;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.finding.NodeFindings;
+import io.fastdp.diagnostics.doctor.reading.AgentReader;
+import io.fastdp.diagnostics.doctor.reading.AgentSnapshot;
+import io.fastdp.diagnostics.doctor.reading.CounterReader;
+import io.fastdp.diagnostics.doctor.reading.CpuLoad;
+import io.fastdp.diagnostics.doctor.reading.CpuLoadReader;
+import io.fastdp.diagnostics.doctor.reading.DeviceReader;
+import io.fastdp.diagnostics.doctor.reading.DirectPathReader;
+import io.fastdp.diagnostics.doctor.reading.DoctorFileReader;
+import io.fastdp.diagnostics.doctor.reading.DoctorScan;
+import io.fastdp.diagnostics.doctor.reading.DuplicateAddressReader;
+import io.fastdp.diagnostics.doctor.reading.FirewallReader;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.Devices;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.Duplicate;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.Filter;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.Host;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.HostFiles;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.Service;
+import io.fastdp.diagnostics.doctor.reading.OpenMesh;
+import io.fastdp.diagnostics.doctor.reading.ServiceReader;
+import io.fastdp.diagnostics.doctor.reading.TunnelPacketReader;
 import io.fastdp.diagnostics.flooding.FloodSampler;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
@@ -24,7 +45,6 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,22 +56,6 @@ import java.util.function.Consumer;
  * agent is running. It changes nothing, except that it writes and removes one test file.
  */
 public final class Doctor {
-    /** Among findings of equal severity, this order lists causes before their effects. */
-    private static final List<Check> CHECKS = List.of(
-            new DeviceCheck(),
-            new HostRulesCheck(),
-            new AttachedBridgeCheck(),
-            new KernelCheck(),
-            new ConnectionCheck(),
-            new DirectRoutingCheck(),
-            new SnoopingCheck(),
-            new FileCheck(),
-            new AddressCheck(),
-            new ClusterCidrCheck(),
-            new PodCheck(),
-            NodeReadings::external,
-            new AgentCheck(),
-            new CpuLoadCheck());
 
     private static final Duration MIN_SCAN = Duration.ofMillis(1500);
 
@@ -91,20 +95,11 @@ public final class Doctor {
     public NodeFindings diagnose() {
         NodeReadings readings = read(part -> {}, false);
         return new NodeFindings(
-                evaluate(readings), readings.unseen(), readings.load().late(), readings.openAddresses());
-    }
-
-    /** Runs all checks and returns their findings, the most severe first. A pure function. */
-    public static List<Finding> evaluate(NodeReadings readings) {
-        return CHECKS.stream()
-                .flatMap(check -> check.of(readings).stream())
-                .filter(finding -> finding.severity() != Finding.Severity.NOTE)
-                .sorted(Comparator.comparing(Finding::severity))
-                .toList();
+                Checks.evaluate(readings), readings.unseen(), readings.load().late(), readings.openAddresses());
     }
 
     /**
-     * Reads the node's state, as the input of {@link #evaluate}.
+     * Reads the node's state, as the input of {@link Checks#evaluate}.
      *
      * @param progress receives the name of each part before it is read
      */
@@ -155,7 +150,7 @@ public final class Doctor {
                 new Host(Map.of(), grown, 0),
                 () -> new Host(CounterReader.settings(devices), grown, reader.neighbours()));
         AgentSnapshot end = agentReader.end();
-        end.report().ifPresent(report -> external.addAll(advice(report, wouldCacheHelp(settled, ends, host))));
+        end.report().ifPresent(report -> external.addAll(Checks.advice(report, settled, ends, host)));
         CpuLoad cpuLoad = load.end(scan.hasTimedOut());
         return new NodeReadings(
                 end,
@@ -173,23 +168,6 @@ public final class Doctor {
                 cpuLoad,
                 openAddresses,
                 scan.unseen());
-    }
-
-    private static List<Finding> advice(AgentReport report, boolean wouldCacheHelp) {
-        List<Finding> notes = new ArrayList<>(NatAdvice.notes(report));
-        FixedRangeAdvice.note(report).ifPresent(notes::add);
-        CacheAdvice.note(report, wouldCacheHelp).ifPresent(notes::add);
-        return notes;
-    }
-
-    private static boolean wouldCacheHelp(Devices devices, List<PodInterfaceSnapshot> pods, Host host) {
-        long sent = pods.stream()
-                .mapToLong(pod -> host.increaseOf("received " + pod.port()))
-                .sum();
-        return sent >= CacheAdvice.BUSY
-                && !devices.isSecondary()
-                && host.filtersBridged()
-                && CacheAdvice.kernelHasTcx();
     }
 
     /** Starts to capture tunnel packets from other nodes in the background. */

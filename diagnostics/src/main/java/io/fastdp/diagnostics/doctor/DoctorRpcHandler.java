@@ -2,6 +2,8 @@ package io.fastdp.diagnostics.doctor;
 
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.config.ProgramVersion;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import io.fastdp.diagnostics.rpc.RpcHandler;
 import io.fastdp.diagnostics.rpc.RpcKind;
 import io.fastdp.mesh.peer.PeerName;

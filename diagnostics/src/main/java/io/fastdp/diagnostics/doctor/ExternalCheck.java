@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.doctor;
 
+import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.AgentReport;
 import java.io.IOException;
 import java.util.List;

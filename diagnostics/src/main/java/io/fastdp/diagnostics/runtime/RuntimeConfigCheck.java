@@ -1,7 +1,7 @@
 package io.fastdp.diagnostics.runtime;
 
 import io.fastdp.diagnostics.doctor.ExternalCheck;
-import io.fastdp.diagnostics.doctor.Finding;
+import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.host.CniNetworks;
 import io.fastdp.diagnostics.report.AgentReport;

@@ -2,7 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
+import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
 import io.fastdp.diagnostics.trace.StepCounters.Counter;
 import io.fastdp.diagnostics.trace.TraceContext.Host;

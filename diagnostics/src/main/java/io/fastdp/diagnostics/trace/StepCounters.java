@@ -2,7 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.ContainerDevice;
-import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
+import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;

@@ -2,7 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
+import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.HostFault;
 import io.fastdp.netlink.MacAddress;

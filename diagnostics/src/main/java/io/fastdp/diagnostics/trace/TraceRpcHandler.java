@@ -3,7 +3,7 @@ package io.fastdp.diagnostics.trace;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
-import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
+import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LocalInterface;

@@ -3,6 +3,11 @@ package io.fastdp.diagnostics.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.bridge.HostResourceNames;
+import io.fastdp.diagnostics.doctor.check.Checks;
+import io.fastdp.diagnostics.doctor.check.DeviceCheck;
+import io.fastdp.diagnostics.doctor.check.HostRulesCheck;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.StatusSource;
@@ -50,7 +55,7 @@ class DoctorKernelTest {
         FakeNode node = new FakeNode();
         node.route.links().setDown(node.bridge);
 
-        assertThat(Doctor.evaluate(read(node.kernel)))
+        assertThat(Checks.evaluate(read(node.kernel)))
                 .extracting(Finding::what)
                 .anyMatch(what -> what.contains("weave is down"));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.attach.ContainerDevice;
-import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
+import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.HostFault;
 import io.fastdp.diagnostics.rpc.RpcFormats;

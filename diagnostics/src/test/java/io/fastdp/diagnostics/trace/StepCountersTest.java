@@ -3,7 +3,7 @@ package io.fastdp.diagnostics.trace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.attach.ContainerDevice;
-import io.fastdp.diagnostics.doctor.NodeTrafficBlockFinder;
+import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.StepCounters.Count;

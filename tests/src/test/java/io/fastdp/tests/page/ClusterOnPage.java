@@ -12,8 +12,8 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.NetworkRole;
-import io.fastdp.diagnostics.doctor.Finding;
-import io.fastdp.diagnostics.doctor.NodeFindings;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.OverlayReport;
@@ -216,11 +216,16 @@ public final class ClusterOnPage implements StubAgent {
                         Optional.empty(),
                         List.of(),
                         Optional.of(new RulesStatus("nftables", ""))),
-                new AgentStatus.Features(switch (feature) {
-case SNOOPING -> List.of(snooping());
-case NAT_TRAVERSAL -> List.of(new NatStatus(Optional.empty(), Map.of(PeerName.parse(name(CUT_OFF)), Obstacle.SYMMETRIC_NAT)));
-default -> List.of();
-}, Map.of()),
+                new AgentStatus.Features(
+                        switch (feature) {
+                            case SNOOPING -> List.of(snooping());
+                            case NAT_TRAVERSAL ->
+                                List.of(new NatStatus(
+                                        Optional.empty(),
+                                        Map.of(PeerName.parse(name(CUT_OFF)), Obstacle.SYMMETRIC_NAT)));
+                            default -> List.of();
+                        },
+                        Map.of()),
                 Optional.empty(),
                 Optional.of(enforced()));
     }

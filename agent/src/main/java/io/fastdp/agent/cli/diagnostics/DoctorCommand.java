@@ -22,15 +22,16 @@ import io.fastdp.base.json.JsonWriter;
 import io.fastdp.base.process.ChildProcess;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ListenAddress;
-import io.fastdp.diagnostics.doctor.ClusterFindings;
-import io.fastdp.diagnostics.doctor.ClusterFindings.Shared;
 import io.fastdp.diagnostics.doctor.Doctor;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler;
 import io.fastdp.diagnostics.doctor.DoctorRpcHandler.Response;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
-import io.fastdp.diagnostics.doctor.Finding;
-import io.fastdp.diagnostics.doctor.NodeReadings;
-import io.fastdp.diagnostics.doctor.OpenMesh;
+import io.fastdp.diagnostics.doctor.check.Checks;
+import io.fastdp.diagnostics.doctor.finding.ClusterFindings;
+import io.fastdp.diagnostics.doctor.finding.ClusterFindings.Shared;
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings;
+import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.report.ReportReader;
@@ -183,7 +184,7 @@ public final class DoctorCommand {
                             hostEnvironment(options),
                             true)
                     .read(progress());
-            Doctor.evaluate(result).forEach(findings::add);
+            Checks.evaluate(result).forEach(findings::add);
             unseen.addAll(result.unseen());
             if (!result.openAddresses().isEmpty()) {
                 notes.add(new OpenNode(Optional.empty(), result.openAddresses()));

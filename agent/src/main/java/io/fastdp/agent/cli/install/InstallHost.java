@@ -3,7 +3,7 @@ package io.fastdp.agent.cli.install;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.fastdp.base.process.ChildProcess;
-import io.fastdp.diagnostics.doctor.OpenMesh;
+import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import io.fastdp.controller.addressing.RouteOverlap.HostRoute;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.device.DeviceNames;
-import io.fastdp.diagnostics.doctor.OpenMesh;
+import io.fastdp.diagnostics.doctor.reading.OpenMesh;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.IpPrefix;

@@ -1,0 +1,42 @@
+package io.fastdp.diagnostics.doctor.check;
+
+import io.fastdp.diagnostics.doctor.finding.Finding;
+import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.CacheReport;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.bpf.Tcx;
+import java.util.Optional;
+
+/** Decides what {@code fastdp doctor} notes about the flag {@code --ebpf}. The network works either way. */
+final class CacheAdvice {
+    /** In one scan. At about 10,000 packets a second, the ordinary path costs a few percent of a CPU. */
+    static final long BUSY = 15_000;
+
+    private CacheAdvice() {}
+
+    /** Whether the cache would work on this kernel. An unknown answer counts as no, since it only omits a note. */
+    static boolean kernelHasTcx() {
+        try {
+            return new Tcx().isSupported();
+        } catch (NetlinkException e) {
+            return false;
+        }
+    }
+
+    /** @param wouldHelp whether the containers are busy, and the host has all that the cache needs */
+    static Optional<Finding> note(AgentReport report, boolean wouldHelp) {
+        if (report.ebpf().isPresent()) {
+            return report.ebpf()
+                    .filter(CacheReport::hasFailed)
+                    .map(cache -> Finding.of(
+                            Finding.Severity.NOTE,
+                            "the eBPF cache is " + cache.summary(),
+                            "remove that cause, or the flag --ebpf"));
+        }
+        return Optional.of(Finding.of(
+                        Finding.Severity.NOTE,
+                        "this node's containers send many packets, and each of them passes the bridge and netfilter",
+                        "if no rule of the host must see every packet, start the agent with --ebpf (EBPF=1)"))
+                .filter(note -> wouldHelp);
+    }
+}

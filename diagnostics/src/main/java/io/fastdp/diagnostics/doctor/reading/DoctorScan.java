@@ -1,0 +1,112 @@
+package io.fastdp.diagnostics.doctor.reading;
+
+import io.fastdp.base.concurrent.Threads;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/**
+ * Enforces the time limit while one run of {@code fastdp doctor} reads the node's state. Each part of the state, such
+ * as the devices or the firewall, is read on a thread of its own, and all reads share one deadline. If a read fails or
+ * times out, that part is recorded as unknown rather than as absent or broken. Confined to one thread.
+ */
+public final class DoctorScan {
+    /** The time limit of the whole scan. */
+    private static final Duration LIMIT = Duration.ofSeconds(9);
+    /** The timeout of one part. */
+    private static final Duration PART_TIMEOUT = Duration.ofSeconds(3);
+    /** The timeout of one part after the deadline, so that fast parts are still read. */
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(50);
+
+    /** The reason recorded for a part that timed out. */
+    static final String TIMED_OUT = "timed out";
+
+    private final Consumer<String> progress;
+    private final long start = System.nanoTime();
+    /** The names of the unknown parts, grouped by reason. */
+    private final Map<String, List<String>> unseen = new LinkedHashMap<>();
+
+    public DoctorScan(Consumer<String> progress) {
+        this.progress = progress;
+    }
+
+    /** Reads a part. If that fails or times out, records the reason and returns the fallback. */
+    public <T> T read(String what, T fallback, Callable<T> work) {
+        FutureTask<T> task = start(what, work);
+        try {
+            return await(task);
+        } catch (TimeoutException e) {
+            task.cancel(true);
+            markUnknown(what, TIMED_OUT);
+        } catch (ExecutionException e) {
+            String reason = e.getCause() == null ? null : e.getCause().getMessage();
+            markUnknown(what, reason == null ? e.toString() : reason);
+        }
+        return fallback;
+    }
+
+    /** Starts reading a part in the background. */
+    <T> FutureTask<T> start(String what, Callable<T> work) {
+        progress.accept(what);
+        FutureTask<T> task = new FutureTask<>(work);
+        Threads.start("fastdp-doctor", task);
+        return task;
+    }
+
+    /** Waits for a part, for callers that handle each failure differently. A timeout does not cancel the task. */
+    <T> T await(FutureTask<T> task) throws TimeoutException, ExecutionException {
+        long left = Math.min(PART_TIMEOUT.toNanos(), LIMIT.toNanos() - elapsedNanos());
+        try {
+            return task.get(Math.max(MIN_TIMEOUT.toNanos(), left), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ExecutionException(e);
+        }
+    }
+
+    /** Sleeps until the scan has lasted this long, so that counters have time to increase. */
+    public void extendTo(Duration atLeast) {
+        long left = atLeast.toNanos() - elapsedNanos();
+        if (left <= 0) {
+            return;
+        }
+        progress.accept("counters");
+        try {
+            TimeUnit.NANOSECONDS.sleep(left);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private long elapsedNanos() {
+        return System.nanoTime() - start;
+    }
+
+    /** Records that a part could not be read. */
+    public void markUnknown(String what, String reason) {
+        List<String> parts = unseen.computeIfAbsent(reason, unknown -> new ArrayList<>());
+        if (!parts.contains(what)) {
+            parts.add(what);
+        }
+    }
+
+    /** Whether any part timed out. */
+    public boolean hasTimedOut() {
+        return unseen.containsKey(TIMED_OUT);
+    }
+
+    /** Lists the unknown parts, one line per reason. */
+    public List<String> unseen() {
+        return unseen.entrySet().stream()
+                .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())
+                .toList();
+    }
+}

@@ -1,0 +1,132 @@
+package io.fastdp.diagnostics.doctor.reading;
+
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.BlockingRule;
+import io.fastdp.diagnostics.packetpath.FirewallSimulator;
+import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
+import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
+import io.fastdp.diagnostics.packetpath.SyntheticPacket;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.packet.ProbePacket;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * Finds the firewall rules on this host that drop traffic between nodes: the TCP connections between agents, the UDP
+ * packets of sleeve (the user-space overlay), VXLAN and ESP. Immutable.
+ *
+ * <p>Only rules that specifically target this traffic are reported. A catch-all rule, such as a default deny, is
+ * ignored because it may be correct; the state of the connections shows whether it is.
+ */
+public final class NodeTrafficBlockFinder {
+    private static final int ESP = 50;
+    /** A protocol and a port that nodes do not use. A rule that drops these as well is a catch-all rule. */
+    private static final int AH = 51;
+
+    private static final int DISCARD = 9;
+
+    private final FirewallSimulator filter;
+    private final int meshPort;
+
+    /** @param meshPort TCP port of the mesh */
+    public NodeTrafficBlockFinder(FirewallSimulator filter, int meshPort) {
+        this.filter = filter;
+        this.meshPort = meshPort;
+    }
+
+    /**
+     * Creates an instance for the IP version of a peer, and reads the rules again if they are of the other version.
+     *
+     * @param peer the address of the other node; IPv4 is assumed if it is absent
+     */
+    public static NodeTrafficBlockFinder of(FirewallSimulator filter, Optional<InetAddress> peer, int meshPort)
+            throws IOException {
+        return new NodeTrafficBlockFinder(
+                filter.forVersion(peer.map(IpVersion::of).orElse(IpVersion.IPV4)), meshPort);
+    }
+
+    /** Returns a rule's packet counter, or empty if it has none. */
+    public Optional<Long> packets(String key) {
+        return filter.packets(key);
+    }
+
+    /**
+     * The underlay path to another node.
+     *
+     * @param own this host's address
+     * @param peerPort the other node's mesh port; absent if that node dialled, in which case the agent assumes its own
+     * @param device the device that leads to the other node
+     */
+    public record Path(InetAddress own, InetAddress peer, OptionalInt peerPort, String device) {}
+
+    /** This node's mesh port. */
+    public int meshPort() {
+        return meshPort;
+    }
+
+    /** The mesh port of the node that receives; VXLAN uses the next one. */
+    public int port(Path path, boolean incoming) {
+        return incoming ? meshPort : path.peerPort().orElse(meshPort);
+    }
+
+    /**
+     * Returns the rule that drops an overlay's packets, if there is one.
+     *
+     * @param isSleeve whether the overlay is sleeve rather than VXLAN
+     * @param encrypted whether the mesh has a password
+     * @param incoming whether to evaluate incoming rather than outgoing packets
+     */
+    public Optional<Refusal> blocked(Path path, boolean isSleeve, boolean encrypted, boolean incoming) {
+        return encrypted && !isSleeve
+                ? blocked(path, ESP, 0, incoming)
+                : blocked(path, ProbePacket.UDP, port(path, incoming) + (isSleeve ? 0 : 1), incoming);
+    }
+
+    /** Returns the rules that drop any kind of traffic on this path, in either direction. */
+    List<BlockingRule> blocks(Path path) {
+        List<BlockingRule> found = new ArrayList<>();
+        for (boolean incoming : new boolean[] {true, false}) {
+            int port = port(path, incoming);
+            add(found, "TCP", port, incoming, blocked(path, ProbePacket.TCP, port, incoming));
+            add(found, "UDP", port, incoming, blocked(path, ProbePacket.UDP, port, incoming));
+            add(found, "UDP", port + 1, incoming, blocked(path, ProbePacket.UDP, port + 1, incoming));
+            add(found, "ESP", 0, incoming, blocked(path, ESP, 0, incoming));
+        }
+        return found;
+    }
+
+    private static void add(
+            List<BlockingRule> to, String protocol, int port, boolean incoming, Optional<Refusal> refusal) {
+        refusal.map(Refusal::name)
+                .map(name -> new BlockingRule(protocol, port, incoming, name.place(), name.rule()))
+                .ifPresent(to::add);
+    }
+
+    private Optional<Refusal> blocked(Path path, int protocol, int port, boolean incoming) {
+        Optional<Refusal> refusal = refusal(path, protocol, port, incoming);
+        Optional<Refusal> catchAll = refusal.isPresent()
+                ? refusal(path, protocol == ESP ? AH : protocol, port == 0 ? 0 : DISCARD, incoming)
+                : Optional.empty();
+        return refusal.filter(found ->
+                catchAll.filter(other -> other.key().equals(found.key())).isEmpty());
+    }
+
+    private Optional<Refusal> refusal(Path path, int protocol, int port, boolean incoming) {
+        SyntheticPacket packet = new SyntheticPacket(
+                incoming ? path.peer() : path.own(),
+                incoming ? path.own() : path.peer(),
+                protocol,
+                port,
+                incoming ? path.device() : "",
+                incoming ? "" : path.device(),
+                false,
+                Set.of(path.own()));
+        return incoming
+                ? filter.refusal(packet, Hook.INGRESS, Hook.PREROUTING, Hook.INPUT)
+                : filter.refusal(packet, Hook.OUTPUT, Hook.POSTROUTING, Hook.EGRESS);
+    }
+}

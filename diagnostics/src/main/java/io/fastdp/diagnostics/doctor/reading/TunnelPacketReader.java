@@ -1,0 +1,166 @@
+package io.fastdp.diagnostics.doctor.reading;
+
+import com.google.common.collect.Iterables;
+import com.google.common.net.InetAddresses;
+import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.mesh.MeshStatus.ConnectionState;
+import io.fastdp.netlink.EtherTypes;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.packet.FrameBatch;
+import io.fastdp.netlink.packet.FrameSocket;
+import io.fastdp.netlink.packet.InetSocketName;
+import io.fastdp.netlink.packet.PacketPoll;
+import io.fastdp.netlink.packet.ProbePacket;
+import io.fastdp.netlink.packet.SocketFilter;
+import io.fastdp.netlink.route.LinkIndex;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+
+/**
+ * Counts the VXLAN and ESP packets that arrive from other nodes, for {@code fastdp doctor}. It captures them before the
+ * host's firewall sees them, which shows whether missing packets are dropped by the network or by this host.
+ *
+ * <p>The capture ends once it has seen a packet from each connected node. That normally takes little time, because
+ * agents send a heartbeat every 0.7 s.
+ */
+public final class TunnelPacketReader implements Callable<Map<String, Long>> {
+    private static final int RECEIVE_BYTES = 1 << 20;
+    private static final int SLOTS = 8;
+    private static final int POLL_MILLIS = 100;
+    private static final int MAX_NODES = 500;
+
+    /** The number of IPv6 addresses that fit into a socket filter. */
+    private static final int MAX_IPV6_NODES = 300;
+
+    private static final int ETHERNET = 14;
+    private static final int MIN_FRAME = ETHERNET + 28;
+    private static final int ESP = 50;
+
+    private final List<ConnectionReport> connections;
+    private final int port;
+    private final long nanos;
+
+    /**
+     * Does not start the capture.
+     *
+     * @param port the VXLAN port
+     * @param nanos the maximum duration of the capture
+     */
+    public TunnelPacketReader(List<ConnectionReport> connections, int port, long nanos) {
+        this.connections = connections;
+        this.port = port;
+        this.nanos = nanos;
+    }
+
+    /** The key under which packets from this connection's peer are counted. */
+    public static String counter(ConnectionReport connection) {
+        return (connection.encrypted() ? "ESP from " : "VXLAN from ") + connection.host();
+    }
+
+    @Override
+    public Map<String, Long> call() throws IOException {
+        Map<String, Long> arrived = new HashMap<>();
+        Map<NetworkInterface, Set<InetAddress>> expected = expected();
+        for (Map.Entry<NetworkInterface, Set<InetAddress>> device : expected.entrySet()) {
+            LinkIndex link = new LinkIndex(device.getKey().getIndex());
+            try (FrameSocket socket =
+                            FrameSocket.openForHost(link, device.getKey().getName(), RECEIVE_BYTES);
+                    PacketPoll poll = PacketPoll.open(socket)) {
+                listen(socket, poll, device.getValue(), arrived);
+            }
+        }
+        return arrived;
+    }
+
+    /** Returns the addresses of the connected nodes, grouped by outgoing device. */
+    private Map<NetworkInterface, Set<InetAddress>> expected() throws IOException {
+        Map<NetworkInterface, Set<InetAddress>> expected = new HashMap<>();
+        for (ConnectionReport connection : connections.stream().limit(MAX_NODES).toList()) {
+            String host = connection.host();
+            if (connection.state() == ConnectionState.ESTABLISHED && InetAddresses.isInetAddress(host)) {
+                InetAddress address = InetAddresses.forString(host);
+                expected.computeIfAbsent(device(new InetSocketAddress(address, port)), device -> new HashSet<>())
+                        .add(address);
+            }
+        }
+        return expected;
+    }
+
+    /** Finds the device that leads to a peer. Connecting a UDP socket sends no packet. */
+    private static NetworkInterface device(InetSocketAddress peer) throws IOException {
+        try (DatagramChannel channel = DatagramChannel.open()) {
+            channel.connect(peer);
+            InetSocketAddress local = (InetSocketAddress) channel.getLocalAddress();
+            NetworkInterface device = NetworkInterface.getByInetAddress(local.getAddress());
+            if (device == null) {
+                throw new IOException(
+                        "no device has the address " + local.getAddress().getHostAddress());
+            }
+            return device;
+        }
+    }
+
+    private void listen(FrameSocket socket, PacketPoll poll, Set<InetAddress> missing, Map<String, Long> arrived)
+            throws NetlinkException {
+        FrameBatch batch = new FrameBatch(SLOTS);
+        socket.filter(from(missing));
+        // The deadline starts only now, because opening the socket can be slow on a busy host.
+        long end = System.nanoTime() + nanos;
+        while (!missing.isEmpty() && System.nanoTime() < end) {
+            poll.await(POLL_MILLIS);
+            while (socket.receive(batch) && System.nanoTime() < end) {
+                List<InetAddress> sources = new ArrayList<>();
+                for (int frame = 0; frame < batch.count(); frame++) {
+                    read(batch.memory().bytes(), batch.offset(frame), batch.length(frame), sources, arrived);
+                }
+                if (missing.removeAll(sources)) {
+                    socket.filter(from(missing));
+                }
+            }
+        }
+    }
+
+    private static SocketFilter from(Set<InetAddress> addresses) {
+        SocketFilter.Writer program = new SocketFilter.Writer().drop();
+        for (InetAddress address : Iterables.limit(
+                addresses, addresses.stream().anyMatch(Inet6Address.class::isInstance) ? MAX_IPV6_NODES : MAX_NODES)) {
+            int next = program.here();
+            program.accept().requireSource(address, next);
+        }
+        return program.done();
+    }
+
+    private void read(ByteBuffer octets, int offset, int length, List<InetAddress> sources, Map<String, Long> arrived) {
+        int type = length < MIN_FRAME ? 0 : octets.getShort(offset + ETHERNET - 2);
+        boolean ipv6 = type == (short) EtherTypes.IPV6 && length >= ETHERNET + IpVersion.IPV6.headerLength();
+        if (type != EtherTypes.IPV4 && !ipv6) {
+            return;
+        }
+        int ip = offset + ETHERNET;
+        int protocol = octets.get(ip + IpVersion.of(ipv6).protocolOffset());
+        int udp = ip + (ipv6 ? IpVersion.IPV6.headerLength() : (octets.get(ip) & 15) * 4);
+        boolean vxlan = protocol == ProbePacket.UDP
+                && udp + 4 <= offset + length
+                && (octets.getShort(udp + 2) & 0xffff) == port;
+        if (vxlan || protocol == ESP) {
+            InetAddress source = ipv6
+                    ? InetSocketName.toAddress(octets.getLong(ip + 8), octets.getLong(ip + 16))
+                    : InetSocketName.toAddress(octets.getInt(ip + 12));
+            sources.add(source);
+            arrived.merge((vxlan ? "VXLAN from " : "ESP from ") + InetAddresses.toAddrString(source), 1L, Long::sum);
+        }
+    }
+}
