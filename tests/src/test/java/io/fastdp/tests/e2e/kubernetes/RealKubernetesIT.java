@@ -102,10 +102,10 @@ class RealKubernetesIT {
     @Test
     void podsAreConnectedAndProtectedWhileAgentsAreReplaced() throws IOException {
         kubernetes.kubectl("annotate", "namespace", "default", "fastdp.io/allowed-ips=10.47.0.10");
-String fixed = pod("web", 1).replace("labels:", "annotations: {fastdp.io/ip: 10.47.0.10}, labels:");
-run(fixed + pod("stranger", 1) + pod("client", 2) + WEB_SERVICE);
-TestPod web = kubernetes.pod("web");
-assertThat(web.address()).isEqualTo("10.47.0.10");
+        String fixed = pod("web", 1).replace("labels:", "annotations: {fastdp.io/ip: 10.47.0.10}, labels:");
+        run(fixed + pod("stranger", 1) + pod("client", 2) + WEB_SERVICE);
+        TestPod web = kubernetes.pod("web");
+        assertThat(web.address()).isEqualTo("10.47.0.10");
         TestPod stranger = kubernetes.pod("stranger");
         TestPod client = kubernetes.pod("client");
         Service service = new Service(SERVICE, web);
@@ -164,6 +164,22 @@ assertThat(web.address()).isEqualTo("10.47.0.10");
                 Lab.COMMAND_LIMIT,
                 () -> addresses() + kubernetes.logs(),
                 () -> addresses().lines().count() == (Environment.routesDirectly() ? 3 : 2));
+    }
+
+    @Thorough
+    @Test
+    void rangeCanBeChanged() throws IOException {
+        run(pod("web", 1) + pod("client", 2));
+
+        kubernetes.kubectl("-n", "kube-system", "delete", "daemonset", "weave-net", "--cascade=foreground");
+        kubernetes.apply(manifest("{name: IPALLOC_RANGE, value: 10.200.0.0/16}"));
+        kubernetes.kubectl("-n", "kube-system", "rollout", "status", "daemonset/weave-net");
+        kubernetes.kubectl("delete", "pod", "web", "client");
+        run(pod("web", 1) + pod("client", 2));
+
+        TestPod web = kubernetes.pod("web");
+        assertThat(web.address()).startsWith("10.200.");
+        kubernetes.pod("client").awaitPing(web, kubernetes::logs);
     }
 
     @Thorough
