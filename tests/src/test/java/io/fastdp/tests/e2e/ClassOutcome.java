@@ -49,6 +49,9 @@ final class ClassOutcome implements TestExecutionListener {
             double seconds = (System.nanoTime() - started) / 1e9;
             String status = result.getStatus().toString().toLowerCase(Locale.ROOT);
             output.printf(Locale.ROOT, "%5.0f s  %s: %s %s%n", seconds, status, name, test.getDisplayName());
+            // The full report follows only at the end of the class, which may be hours away or never come.
+            result.getThrowable()
+                    .ifPresent(cause -> cause.toString().lines().limit(5).forEach(output::println));
         }
     }
 
