@@ -41,11 +41,15 @@ final class ExposedAddressStore {
                 }));
     }
 
-    /** Adds an address that was found on the bridge, unless it is known. It is written with the next change. */
-    void found(Cidr address) {
-        if (exposures.putIfAbsent(address, new ExposedAddress(address, true)) == null) {
-            isWritten = false;
-        }
+    /** Adds an address that was found on the bridge, without writing it. Returns false if it is known. */
+    boolean found(Cidr address) {
+        boolean isNew = exposures.putIfAbsent(address, new ExposedAddress(address, true)) == null;
+        isWritten &= !isNew;
+        return isNew;
+    }
+
+    void save() throws IOException {
+        replace(exposures);
     }
 
     List<ExposedAddress> all() {

@@ -66,7 +66,7 @@ public final class HostGateway implements HostAttachment {
                 config.ipam().ipv6(),
                 config.role());
         if (config.role() == NetworkRole.PRIMARY) {
-            gateway.restore(attacher);
+            gateway.restore(attacher, config.ipam().range());
         }
         return gateway;
     }
@@ -100,7 +100,7 @@ public final class HostGateway implements HostAttachment {
     }
 
     /** Exposes the addresses in the file, and notes those that the bridge got while no agent ran. */
-    private synchronized void restore(Attacher attacher) {
+    private synchronized void restore(Attacher attacher, Optional<Cidr> range) {
         try {
             exposures.restore();
             joined = attacher.hasJoined();
@@ -109,12 +109,19 @@ public final class HostGateway implements HostAttachment {
                     LOG.info("Re-exposing {} on bridge \"{}\"", each.address(), bridge);
                 }
             }
-            Cidr.ipv4(attacher.bridgeAddresses()).forEach(exposures::found);
+            boolean hasAdopted = false;
+            for (Cidr each : Cidr.ipv4(attacher.bridgeAddresses())) {
+                boolean isInRange = range.isPresent() && range.get().contains(each.address());
+                hasAdopted |= exposures.found(each) && isInRange;
+            }
             for (ExposedAddress each : exposures.all()) {
                 ipv6.adopt(attacher, each.address());
             }
             for (ExposedAddress each : exposures.all()) {
                 exposeIpv6(attacher, each.address());
+            }
+            if (hasAdopted) {
+                exposures.save(); // The allocator keeps such an address across a reboot, so the bridge must too.
             }
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("Unable to restore all exposed addresses: {}", e.getMessage());

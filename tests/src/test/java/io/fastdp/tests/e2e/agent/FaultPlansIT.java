@@ -32,6 +32,11 @@ class FaultPlansIT {
                 """);
     }
 
+    @Test
+    void bridgeAddressThatWasAdoptedSurvivesAReboot() {
+        run("adopted-gateway", "nodes 3 no-openvswitch; fill; wipe 1; check; fail-over 1 2; check");
+    }
+
     private static void run(String name, String plan) {
         try (PlanRun run = new PlanRun(name, Plan.parse(plan), Environment::program)) {
             run.assertPasses();

@@ -4,6 +4,7 @@ import static io.fastdp.tests.lab.faultplan.NotApplicableException.require;
 
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.faultplan.cluster.Attachment;
 import io.fastdp.tests.lab.faultplan.cluster.Container;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
@@ -43,6 +44,10 @@ final class HostSteps {
         loseState(host);
         host.agent().kill();
         host.replaceDisk();
+        if (!host.isCurrent()) {
+            // The previous release does not save the bridge's address again, and so loses it at the next reboot.
+            host.install(Environment.program());
+        }
         host.agent().start();
     }
 
