@@ -11,7 +11,7 @@ public final class Await {
     private static final long POLL_MILLIS = Environment.isEmulated() ? 1000 : 50;
 
     /** The factor by which timeouts are extended under emulation. */
-    static final int SLOWNESS = Environment.isEmulated() ? 5 : 1;
+    public static final int SLOWNESS = Environment.isEmulated() ? 5 : 1;
 
     private Await() {}
 

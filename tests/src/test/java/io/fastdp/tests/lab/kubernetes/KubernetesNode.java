@@ -146,7 +146,7 @@ public final class KubernetesNode implements Closeable {
     /** Attaches a pod that the API server need not know yet. Like the kubelet, it retries on a busy node. */
     public TestPod attach(String name) throws IOException {
         lab.addNamespace(name);
-        long end = System.nanoTime() + Lab.COMMAND_LIMIT.toNanos();
+        long end = System.nanoTime() + Lab.COMMAND_LIMIT.toNanos() * Await.SLOWNESS;
         Answer answer = add(name);
         while (BUSY.matcher(answer.output()).find() && System.nanoTime() - end < 0) {
             assertThat(call("DEL", name).status()).isZero();
