@@ -336,6 +336,8 @@ public final class ForwardingStateMachine {
         Set<PeerName> departed = endpoints.departed();
         Set<PeerName> announcing =
                 Sets.difference(endpoints.announcing(), state.endpoints().announcing());
+        // A leaving peer's containers send for a moment after it has withdrawn them, and so may have been learnt.
+        Set<PeerName> returned = Sets.intersection(announcing, state.endpoints().departed());
         ForwardingState next = state.withEndpoints(endpoints)
                 .withLinks(HeartbeatMonitor.answering(state.links(), announcing, now))
                 .withHeld(state.held()
@@ -343,7 +345,7 @@ public final class ForwardingStateMachine {
                 .withLearning(state.learning()
                         .withMacs(state.learning()
                                 .macs()
-                                .only(mac -> !claimed.isClaimed(mac, state.self()), peer -> true))
+                                .only(mac -> !claimed.isClaimed(mac, state.self()), peer -> !returned.contains(peer)))
                         .withStations(state.learning().stations().without(moved)));
         return new Transition(settle(next), effects);
     }

@@ -331,6 +331,17 @@ class FlowMissHandlerTest {
     }
 
     @Test
+    void addressThatWasLearntFromALeavingPeerEndsWhenThatPeerJoinsAgain() {
+        ForwardingFixture scene = ForwardingFixture.in("1-2", 1);
+        scene.depart(1, 2);
+        assertThat(scene.missed(2, 2, 1, AT_2, HERE)).contains("Discovered remote MAC");
+
+        scene.announce(2, new int[] {2, 2});
+
+        assertThat(scene.flows(Purpose.TO_ENDPOINT)).isEqualTo("br dst:02:00:00:00:02:02 -> T(1>2 to 2)");
+    }
+
+    @Test
     void anAnnouncedAddressReplacesALearntOne() {
         ForwardingFixture scene = ForwardingFixture.in("1-2 2-3", 1);
         scene.missed(2, 3, 1, AT_2, HERE);
