@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.PacketTap.Packet;
@@ -60,6 +61,7 @@ class PacketTapKernelTest {
     @ParameterizedTest
     @ValueSource(ints = {ProbePacket.ICMP, ProbePacket.TCP, ProbePacket.UDP})
     void markedPacketOfIpv6IsAnsweredToo(int protocol) throws IOException {
+        KernelAccess.requireRoot();
         try (NetworkNamespace alone = NetworkNamespace.create();
                 RouteNetlink route = RouteNetlink.open(alone.kernel());
                 PacketTap tap = tap(alone, ProbePacket.IPV6_HEADER)) {
