@@ -17,17 +17,18 @@ missing_tools() {
     done | sort -u
 }
 
+missing_packages() { missing_tools "$@" | cut -d ' ' -f 1 | uniq | paste -sd ' ' -; }
 missing_commands() { missing_tools "$@" | cut -d ' ' -f 2 | paste -sd ' ' -; }
 
 # provide GROUP...: installs the missing tools of these groups. If it cannot, it names all of them and fails.
 provide() {
-    packages=$(missing_tools "$@" | cut -d ' ' -f 1 | uniq | paste -sd ' ' -)
+    packages=$(missing_packages "$@")
     [ -n "$packages" ] || return 0
     if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then
         echo "installing Debian packages: $packages" >&2
         # shellcheck disable=SC2086
         install_packages $packages || :
-        packages=$(missing_tools "$@" | cut -d ' ' -f 1 | uniq | paste -sd ' ' -)
+        packages=$(missing_packages "$@")
         [ -n "$packages" ] || return 0
     fi
     echo "These tools are missing: $(missing_commands "$@")" >&2
