@@ -7,6 +7,10 @@
 slowest="TraceIT RealKubernetesIT RealKubernetesIpv6IT RealKubernetesQuickStartIT PolicyTruthTableIT KubernetesPeersIT PolicyEnforcementIT DockerRestartIT"
 slowest="RandomFaultsIT FaultPlansIT FastPathDifferentialIT AddressOwnershipIT $slowest HostRepairIT DoctorIT BootstrapIT"
 
+# The releases from which tests upgrade.
+previous_release=290da586
+latest_release=6ae3d3f6
+
 cpus=$(sed -n 's/^Cpus_allowed_list:[[:space:]]*//p' /proc/self/status)
 first_cpu=${cpus%%[,-]*}
 last_cpu=${cpus##*[,-]}
@@ -32,21 +36,19 @@ in_lab() (
     } | tee -a "$reports/$part.log" | sed -un '/^ *[0-9]* of [0-9]* classes: /p'
 )
 
+# provide_release VARIABLE COMMIT: builds the program of a release, and exports its location.
+provide_release() {
+    program=$("$root/scripts/lib/released-build" --program "$2" 2>"$reports/build-$2.log") || echo "build-$2" >>"$reports/broken"
+    export "$1=$program"
+}
+
 # Provides what these classes need on any kernel.
 provide_tools() {
     case " $* " in *" DoctorHostIT "*) need hosts ;; esac
     case " $* " in *" MulticastProgramsIT "*) need groups ;; esac
     case " $* " in *" Docker"* | *" DnsServerIT "*) need docker ;; esac
-    if [ -n "$(with '.*previousProgram' "$@")" ]; then
-        export FASTDP_PREVIOUS_BUILD
-        FASTDP_PREVIOUS_BUILD=$("$root/scripts/lib/released-build" --program 290da586 2>"$reports/previous-build.log") ||
-            echo previous-build >>"$reports/broken"
-    fi
-    if [ -n "$(with '.*latestProgram' "$@")" ]; then
-        export FASTDP_LATEST_BUILD
-        FASTDP_LATEST_BUILD=$("$root/scripts/lib/released-build" --program 6ae3d3f6 2>"$reports/latest-build.log") ||
-            echo latest-build >>"$reports/broken"
-    fi
+    [ -z "$(with '.*previousProgram' "$@")" ] || provide_release FASTDP_PREVIOUS_BUILD "$previous_release"
+    [ -z "$(with '.*latestProgram' "$@")" ] || provide_release FASTDP_LATEST_BUILD "$latest_release"
 }
 
 # Provides the programs that these classes need on the host kernel, and exports their locations.
