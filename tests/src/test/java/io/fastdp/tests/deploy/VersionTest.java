@@ -3,6 +3,7 @@ package io.fastdp.tests.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.marcnuri.helm.Helm;
+import io.fastdp.netlink.KernelAccess;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.RunningCommand;
 import java.io.IOException;
@@ -26,6 +27,7 @@ class VersionTest {
 
     @BeforeEach
     void createRepository() {
+        KernelAccess.requirePrograms("git");
         shell("git init -q repository && cd '%s' && cp --parents .gitattributes scripts/version".formatted(PROJECT)
                 + " scripts/lib/common.sh scripts/lib/archived-commit '%s/repository'".formatted(folder));
         release("0.4.0", "2027-01-01T09:00:00Z");
@@ -76,6 +78,7 @@ class VersionTest {
 
     @Test
     void laterBuildsSortLaterForDpkgHelmAndMaven() throws IOException {
+        KernelAccess.requirePrograms("dpkg");
         List<String> builds = new ArrayList<>(List.of("0.1.0-SNAPSHOT", version("repository")));
         shell("echo >>repository/pom.xml");
         builds.add(version("repository"));
