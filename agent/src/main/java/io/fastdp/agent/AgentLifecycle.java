@@ -6,6 +6,7 @@ import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.controller.device.CaptureOffloads;
+import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.events.FlightRecorder;
 import io.fastdp.dns.StandbyForwarderClient;
@@ -139,6 +140,7 @@ public final class AgentLifecycle {
 
     private Outcome startAndAwait() {
         try {
+            NetAdminCapability.require("set up the network's devices");
             ContainerServices containers = start();
             CaptureOffloads.leaveToAgent();
             containers.whenLoaded(onReady);

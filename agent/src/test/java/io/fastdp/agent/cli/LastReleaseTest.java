@@ -2,7 +2,6 @@ package io.fastdp.agent.cli;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.collect.ImmutableList;
 import io.fastdp.agent.cli.launch.KubeadmNetwork;
@@ -10,7 +9,6 @@ import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
-import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateJournal;
@@ -28,7 +26,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,13 +65,6 @@ class LastReleaseTest {
 
     @TempDir
     private Path folder;
-
-    /** An agent asks for it on a made-up kernel, too. */
-    @BeforeAll
-    static void requirePrivilege() {
-        boolean required = "1".equals(System.getenv("FASTDP_REQUIRE_KERNEL"));
-        assumeTrue(required || NetAdminCapability.isGiven(), "needs root: agents start");
-    }
 
     @ParameterizedTest
     @EnumSource

@@ -21,7 +21,6 @@ import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.KernelModules;
-import io.fastdp.controller.device.NetAdminCapability;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.controller.device.SkipReason.Code;
 import io.fastdp.controller.device.VethPair;
@@ -121,11 +120,10 @@ public final class DataPathSelector {
      * the containers attached and the host's addresses. A failed call removes the devices that it created; devices of
      * the previous type may then be missing until the next call.
      *
-     * @throws BridgeException with a message for the operator: a missing privilege, inconsistent devices, a port in
-     *     use, or another kernel error
+     * @throws BridgeException with a message for the operator: inconsistent devices, a port in use, or another
+     *     kernel error
      */
     public BridgeState select(BridgePlan plan) throws BridgeException {
-        NetAdminCapability.require("set up the network's devices");
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             removeProbe(kernel, route);
             BridgeType existing = detect(route, plan.bridge(), plan.datapath());
