@@ -16,6 +16,7 @@ public enum AgentFile {
     DNS_PORT_CONFLICTS("dns-port-conflicts", Lifetime.UNTIL_RESET),
     BOOT_ID("boot-id", Lifetime.UNTIL_RESET),
     FORMER_RANGE("former-range", Lifetime.UNTIL_RESET),
+    MTU("mtu", Lifetime.UNTIL_RESET),
     KUBEADM_NETWORK("kubeadm-network", Lifetime.UNTIL_RESET),
     SERVICE_RANGES("service-ranges", Lifetime.UNTIL_RESET),
     NO_HOST_RULES("no-host-rules", Lifetime.UNTIL_RESET),

@@ -7,9 +7,11 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -25,14 +27,17 @@ public final class DeviceMtuSetter {
     private final String bridge;
     private final String datapath;
     private final Lock attachLock;
+    private final AssignedMtus assigned;
 
     /**
      * The links of one bridge.
      *
      * @param datapath name of the device, which may be missing
      * @param attachLock held during changes, so that a container that is attached meanwhile does not keep the old MTU
+     * @param file keeps the {@link AssignedMtus}
      */
-    public DeviceMtuSetter(RouteNetlink route, String bridge, String datapath, Lock attachLock) {
+    public DeviceMtuSetter(RouteNetlink route, String bridge, String datapath, Lock attachLock, Path file) {
+        this.assigned = new AssignedMtus(file);
         this.route = route;
         this.bridge = bridge;
         this.datapath = datapath;
@@ -48,8 +53,7 @@ public final class DeviceMtuSetter {
     /**
      * Changes the MTU, including that of containers that still have the previous one; those with an MTU of their own
      * keep it. So does an interface that is a port of a bridge in its container: the virtual machine behind it would not
-     * notice the change, and its large frames would be dropped silently. The bridge is changed last, so that an
-     * interrupted change is repeated completely.
+     * notice the change, and its large frames would be dropped silently.
      */
     public void setMtu(int mtu) throws IOException {
         attachLock.lock();
@@ -69,10 +73,11 @@ public final class DeviceMtuSetter {
                 route.links().setMtu(port.index(), VethPair.LARGEST_MTU);
             }
         }
-        if (mtu != master.mtu()) {
+        Set<Integer> outdated = assigned.begin(master.mtu(), mtu);
+        if (!outdated.isEmpty()) {
             // Containers that are not found rely on path-MTU replies.
             containers.visit(ports, (port, inside, inner) -> {
-                if (inner.mtu() == master.mtu() && inner.master().isEmpty()) {
+                if (outdated.contains(inner.mtu()) && inner.master().isEmpty()) {
                     inside.links().setMtu(inner.index(), mtu);
                 }
             });
@@ -82,6 +87,7 @@ public final class DeviceMtuSetter {
             route.links().setMtu(device.get().index(), mtu);
         }
         route.links().setMtu(master.index(), mtu);
+        assigned.complete(mtu);
         if (master.mtu() < IPV6_MTU && mtu >= IPV6_MTU) {
             LinkSettings.refuseRouterAdvertisements(bridge);
         }

@@ -1,6 +1,7 @@
 package io.fastdp.controller.startup;
 
 import io.fastdp.base.concurrent.Closer;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.LaunchConfig;
@@ -57,7 +58,12 @@ public record DeviceSetupContext(
         DataPathSelector selector = DataPathSelector.forAgent(kernel, options.hooks(), parts);
         PathMtuLookup paths = parts.add(PathMtuLookup.open());
         RouteNetlink route = parts.add(RouteNetlink.open(kernel));
-        DeviceMtuSetter links = new DeviceMtuSetter(route, options.bridge(), options.datapathName(), allContainers);
+        DeviceMtuSetter links = new DeviceMtuSetter(
+                route,
+                options.bridge(),
+                options.datapathName(),
+                allContainers,
+                AgentFile.MTU.path(config.identity().dbPrefix()));
         OptionalInt existing = links.mtu();
         PodMtu first = new InitialMtu(config, paths).of(existing);
         PodMtuReconciler mtu = new PodMtuReconciler(

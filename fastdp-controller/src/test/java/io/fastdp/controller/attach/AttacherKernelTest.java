@@ -42,6 +42,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -156,9 +157,9 @@ class AttacherKernelTest {
     }
 
     @Test
-    void aNewMtuIsSetInContainersWithoutOneOfTheirOwn() throws IOException {
+    void aNewMtuIsSetInContainersWithoutOneOfTheirOwn(@TempDir Path state) throws IOException {
         attach(TestNode.request(container, "10.32.0.5/12"));
-        DeviceMtuSetter links = new DeviceMtuSetter(node.route, "weave", "datapath", new ReentrantLock());
+        DeviceMtuSetter links = mtuSetter(state);
 
         links.setMtu(1350);
         int followed = innerMtu();
@@ -171,7 +172,22 @@ class AttacherKernelTest {
     }
 
     @Test
-    void anInterfaceThatLeadsToAVirtualMachineKeepsItsMtu() throws IOException {
+    void containersFollowABridgeThatTheNextAgentFindsWithAnotherMtu(@TempDir Path state) throws IOException {
+        attach(TestNode.request(container, "10.32.0.5/12"));
+        mtuSetter(state).setMtu(1350);
+        node.route.links().setMtu(node.route.links().get("weave").orElseThrow().index(), 1450);
+
+        mtuSetter(state).setMtu(1450);
+
+        assertThat(innerMtu()).isEqualTo(1450);
+    }
+
+    private DeviceMtuSetter mtuSetter(Path state) {
+        return new DeviceMtuSetter(node.route, "weave", "datapath", new ReentrantLock(), state.resolve("mtu"));
+    }
+
+    @Test
+    void anInterfaceThatLeadsToAVirtualMachineKeepsItsMtu(@TempDir Path state) throws IOException {
         InterfaceRequest request = TestNode.request(container, "10.32.0.5/12");
         attach(request);
         int before = innerMtu();
@@ -187,7 +203,7 @@ class AttacherKernelTest {
                             inside.links().get("k6t").orElseThrow().index());
         }
 
-        new DeviceMtuSetter(node.route, "weave", "datapath", new ReentrantLock()).setMtu(1350);
+        mtuSetter(state).setMtu(1350);
 
         assertThat(innerMtu()).isEqualTo(before).isNotEqualTo(1350);
     }

@@ -42,6 +42,8 @@ record NetworkSteps(FaultCluster cluster) {
     }
 
     void deleteDevice(Host host, String prefix) {
+        // The previous release leaves its containers with the MTU of a deleted bridge.
+        require(host.isCurrent() || !prefix.equals("weave"), "the current release");
         changeDevice(host, prefix, "delete");
     }
 
