@@ -228,7 +228,7 @@ final class FlowMissHandler {
                 .filter(n -> n.link().remote().equals(tunnel.src()))
                 .map(n -> new Detour(source, n.link().peer()))
                 .findFirst()
-                .map(state.learning()::withDetour)
+                .map(detour -> state.learning().withDetour(detour, now))
                 .orElse(state.learning());
     }
 

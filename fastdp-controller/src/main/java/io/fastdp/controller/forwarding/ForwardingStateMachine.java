@@ -405,7 +405,8 @@ public final class ForwardingStateMachine {
                         learning.withMacs(learning.macs().seen(event.addresses(), now))
                                 .withReactiveFlows(learning.reactiveFlows().expire(now))
                                 .withUnknownSenders(learning.unknownSenders().expire(now))
-                                .withUnknown(learning.unknown().expire(now)))
+                                .withUnknown(learning.unknown().expire(now))
+                                .expireDetours(now))
                 .withLinks(HeartbeatMonitor.used(state.links(), event.destinations(), now));
         return VxlanPortPolicy.closeUnused(
                 LocalEndpointHandler.left(next, learning.stations().seen(event.addresses(), now)), now);

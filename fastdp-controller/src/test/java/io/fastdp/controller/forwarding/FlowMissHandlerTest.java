@@ -386,6 +386,20 @@ class FlowMissHandlerTest {
     }
 
     @Test
+    void flowsOfADetourExpireAlthoughTheMeshStaysTheSame() {
+        ForwardingFixture scene = ForwardingFixture.in("1-2 2-3 3-1", 1);
+        scene.announce(1, new int[] {2, 1}, new int[] {3, 1});
+        String before = scene.flows(Purpose.FROM_PEER);
+        scene.missed(3, 2, 1, AT_2, NOWHERE);
+        assertThat(scene.flows(Purpose.FROM_PEER)).isNotEqualTo(before);
+
+        scene.now = scene.now.plusMinutes(1);
+        scene.on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
+
+        assertThat(scene.flows(Purpose.FROM_PEER)).isEqualTo(before);
+    }
+
+    @Test
     void framesOfAnAnnouncingPeerThatComeAnotherWayGetFlowsForThatWay() {
         ForwardingFixture scene = ForwardingFixture.in("1-2 2-3 3-1", 1);
         scene.announce(1, new int[] {2, 1}, new int[] {3, 1});

@@ -1,10 +1,12 @@
 package io.fastdp.controller.forwarding.learning;
 
-import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.odp.VportNumber;
-import java.util.LinkedHashSet;
-import java.util.Set;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Everything that the agent has learned from frames that missed the flow table: MAC locations, unexpected paths,
@@ -12,7 +14,8 @@ import java.util.Set;
  *
  * @param macs the peer of each MAC address, for peers that do not announce their addresses
  * @param stations the vport of each local container's MAC address, if each container has a vport of its own
- * @param detours previous hops of frames that arrived over a different path than the routing table predicts
+ * @param detours previous hops of frames that arrived over a different path than the routing table predicts, each
+ *     with the time at which it expires
  * @param reactiveFlows the flows that were installed in response to a miss
  * @param unknownSenders the limits on VXLAN frames from hosts that are not directly connected peers
  * @param unknown the limits on frames to unknown MAC addresses
@@ -20,7 +23,7 @@ import java.util.Set;
 public record LearnedState(
         LearnedMacs<PeerName> macs,
         LearnedMacs<VportNumber> stations,
-        ImmutableSet<Detour> detours,
+        ImmutableMap<Detour, Duration> detours,
         ReactiveFlows reactiveFlows,
         UnknownSenderLimiter unknownSenders,
         UnknownUnicastLimiter unknown) {
@@ -32,13 +35,16 @@ public record LearnedState(
     public static final LearnedState NOTHING = new LearnedState(
             LearnedMacs.none(),
             LearnedMacs.none(),
-            ImmutableSet.of(),
+            ImmutableMap.of(),
             ReactiveFlows.NONE,
             UnknownSenderLimiter.NONE,
             UnknownUnicastLimiter.NONE);
 
     /** The maximum number of detours with a flow. Frames of further ones are handled in user space. */
     private static final int DETOUR_LIMIT = 1024;
+
+    /** Most detours last only while routes converge. One that is still in use is learnt again from its next frame. */
+    private static final Duration DETOUR_LIFETIME = Duration.ofMinutes(1);
 
     public LearnedState withMacs(LearnedMacs<PeerName> next) {
         return next.equals(macs)
@@ -70,18 +76,23 @@ public record LearnedState(
                 : new LearnedState(macs, stations, detours, reactiveFlows, unknownSenders, next);
     }
 
-    public LearnedState withDetour(Detour detour) {
-        if (detours.contains(detour) || detours.size() >= DETOUR_LIMIT) {
+    public LearnedState withDetour(Detour detour, Duration now) {
+        if (detours.containsKey(detour) || detours.size() >= DETOUR_LIMIT) {
             return this;
         }
-        Set<Detour> all = new LinkedHashSet<>(detours);
-        all.add(detour);
-        return new LearnedState(macs, stations, ImmutableSet.copyOf(all), reactiveFlows, unknownSenders, unknown);
+        Map<Detour, Duration> all = new LinkedHashMap<>(detours);
+        all.put(detour, now.plus(DETOUR_LIFETIME));
+        return new LearnedState(macs, stations, ImmutableMap.copyOf(all), reactiveFlows, unknownSenders, unknown);
+    }
+
+    public LearnedState expireDetours(Duration now) {
+        var left = ImmutableMap.copyOf(Maps.filterValues(detours, until -> now.compareTo(until) < 0));
+        return new LearnedState(macs, stations, left, reactiveFlows, unknownSenders, unknown);
     }
 
     public LearnedState withoutDetours() {
         return detours.isEmpty()
                 ? this
-                : new LearnedState(macs, stations, ImmutableSet.of(), reactiveFlows, unknownSenders, unknown);
+                : new LearnedState(macs, stations, ImmutableMap.of(), reactiveFlows, unknownSenders, unknown);
     }
 }

@@ -211,7 +211,7 @@ public final class FlowPlanner {
         from.add(peer.unicastFrom());
         peer.broadcastFrom().ifPresent(from::add);
         from.add(peer.name());
-        for (Detour detour : state.learning().detours()) {
+        for (Detour detour : state.learning().detours().keySet()) {
             if (detour.source().equals(peer.name())) {
                 from.add(detour.from());
             }
