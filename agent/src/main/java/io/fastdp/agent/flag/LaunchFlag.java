@@ -165,6 +165,9 @@ public enum LaunchFlag {
     HTTP_ADDR(Group.INTERFACES, Kind.TEXT, "ADDRESS", "127.0.0.1:6784", """
             Where the control API listens, as `HOST:PORT` or as the absolute path of a Unix socket. The other commands
             use this API. It has no password, so do not let other hosts reach it. An empty value turns it off."""),
+    RESTRICT_API(Group.INTERFACES, """
+            Accept changes and requests for support bundles on the control API only from root on this node. Other users
+            can still read the status."""),
     STATUS_ADDR(Group.INTERFACES, Kind.TEXT, "ADDRESS", "", """
             An additional address that serves only the read-only status pages and the metrics. Default: none."""),
     METRICS_ADDR(Group.INTERFACES, Kind.TEXT, "ADDRESS", "", """

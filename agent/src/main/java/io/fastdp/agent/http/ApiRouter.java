@@ -31,14 +31,16 @@ final class ApiRouter {
     private final ControlHandler actions;
     private final MetricsHistory history = new MetricsHistory();
     private final WebPage web;
+    private final ApiAccess access;
     private final AtomicLong requests = new AtomicLong();
 
     ApiRouter(AgentControl agent) {
-        this(agent, NodeCheck.NONE);
+        this(agent, NodeCheck.NONE, new ApiAccess(false));
     }
 
     /** @param nodeCheck runs the doctor's checks for the web page */
-    ApiRouter(AgentControl agent, NodeCheck nodeCheck) {
+    ApiRouter(AgentControl agent, NodeCheck nodeCheck, ApiAccess access) {
+        this.access = access;
         this.agent = agent;
         this.actions = new ControlHandler(agent);
         long start = System.nanoTime();
@@ -47,6 +49,10 @@ final class ApiRouter {
                 work -> Threads.start("fastdp-doctor", work),
                 () -> Duration.ofNanos(System.nanoTime() - start));
         this.web = new WebPage(agent, history, findings);
+    }
+
+    ApiAccess access() {
+        return access;
     }
 
     void addSample(MetricsSample sample) {

@@ -56,7 +56,8 @@ public final class HttpApi implements AutoCloseable {
             LaunchConfig.Listeners options, AgentControl control, WebPageFindings.NodeCheck nodeCheck)
             throws IOException {
 
-        HttpApi api = new HttpApi(new ApiRouter(control, nodeCheck), control, options.metrics());
+        HttpApi api = new HttpApi(
+                new ApiRouter(control, nodeCheck, new ApiAccess(options.restricted())), control, options.metrics());
         try {
             api.listen(ListenerRole.CONTROL, options.control());
             api.listen(ListenerRole.STATUS, options.status());
@@ -118,5 +119,6 @@ public final class HttpApi implements AutoCloseable {
     @Override
     public void close() {
         listeners.close();
+        router.access().close();
     }
 }

@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.http.ApiResponse.Part;
 import io.fastdp.agent.http.HttpConnection.Deadline.Phase;
+import io.fastdp.base.concurrent.Futures;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -82,11 +83,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             ctx.close(); // no ordinary client pipelines so many requests
             return;
         }
-        waiting.add(work(request));
+        waiting.add(work(ctx.channel(), request));
         next(ctx);
     }
 
-    private QueuedRequest work(FullHttpRequest request) {
+    private QueuedRequest work(Channel channel, FullHttpRequest request) {
         if (!request.decoderResult().isSuccess()) {
             return refused(ApiResponse.error(400, "400 Bad Request"));
         }
@@ -96,13 +97,30 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             boolean head = request.method().equals(HttpMethod.HEAD);
             return new QueuedRequest(
                     ApiRouter.mayWait(read) ? Phase.WAITING : Phase.WORKING,
-                    () -> router.handle(surface, read),
+                    () -> authorizeAndHandle(channel, read),
                     HttpUtil.isKeepAlive(request),
                     head,
                     request.protocolVersion().isKeepAliveDefault());
         } catch (IllegalArgumentException e) {
             return refused(ApiResponse.error(400, "400 Bad Request: unable to parse form"));
         }
+    }
+
+    private CompletionStage<ApiResponse> authorizeAndHandle(Channel channel, ApiRequest request) {
+        if (!surface.offersControl() || router.access().whyRootIsNeeded(request).isEmpty()) {
+            return router.handle(surface, request);
+        }
+        return router.access()
+                .refusal(request, channel.remoteAddress(), channel.localAddress())
+                .thenComposeAsync(
+                        refusal -> {
+                            // A client that disconnects cancels this stage, and with it a request that waits.
+                            pending = refusal.isPresent()
+                                    ? CompletableFuture.completedFuture(refusal.get())
+                                    : router.handle(surface, request);
+                            return pending;
+                        },
+                        channel.eventLoop());
     }
 
     private static QueuedRequest refused(ApiResponse response) {
@@ -120,7 +138,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         CompletionStage<ApiResponse> answer = run(work);
         pending = answer;
         answer.whenComplete((response, failure) -> {
-            if (failure instanceof CancellationException) {
+            if (failure != null && Futures.cause(failure) instanceof CancellationException) {
                 return; // the client is gone
             }
             ApiResponse outcome = response == null ? internalError(failure) : response;
@@ -360,7 +378,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         private static final int MAX_CHUNK = 8 << 10;
         private static final int MAX_BODY = 64 << 10;
         /** Far more than local clients ever open; keeps a listener from exhausting file descriptors. */
-        private static final int MAX_CONNECTIONS = 128;
+        static final int MAX_CONNECTIONS = 128;
 
         private final ListenerRole surface;
         private final ApiRouter router;

@@ -52,6 +52,10 @@ final class IpamHandler {
         };
     }
 
+    static boolean primes(String path) {
+        return parts(path).get(0).equals("ring");
+    }
+
     /** Whether the request is exempt from the response timeout. */
     static boolean mayWait(ApiRequest request) {
         return handles(request.path());

@@ -124,17 +124,18 @@ public record LaunchConfig(
      * @param status read-only pages and metrics, {@code --status-addr}
      * @param metrics metrics only, {@code --metrics-addr}
      * @param cni Unix socket for the calls of container runtimes, {@code --cni-socket}
+     * @param restricted whether only root may change something through the control API, {@code --restrict-api}
      */
     public record Listeners(
             Optional<ListenAddress> control,
             Optional<ListenAddress> status,
             Optional<ListenAddress> metrics,
-            Optional<Path> cni) {
+            Optional<Path> cni, boolean restricted) {
 
         /** HTTP only. */
         public Listeners(
                 Optional<ListenAddress> control, Optional<ListenAddress> status, Optional<ListenAddress> metrics) {
-            this(control, status, metrics, Optional.empty());
+            this(control, status, metrics, Optional.empty(), false);
         }
     }
 }

@@ -312,7 +312,7 @@ public final class LaunchConfigReader {
                 listener(LaunchFlag.HTTP_ADDR),
                 listener(LaunchFlag.STATUS_ADDR),
                 listener(LaunchFlag.METRICS_ADDR),
-                socket(LaunchFlag.CNI_SOCKET));
+                socket(LaunchFlag.CNI_SOCKET), values.on(LaunchFlag.RESTRICT_API));
     }
 
     private Optional<Path> socket(LaunchFlag flag) throws FlagException {
