@@ -23,12 +23,12 @@ rules:
   # To set the node condition NetworkUnavailable.
   - apiGroups: [""]
     resources: [nodes/status]
-    verbs: [patch, update]
+    verbs: [patch]
   # Network policies and the objects that they select. weave-npc needs the same on nodes that are not migrated yet.
   - apiGroups: [""]
     resources: [pods, namespaces]
     verbs: [get, list, watch]
-  - apiGroups: [extensions, networking.k8s.io]
+  - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch]
   # To keep pods out of the Service ranges.
@@ -84,7 +84,7 @@ rules:
     resources: [configmaps]
     resourceNames: [kubeadm-config]
     verbs: [get]
-  # RBAC cannot restrict create to a resource name.
+  # RBAC cannot restrict create to a resource name, but admission.yaml does.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [create]

@@ -35,6 +35,9 @@ env: {}
 # With it, env.NAT_TRAVERSAL: "1" connects nodes behind NAT through WireGuard, on UDP port 6785.
 passwordSecret: ""
 
+# true adds deploy/admission.yaml, which limits what an agent's token can write. It needs Kubernetes 1.30.
+admissionPolicy: false
+
 # Further flags of `fastdp launch`. They take precedence over the environment.
 args: []
 

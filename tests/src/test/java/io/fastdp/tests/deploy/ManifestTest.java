@@ -106,12 +106,7 @@ class ManifestTest {
                 .flatExtracting(rule -> rule.getApiGroups().stream()
                         .flatMap(group -> rule.getResources().stream().map(resource -> group + "/" + resource))
                         .toList())
-                .contains(
-                        "/pods",
-                        "/namespaces",
-                        "/nodes",
-                        "extensions/networkpolicies",
-                        "networking.k8s.io/networkpolicies");
+                .contains("/pods", "/namespaces", "/nodes", "networking.k8s.io/networkpolicies");
     }
 
     @Test

@@ -1,0 +1,3 @@
+{{- if (fromYaml (include "fastdp.settings" .)).admissionPolicy }}
+{{ .Files.Get "files/admission.yaml" }}
+{{- end }}
