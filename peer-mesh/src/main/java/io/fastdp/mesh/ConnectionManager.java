@@ -1,5 +1,8 @@
 package io.fastdp.mesh;
 
+import java.util.OptionalLong;
+import io.fastdp.mesh.wire.Introduction;
+
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.CloseReason;
@@ -66,7 +69,8 @@ final class ConnectionManager implements PeerConnection.Owner {
     private final Map<PeerConnection, MeshLink> introduced = new LinkedHashMap<>();
     private final Map<PeerName, MeshLink> added = new TreeMap<>();
     private final Tunnels tunnels = new Tunnels();
-    private final DuplicateConnections duplicates;
+private final DuplicateConnections duplicates;
+private final MeshPasswords passwords;
     /** When each unreachable peer was first rejected by the connection limit. */
     private final Map<PeerName, Duration> firstRejected = new HashMap<>();
 
@@ -89,8 +93,7 @@ final class ConnectionManager implements PeerConnection.Owner {
             Consumer<MeshEvent> events,
             Runnable changed) {}
 
-    /** @param mayBeUnknown accept any peer, because the operator gave the address or the remote dialled us */
-    private record Handshake(Features ours, boolean mayBeUnknown) {}
+private record Handshake(Features ours, ConnectionAttempt attempt) {}
 
     ConnectionManager(
             MeshConfig config,
@@ -101,7 +104,8 @@ final class ConnectionManager implements PeerConnection.Owner {
         this.config = config;
         this.scheduler = scheduler;
         this.environment = environment;
-        this.overlay = overlay;
+this.overlay = overlay;
+this.passwords = new MeshPasswords(config.security().password());
         this.dependencies = dependencies;
         this.duplicates = new DuplicateConnections(config.identity().id(), dependencies.outcomes());
     }
@@ -120,7 +124,11 @@ final class ConnectionManager implements PeerConnection.Owner {
         return Optional.ofNullable(added.get(neighbour));
     }
 
-    Collection<MeshLink> added() {
+MeshPasswords passwords() {
+return passwords;
+}
+
+Collection<MeshLink> added() {
         return added.values();
     }
 
@@ -172,38 +180,39 @@ final class ConnectionManager implements PeerConnection.Owner {
             return;
         }
         log.info("->[{}] connection accepted", Addresses.text(stream.remote()));
-        open(stream, false, true);
+        open(stream, new ConnectionAttempt(false, true, passwords.newestFirst(), OptionalLong.empty(), (code, text) -> {}));
     }
 
-    void dialled(ByteStream stream, boolean acceptUnknown) {
+    void open(ByteStream stream, ConnectionAttempt attempt) {
         if (stopped) {
             stream.reset();
             return;
         }
-        open(stream, true, acceptUnknown);
-    }
-
-    private void open(ByteStream stream, boolean outbound, boolean mayBeUnknown) {
+boolean outbound = attempt.outbound();
         boolean isTunnelled = tunnels.carry(stream.local(), stream.remote());
         if (isTunnelled) {
             stream.shortenTimeout();
         }
         Map<String, String> extra = new HashMap<>(config.extraFeatures());
         extra.put(MeshLink.ADDRESSES, MeshLink.addresses(stream.local(), stream.remote()));
-        boolean trusted = !isTunnelled
+attempt.replaces().ifPresent(uid -> extra.put(MeshLink.REPLACES, Long.toUnsignedString(uid)));
+boolean trusted = !isTunnelled
                 && config.security().trustedSubnets().stream()
                         .anyMatch(subnet -> subnet.contains(stream.remote().getAddress()));
         Features ours = Features.of(
                 dependencies.peers().selfSummary(), environment.random().nextLong(), trusted, overlay.feature(), extra);
         IntroductionSettings settings = new IntroductionSettings(
-                outbound, config.versions(), config.security().password(), ours, environment.keys());
-        PeerConnection connection = new PeerConnection(stream, outbound, scheduler, settings, this);
-        handshakes.put(connection, new Handshake(ours, mayBeUnknown));
+                outbound, config.versions(), passwords.oldest(), ours, environment.keys());
+        PeerConnection connection = new PeerConnection(stream, outbound, scheduler, Introduction.of(settings, attempt.passwords()), this);
+        handshakes.put(connection, new Handshake(ours, attempt));
         connection.start();
     }
 
     @Override
     public void onIntroduced(PeerConnection connection, Introduced outcome) {
+if (passwords.closeIfRemoved(connection)) {
+return;
+}
         Handshake handshake = handshakes.remove(connection);
         if (handshake == null) {
             return;
@@ -248,7 +257,7 @@ final class ConnectionManager implements PeerConnection.Owner {
             link.connection().close(CloseReason.ERROR, "remote has the reserved peer name " + remote.name());
             return false;
         }
-        if (!handshake.mayBeUnknown()
+        if (!handshake.attempt().mayBeUnknown()
                 && dependencies.peers().topology().peer(remote.name()).isEmpty()) {
             String address = Addresses.text(link.connection().remoteAddress());
             link.connection().close(CloseReason.ERROR, "unknown peer " + remote.id() + " at " + address);
@@ -301,6 +310,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         PeerConnection connection = link.connection();
         firstRejected.remove(name);
         added.put(name, link);
+passwords.added(link);
         link.state(MeshLink.State.ADDED);
         dependencies.peers().connectionAdded(tunnels.describe(link));
         if (link.compares()) {
@@ -392,17 +402,15 @@ final class ConnectionManager implements PeerConnection.Owner {
     }
 
     private void endHandshake(PeerConnection connection, CloseReason reason, String text) {
-        handshakes.remove(connection);
-        if (reason == CloseReason.LOCAL) {
+Handshake handshake = handshakes.remove(connection);
+if (handshake == null || reason == CloseReason.LOCAL) {
             return;
         }
         log.info(
                 "->[{}] connection shutting down due to error during handshake: {}",
                 Addresses.text(connection.remoteAddress()),
                 text);
-        if (connection.outbound()) {
-            dependencies.outcomes().failed(connection.remoteAddress(), connection.failure(), text);
-        }
+handshake.attempt().onFailure().accept(connection.failure(), text);
     }
 
     private void endLink(MeshLink link, CloseReason reason, String text) {
@@ -425,6 +433,7 @@ final class ConnectionManager implements PeerConnection.Owner {
         if (wasAdded) {
             log.info("{}: connection deleted", link);
             added.remove(remote.name());
+passwords.removed(link);
             dependencies.peers().connectionRemoved(remote.name());
         } else {
             dependencies.peers().collect();

@@ -1,5 +1,8 @@
 package io.fastdp.mesh;
 
+import java.util.OptionalLong;
+import io.fastdp.mesh.wire.Password;
+
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.ConnectionMaker;
@@ -278,9 +281,14 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         }
     }
 
-    private void dial(ConnectionMaker.Dial dial) {
+private void dial(ConnectionMaker.Dial dial) {
+dial(dial, dependencies.links().get().passwords().newestFirst());
+}
+
+/** Dials with the first of these passwords, and at once with the next if the remote refuses it. */
+private void dial(ConnectionMaker.Dial dial, List<Password> passwords) {
         log.info("->[{}] attempting connection", Addresses.text(dial.address()));
-        Attempt attempt = new Attempt(dial);
+        Attempt attempt = new Attempt(dial, passwords);
         connecting.put(dial.address(), attempt);
         transport.dial(local, dial.address(), attempt);
     }
@@ -288,19 +296,31 @@ final class Dialler implements ConnectionManager.DialOutcomes {
     /** One dial. Its outcome is discarded if a newer one has replaced it. */
     private final class Attempt implements MeshTransport.DialListener {
         private final ConnectionMaker.Dial dial;
+private final List<Password> passwords;
 
-        Attempt(ConnectionMaker.Dial dial) {
+Attempt(ConnectionMaker.Dial dial, List<Password> passwords) {
+this.passwords = passwords;
             this.dial = dial;
         }
 
         @Override
         public void onConnected(ByteStream stream) {
             if (connecting.remove(dial.address(), this)) {
-                dependencies.links().get().dialled(stream, dial.acceptUnknown());
+                List<Password> first = passwords.stream().limit(1).toList();
+var attempt = new ConnectionAttempt(true, dial.acceptUnknown(), first, OptionalLong.empty(), this::onHandshakeFailed);
+dependencies.links().get().open(stream, attempt);
             } else {
                 stream.reset();
             }
         }
+
+private void onHandshakeFailed(ConnectionFailure failure, String text) {
+if (failure == ConnectionFailure.PASSWORD && passwords.size() > 1) {
+dial(dial, passwords.subList(1, passwords.size()));
+} else {
+failed(dial.address(), failure, text);
+}
+}
 
         @Override
         public void onDialFailed(String text) {

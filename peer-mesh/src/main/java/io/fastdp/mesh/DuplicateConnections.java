@@ -30,6 +30,10 @@ final class DuplicateConnections {
             return keepsOtherProcess(
                     link, existing, nameConflicts.classify(link.remote().name(), connected, incoming));
         }
+        if (link.replaces(existing)) {
+            existing.connection().close(CloseReason.DUPLICATE, "replaced by a connection with the new password");
+            return true;
+        }
         String text = "Multiple connections to " + link.remote() + " added to " + self;
         int order = link.isTunnelled() == existing.isTunnelled()
                 ? Long.compareUnsigned(link.connectionUid(), existing.connectionUid())

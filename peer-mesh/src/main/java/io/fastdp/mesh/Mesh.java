@@ -7,6 +7,7 @@ import io.fastdp.mesh.connection.Subnet;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.Gossiper;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.Password;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -186,6 +187,25 @@ public final class Mesh implements AutoCloseable {
     public void setTunnels(Collection<MeshTunnel> tunnels) {
         List<MeshTunnel> all = List.copyOf(tunnels);
         transport.scheduler().execute(() -> loop.setTunnels(all));
+    }
+
+    /**
+     * Replaces the passwords of a mesh that was created with one. With two, connections move to the second as soon as both
+     * ends have it. Connections with any other password are closed.
+     *
+     * @return completes on the mesh loop, when those connections have ended
+     */
+    public CompletionStage<Void> setPasswords(List<Password> oldestFirst) {
+        List<Password> all = oldestFirst.stream().distinct().toList();
+        if (config.security().password().isEmpty() || all.isEmpty() || all.size() > 2) {
+            throw new IllegalArgumentException("only an encrypted mesh has passwords, and it has one or two");
+        }
+        return CompletableFuture.runAsync(() -> loop.setPasswords(all), transport.scheduler()::execute);
+    }
+
+    /** The password of the connection to each neighbour, as a live view. */
+    public Map<PeerName, Password> passwordsInUse() {
+        return loop.passwordsInUse();
     }
 
     /** What is known about a NAT router in front of this peer. */

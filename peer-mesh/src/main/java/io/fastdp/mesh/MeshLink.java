@@ -31,6 +31,9 @@ final class MeshLink implements OverlayLink {
     /** The feature with the two addresses of the connection, as the sender sees them. */
     static final String ADDRESSES = "Addresses";
 
+/** The feature with the UID of the connection that the dialler wants this one to replace. */
+static final String REPLACES = "Replaces";
+
     private static final Logger log = LoggerFactory.getLogger(MeshLink.class);
 
     private final PeerConnection connection;
@@ -92,6 +95,16 @@ final class MeshLink implements OverlayLink {
     long connectionUid() {
         return introduction.ours().connectionUid(theirs());
     }
+
+boolean replaces(MeshLink other) {
+Features dialler = connection.outbound() ? introduction.ours() : theirs();
+return Long.toUnsignedString(other.connectionUid()).equals(dialler.entries().get(REPLACES));
+}
+
+/** Whether the remote may have a second password. Weave Net and protocol version 1 know only one. */
+boolean isRenewable() {
+return theirs().entries().containsKey(ADDRESSES);
+}
 
     /** Both ends see each other in a trusted subnet. */
     boolean trusted() {

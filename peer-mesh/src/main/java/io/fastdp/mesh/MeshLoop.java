@@ -12,6 +12,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.mesh.topology.DescriptionChange;
 import io.fastdp.mesh.topology.PeerSummary;
+import io.fastdp.mesh.wire.Password;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -44,6 +45,7 @@ final class MeshLoop implements MeshTransport.Acceptor {
     private final CoalescedTask posting;
     private final Dialler dialler;
     private final LanDiscovery lan;
+    private final ConnectionRenewal renewal;
     private final GossipChannel topologyChannel;
     private final TopologyDeltaGossiper changes;
 
@@ -81,6 +83,8 @@ final class MeshLoop implements MeshTransport.Acceptor {
                 overlay,
                 new ConnectionManager.Dependencies(peers, channels, this::greet, dialler, events, posting::request));
         this.lan = new LanDiscovery(config, transport, peers, links, channels, dialler::setLanAddresses);
+        this.renewal = new ConnectionRenewal(transport, links, channels);
+        listeners.add(0, renewal::onEvent);
         this.topologyChannel = channels.add(TopologyManager.CHANNEL, peers);
         this.changes = new TopologyDeltaGossiper(peers, this::unicastChange);
         this.changesChannel = MeshConfig.comparesStates(features)
@@ -215,6 +219,17 @@ final class MeshLoop implements MeshTransport.Acceptor {
             links.setTunnels(tunnels);
             dialler.setTunnels(tunnels);
         }
+    }
+
+    void setPasswords(List<Password> oldestFirst) {
+        if (!stopped && !links.passwords().accepts(oldestFirst)) {
+            renewal.setPasswords(oldestFirst);
+            dialler.networkChanged();
+        }
+    }
+
+    Map<PeerName, Password> passwordsInUse() {
+        return links.passwords().used();
     }
 
     NatView natView() {

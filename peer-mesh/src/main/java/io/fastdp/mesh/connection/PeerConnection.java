@@ -6,6 +6,7 @@ import io.fastdp.mesh.wire.Introduction;
 import io.fastdp.mesh.wire.IntroductionSettings;
 import io.fastdp.mesh.wire.MessageFramer;
 import io.fastdp.mesh.wire.Octets;
+import io.fastdp.mesh.wire.Password;
 import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.ProtocolMessage;
 import java.net.InetSocketAddress;
@@ -82,10 +83,15 @@ public final class PeerConnection implements ByteStream.Listener {
             MeshScheduler scheduler,
             IntroductionSettings introduction,
             Owner owner) {
+        this(stream, outbound, scheduler, Introduction.of(introduction), owner);
+    }
+
+    public PeerConnection(
+            ByteStream stream, boolean outbound, MeshScheduler scheduler, Introduction introduction, Owner owner) {
         this.stream = stream;
         this.outbound = outbound;
         this.scheduler = scheduler;
-        this.introduction = Introduction.of(introduction);
+        this.introduction = introduction;
         this.owner = owner;
     }
 
@@ -95,6 +101,11 @@ public final class PeerConnection implements ByteStream.Listener {
         stream.start(this);
         write(introduction.greeting());
         armTimer(scheduler.uptime().plus(STALL_CHECK_INTERVAL));
+    }
+
+    /** The password that the handshake has used, once it is complete. */
+    public Optional<Password> password() {
+        return introduction.password();
     }
 
     /** Whether this side dialled. */

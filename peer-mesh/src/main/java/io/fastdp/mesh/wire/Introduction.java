@@ -2,6 +2,7 @@ package io.fastdp.mesh.wire;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -14,19 +15,41 @@ import java.util.Optional;
  */
 public final class Introduction {
     private final IntroductionSettings settings;
+    private final List<Password> candidates;
     private final InputQueue queue = new InputQueue();
     private Stage stage = this::readHeader;
     private boolean headerReceived;
     private Optional<Introduced> outcome = Optional.empty();
     private Optional<ProtocolException> failure = Optional.empty();
 
-    private Introduction(IntroductionSettings settings) {
+    private Optional<Password> password;
+
+    private Introduction(IntroductionSettings settings, List<Password> candidates) {
+        this.candidates = List.copyOf(candidates);
+        this.password = settings.password();
         this.settings = settings;
     }
 
     /** A new introduction. */
     public static Introduction of(IntroductionSettings settings) {
-        return new Introduction(settings);
+        return of(settings, settings.password().stream().toList());
+    }
+
+    /**
+     * A new introduction with a choice of passwords. Protocol version 1 knows only the password of the settings.
+     *
+     * @param candidates one password for a dialler; an acceptor uses whichever the dialler has
+     */
+    public static Introduction of(IntroductionSettings settings, List<Password> candidates) {
+        if (candidates.isEmpty() != settings.password().isEmpty() || (settings.dialler() && candidates.size() > 1)) {
+            throw new IllegalArgumentException(candidates.size() + " passwords do not fit the settings");
+        }
+        return new Introduction(settings, candidates);
+    }
+
+    /** The password of the {@link #outcome}. */
+    public Optional<Password> password() {
+        return password;
     }
 
     /** One step of the exchange. */
@@ -114,6 +137,8 @@ public final class Introduction {
         ProtocolHeader remote = ProtocolHeader.decode(received.take(ProtocolHeader.LENGTH));
         int version = settings.versions().negotiate(remote);
         headerReceived = true;
-        return version == 1 ? IntroductionV1.begin(settings) : IntroductionV2.begin(settings);
+        return version == 1
+                ? IntroductionV1.begin(settings)
+                : IntroductionV2.begin(settings, candidates, used -> password = Optional.of(used));
     }
 }

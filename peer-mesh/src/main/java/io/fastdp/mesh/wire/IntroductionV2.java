@@ -4,7 +4,10 @@ import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.wire.Introduction.Progress;
 import io.fastdp.mesh.wire.MessageFramer.Sealing;
 import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The handshake of mesh protocol version 2 after the header: the encryption flag and public key, then the features as
@@ -16,17 +19,22 @@ final class IntroductionV2 {
 
     private final IntroductionSettings settings;
     private final Optional<EphemeralKey> key;
+    private final List<Password> candidates;
+    private final Consumer<Password> onChosen;
     private final LengthFraming framing = new LengthFraming();
     private Optional<SessionKey> sessionKey = Optional.empty();
     private Optional<Sealing> sealing = Optional.empty();
 
-    private IntroductionV2(IntroductionSettings settings) {
+    private IntroductionV2(IntroductionSettings settings, List<Password> candidates, Consumer<Password> onChosen) {
+        this.candidates = candidates;
+        this.onChosen = onChosen;
         this.settings = settings;
         this.key = settings.freshKey();
     }
 
-    static Optional<Progress> begin(IntroductionSettings settings) {
-        IntroductionV2 introduction = new IntroductionV2(settings);
+    static Optional<Progress> begin(
+            IntroductionSettings settings, List<Password> candidates, Consumer<Password> onChosen) {
+        IntroductionV2 introduction = new IntroductionV2(settings, candidates, onChosen);
         return Progress.to(introduction::readFlag, introduction.flag());
     }
 
@@ -54,20 +62,52 @@ final class IntroductionV2 {
         }
         queue.take(1);
         if (flag == ENCRYPTED) {
-            SessionKey agreed = settings.agree(key, Octets.owning(queue.take(EphemeralKey.LENGTH)));
-            sessionKey = Optional.of(agreed);
-            sealing = Optional.of(Sealing.of(agreed, settings.dialler()));
+            Octets remoteKey = Octets.owning(queue.take(EphemeralKey.LENGTH));
+            if (candidates.size() > 1) {
+                return Progress.to(more -> choosePassword(more, remoteKey), new byte[0]);
+            }
+            use(candidates.get(0), remoteKey);
         }
-        byte[] features = FeatureCodec.encode(settings.features().entries());
-        return Progress.to(this::readFeatures, framing.frame(Sealing.seal(sealing, features)));
+        return Progress.to(this::readFeatures, ourFeatures());
     }
 
-    private Optional<Progress> readFeatures(InputQueue queue) throws ProtocolException {
+    private void use(Password password, Octets remoteKey) throws ProtocolException {
+        SessionKey agreed = key.orElseThrow().agree(remoteKey, password);
+        sessionKey = Optional.of(agreed);
+        sealing = Optional.of(Sealing.of(agreed, settings.dialler()));
+        onChosen.accept(password);
+    }
+
+    private byte[] ourFeatures() throws ProtocolException {
+        return framing.frame(
+                Sealing.seal(sealing, FeatureCodec.encode(settings.features().entries())));
+    }
+
+    /** Answers with the password that opens the dialler's features. No dialler waits before it sends them. */
+    private Optional<Progress> choosePassword(InputQueue queue, Octets remoteKey) throws ProtocolException {
         Optional<byte[]> frame = framing.next(queue, IntroductionSettings.LONGEST_FEATURES);
         if (frame.isEmpty()) {
             return Optional.empty();
         }
-        byte[] plain = open(frame.get());
+        for (Iterator<Password> rest = candidates.iterator(); ; ) {
+            use(rest.next(), remoteKey);
+            try {
+                byte[] plain = open(frame.get());
+                return Progress.to(more -> complete(plain, more), ourFeatures());
+            } catch (ProtocolException e) {
+                if (!rest.hasNext()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Optional<Progress> readFeatures(InputQueue queue) throws ProtocolException {
+        Optional<byte[]> frame = framing.next(queue, IntroductionSettings.LONGEST_FEATURES);
+        return frame.isEmpty() ? Optional.empty() : complete(open(frame.get()), queue);
+    }
+
+    private Optional<Progress> complete(byte[] plain, InputQueue queue) throws ProtocolException {
         Features features = Features.parse(FeatureCodec.decode(plain));
         return Progress.end(new Introduced(2, features, sessionKey, new MessageFramer(framing, sealing, queue)));
     }
