@@ -280,8 +280,7 @@ final class AgentAssembly {
         var forFeatures = new FeatureContext.Node(
                 forwarder.mesh(),
                 forwarder.loop()::state,
-                forwarder.programmer(),
-                forwarder.dataPath(),
+forwarder.programmer(), forwarder.revoker(queue), forwarder.dataPath(),
                 forwarder.sleeve(),
                 adopted.ipsec().isPresent(),
                 node.route(),
@@ -455,6 +454,7 @@ final class AgentAssembly {
         node.selector().restartWhenModuleAppears(bridge, programmer, restart);
         addresses.ifPresent(it -> {
             forwarder.reportWeavePeers(it, clock);
+forwarder.revoker(queue).watch(() -> it.host().status().problems().declaredGone());
             new AllocatorWatchdog(it.host()::isBroken, restart).watch(programmer);
             it.watchBridge(programmer, host.gateway(), host.attacher(), host.attached(), services);
         });

@@ -1,5 +1,7 @@
 package io.fastdp.agent;
 
+import io.fastdp.controller.membership.PathRevoker;
+
 import io.fastdp.agent.status.CounterCollector;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.addressing.IpamIntegration;
@@ -64,6 +66,10 @@ record ForwardingComponents(
                 "Weave Net peers",
                 () -> to.reportWeavePeers(mesh.view(), gossip.claims(), clock.get()));
     }
+
+PathRevoker revoker(EventQueue queue) {
+return new PathRevoker(loop::state, queue, programmer);
+}
 
     CounterCollector counters(ProgrammerCounters kernel, EventQueue queue, EndpointMoveCounter moves) {
         return new CounterCollector(loop::state, kernel, dataPath, sleeve, queue, moves, overlay::renewals);

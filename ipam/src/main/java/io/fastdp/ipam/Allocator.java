@@ -340,7 +340,7 @@ public final class Allocator implements AllocatorLogic {
     /** The state for reports and status pages. */
     @Override
     public AllocatorStatus status() {
-        return view.status(clashes.found(), ringReceiver.losing(), takeover.unclaimed());
+        return view.status(clashes.found(), ringReceiver.losing(), takeover);
     }
 
     /** Returns everything that must survive a restart. The result is valid until the next event. */

@@ -112,6 +112,7 @@ public record AllocatorStatus(
      * @param held how many of our addresses are temporarily withheld from allocation
      * @param abandonedRanges the ranges of rings that were abandoned after a split brain, ours or another
      * @param gone peers declared gone whose space has not been taken over yet
+     * @param declaredGone all peers that this peer or another has declared gone
      */
     public record Problems(
             Optional<String> fault,
@@ -119,10 +120,11 @@ public record AllocatorStatus(
             List<AddressConflict> strays,
             long held,
             List<String> abandonedRanges,
-            Set<PeerName> gone) {
+            Set<PeerName> gone,
+            Set<PeerName> declaredGone) {
         /** No problems. */
         public static final Problems NONE =
-                new Problems(Optional.empty(), List.of(), List.of(), 0, List.of(), Set.of());
+                new Problems(Optional.empty(), List.of(), List.of(), 0, List.of(), Set.of(), Set.of());
 
         public Problems {
             conflicts = List.copyOf(conflicts);

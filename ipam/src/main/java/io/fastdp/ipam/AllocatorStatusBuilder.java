@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** Builds an {@link AllocatorStatus} from the allocator's current state, without changing that state. */
 final class AllocatorStatusBuilder {
@@ -37,7 +36,7 @@ final class AllocatorStatusBuilder {
         this.pending = pending;
     }
 
-    AllocatorStatus status(Map<Long, PeerName> clashing, List<String> losing, Set<PeerName> gone) {
+    AllocatorStatus status(Map<Long, PeerName> clashing, List<String> losing, RangeTakeover takeover) {
         List<AddressConflict> strays = new ArrayList<>();
         List<AddressConflict> clashes = new ArrayList<>();
         for (long address : ledger.strays()) {
@@ -59,7 +58,14 @@ final class AllocatorStatusBuilder {
                                 waiting.claim().identifier(), waiting.claim().address()))
                         .toList(),
                 pending.allocates().stream().map(this::pendingAllocate).toList(),
-                new Problems(Optional.empty(), clashes, strays, ledger.held(), losing, gone));
+                new Problems(
+                        Optional.empty(),
+                        clashes,
+                        strays,
+                        ledger.held(),
+                        losing,
+                        takeover.unclaimed(),
+                        takeover.departedPeers().declared()));
     }
 
     private PendingAllocate pendingAllocate(AllocatorEvent.Allocate waiting) {

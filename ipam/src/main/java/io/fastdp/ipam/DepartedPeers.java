@@ -1,12 +1,15 @@
 package io.fastdp.ipam;
 
+import com.google.common.collect.Sets;
 import io.fastdp.ipam.gossip.DepartureNotice;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.peer.ShortId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +41,9 @@ final class DepartedPeers {
     private int changes;
     /** Declarations reported by other peers and not accepted yet. */
     private final Map<PeerName, DepartureNotice> reported = new TreeMap<>();
+
+    /** The unreachable peers that others have declared gone, whether or not this peer has a part in the takeover. */
+    private final Set<PeerName> heardOf = new LinkedHashSet<>();
 
     /**
      * One declaration.
@@ -91,6 +97,17 @@ final class DepartedPeers {
         }
     }
 
+    void hearOf(PeerName peer) {
+        if (heardOf.add(peer) && heardOf.size() > ShortId.COUNT) {
+            heardOf.remove(heardOf.iterator().next());
+        }
+    }
+
+    /** All peers that are declared gone, here or elsewhere. */
+    Set<PeerName> declared() {
+        return Sets.union(gone.keySet(), heardOf).immutableCopy();
+    }
+
     Set<PeerName> reported() {
         return Set.copyOf(reported.keySet());
     }
@@ -121,6 +138,7 @@ final class DepartedPeers {
 
     /** Forgets peers that are reachable again after their space was taken over: they join like new ones. */
     void meet(Set<PeerName> reachable) {
+        heardOf.removeAll(reachable);
         removeIf(peer -> withoutSpace.contains(peer) && reachable.contains(peer));
     }
 

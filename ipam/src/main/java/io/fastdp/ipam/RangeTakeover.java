@@ -145,6 +145,7 @@ final class RangeTakeover {
     void recordReport(DepartureNotice notice, Instant now) {
         if (!notice.gone().isEmpty()) {
             notice.gone().forEach(peer -> departedPeers.recordReport(peer, notice));
+notice.gone().stream().filter(peer -> !peers.isReachable(peer)).forEach(departedPeers::hearOf);
             evaluateReports(now);
         }
     }

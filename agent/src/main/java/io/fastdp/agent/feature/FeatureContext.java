@@ -1,5 +1,7 @@
 package io.fastdp.agent.feature;
 
+import io.fastdp.controller.membership.PathRevoker;
+
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.OpenProblems;
@@ -33,7 +35,8 @@ public record FeatureContext(
             Mesh mesh,
             Supplier<ForwardingState> state,
             KernelProgrammer programmer,
-            DataPath dataPath,
+PathRevoker revoker,
+DataPath dataPath,
             Optional<SleeveForwarder> sleeve,
             boolean hasIpsec,
             RouteNetlink route,

@@ -122,7 +122,7 @@ class BridgeAddressTaskTest {
     }
 
     private static Problems troubles(List<AddressConflict> clashes, List<AddressConflict> strays) {
-        return new Problems(Optional.empty(), clashes, strays, 0, List.of(), Set.of());
+        return new Problems(Optional.empty(), clashes, strays, 0, List.of(), Set.of(), Set.of());
     }
 
     private LocalAgentAdapter run(List<String> wanted) {

@@ -29,7 +29,7 @@ class NodeReadinessTest {
     void nodeWhoseAllocatorIsBrokenCannotGiveAddresses() {
         StatusBuilder status = status(true, List.of());
         AllocatorStatus.Problems troubles = new AllocatorStatus.Problems(
-                Optional.of("no space left on device"), List.of(), List.of(), 0, List.of(), Set.of());
+                Optional.of("no space left on device"), List.of(), List.of(), 0, List.of(), Set.of(), Set.of());
 
         assertThat(problem(status.with(ipam("no space left on device", List.of(entry(true)), troubles)), true, false))
                 .contains(new Problem(

@@ -171,6 +171,9 @@ public sealed interface AgentEvent {
     record FlowsUsed(ImmutableSet<MacAddress> addresses, ImmutableSet<InetAddress> destinations)
             implements AgentEvent {}
 
+    /** These peers are shut out, so that they are not held, and their paths without a connection end. */
+    record PathsRevoked(ImmutableSet<PeerName> peers) implements AgentEvent {}
+
     /** Nothing but the passing of time. */
     record Tick() implements AgentEvent {}
 }

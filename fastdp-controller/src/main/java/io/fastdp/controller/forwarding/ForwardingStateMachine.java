@@ -63,6 +63,7 @@ public final class ForwardingStateMachine {
                     on(AgentEvent.PathMeasured.class, ForwardingStateMachine::onPathMeasured),
                     on(AgentEvent.HeartbeatAcknowledged.class, ForwardingStateMachine::onHeartbeatAcknowledged),
                     on(AgentEvent.ConnectionStopped.class, ForwardingStateMachine::onConnectionStopped),
+                    on(AgentEvent.PathsRevoked.class, ForwardingStateMachine::onPathsRevoked),
                     on(AgentEvent.FrameMissed.class, ForwardingStateMachine::onFrameMissed),
                     on(AgentEvent.EndpointsChanged.class, ForwardingStateMachine::onEndpointsChanged),
                     on(
@@ -313,6 +314,12 @@ public final class ForwardingStateMachine {
                 .toList();
         return state.withLinks(rest.keeping(new NeighbourPaths.Kept(neighbour.link(), neighbour.encryptsVxlan())))
                 .withHeld(state.held().hold(effective, state.mesh().settled(now), behind, now, closed));
+    }
+
+    private Transition onPathsRevoked(AgentEvent.PathsRevoked event) {
+        return Transition.to(settle(state.withLinks(state.links().revoking(event.peers()))
+                .withHeld(state.held()
+                        .without(peer -> event.peers().contains(peer.entry().name())))));
     }
 
     private Transition onFrameMissed(AgentEvent.FrameMissed event) {

@@ -65,6 +65,9 @@ final class IpsecReconciler {
     /** The time at which each association or policy became unwanted. */
     private final Map<Object, Duration> unwanted = new HashMap<>();
 
+    /** Associations that get no grace period once they are unwanted. */
+    private final Set<Association> revoked = new HashSet<>();
+
     private EncryptionPlan current = EncryptionPlan.NOTHING;
     /** Whether a plan has arrived; audits change nothing before. */
     private boolean wanted;
@@ -133,6 +136,16 @@ final class IpsecReconciler {
         converge();
     }
 
+    /** Removes the present associations with all other hosts as soon as the plan does not need them. */
+    void revokeAllBut(Set<InetAddress> hosts) {
+        associations.stream()
+                .filter(each -> !hosts.contains(each.sender()) && !hosts.contains(each.receiver()))
+                .forEach(revoked::add);
+        if (wanted) {
+            removeUnwanted();
+        }
+    }
+
     private void converge() {
         for (Policy policy : current.policies()) {
             if (!policies.contains(policy)) {
@@ -192,7 +205,8 @@ final class IpsecReconciler {
         for (Association association : Set.copyOf(associations)) {
             if (!current.associations().containsKey(association) && !isKept(association)) {
                 still.add(association);
-                if (isDue(association, now, isReplaced(association) ? IN_FLIGHT : GRACE)) {
+                if (revoked.contains(association)
+                        || isDue(association, now, isReplaced(association) ? IN_FLIGHT : GRACE)) {
                     remove(association);
                 }
             }
@@ -212,6 +226,7 @@ final class IpsecReconciler {
             }
         }
         unwanted.keySet().retainAll(still);
+        revoked.retainAll(associations);
     }
 
     /** A failed removal is repeated by the next audit; no connection depends on it. */

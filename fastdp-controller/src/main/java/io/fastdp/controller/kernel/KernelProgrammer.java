@@ -19,6 +19,7 @@ import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.PacketOut;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -157,6 +158,11 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Restores IPsec policies that another program removed; queued behind other work. */
     void repairEncryption() {
         run("IPsec", this::auditEncryption);
+    }
+
+    /** Ends the grace period for the IPsec keys of all hosts but these; queued behind other work. */
+    public void revokeKeysExcept(Set<InetAddress> hosts) {
+        run("IPsec", () -> Optional.ofNullable(encryption).ifPresent(it -> it.revokeAllBut(hosts)));
     }
 
     /** Counters of the work done. */

@@ -4,6 +4,7 @@ import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
+import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.mesh.ConnectionDetails;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.MeshView;
@@ -57,6 +58,7 @@ record NetworkSnapshotReader(MeshOptions options, Mesh mesh, Supplier<Forwarding
                 options.targets().discovery()
                         && (limit == 0 || links.connections().size() < limit),
                 links.kept().values().stream().map(path -> path.link().remote()).collect(Collectors.toSet()),
+                links.vxlanPaths().map(VxlanPath::remote).collect(Collectors.toSet()),
                 device.peers());
     }
 

@@ -136,7 +136,8 @@ final class BatchProcessor {
                         troubles.strays(),
                         troubles.held(),
                         troubles.abandonedRanges(),
-                        troubles.gone()));
+                        troubles.gone(),
+                        troubles.declaredGone()));
     }
 
     private void decide(Job job) {

@@ -398,6 +398,15 @@ public final class NeighbourPaths {
                 left);
     }
 
+    /** Removes the paths to these peers that have no connection, without a grace period. */
+    public NeighbourPaths revoking(Set<PeerName> peers) {
+        return new NeighbourPaths(
+                connections,
+                ImmutableMap.copyOf(Maps.filterKeys(kept, peer -> !peers.contains(peer))),
+                ImmutableMap.copyOf(Maps.filterKeys(receiveOnly, peer -> !peers.contains(peer))),
+                ImmutableMap.copyOf(Maps.filterKeys(left, path -> !peers.contains(path.peer()))));
+    }
+
     private ImmutableMap<PeerName, ReceiveOnly> receiving(List<Kept> paths, Duration now) {
         Map<PeerName, ReceiveOnly> all = new LinkedHashMap<>(receiveOnly);
         paths.forEach(path -> all.put(path.link().peer(), new ReceiveOnly(path, now.plus(HOLD_TIME))));

@@ -6,6 +6,7 @@ import io.fastdp.nat.tunnel.Offer.Need;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.wireguard.WireGuardDevice.PeerState;
 import io.fastdp.netlink.wireguard.WireGuardKey;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -72,6 +73,10 @@ final class Negotiation {
             attempts.reset();
         }
         member = current;
+    }
+
+    InetAddress address() {
+        return member.address();
     }
 
     /** The need lasts until the two are connected in the kernel without a tunnel. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.nat.tunnel.Member.Reach;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.wireguard.WireGuardDevice;
 import io.fastdp.netlink.wireguard.WireGuardKey;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -64,7 +65,10 @@ public final class Negotiator {
         negotiations
                 .entrySet()
                 .removeIf(each -> !world.members().containsKey(each.getKey())
-                        && each.getValue().isExpired(now));
+                        && (each.getValue().isExpired(now)
+                                || !world.allPaths().contains(each.getValue().address())));
+        // A tunnel outlasts its peer only for the sake of a held path, so that revoking the path also removes the key.
+        adopted.removeIf(key -> !isNeeded(world.kernel().get(key), world));
 
         List<PeerName> introducers = introducers(world, now);
         Optional<InetSocketAddress> own =
@@ -79,6 +83,11 @@ public final class Negotiator {
                         each -> waits(each.getValue(), world.members().get(each.getKey()))),
                 Negotiation::obstacle));
         return actions;
+    }
+
+    private static boolean isNeeded(WireGuardDevice.@Nullable PeerState tunnel, NetworkSnapshot world) {
+        return tunnel != null
+                && tunnel.settings().allowed().stream().map(IpPrefix::address).anyMatch(world.allPaths()::contains);
     }
 
     private static boolean waits(Negotiation negotiation, @Nullable Member member) {

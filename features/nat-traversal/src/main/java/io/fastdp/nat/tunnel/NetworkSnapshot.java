@@ -15,6 +15,7 @@ import java.util.Set;
  * @param behindSameRouter the relayed members that share this node's public address
  * @param mayConnect whether this node connects to members that it only learns about
  * @param keptPaths the addresses to which frames are sent although no connection leads there
+ * @param allPaths the addresses from which frames are accepted, with or without a connection
  * @param kernel the peers of the WireGuard device
  */
 public record NetworkSnapshot(
@@ -24,4 +25,5 @@ public record NetworkSnapshot(
         Set<PeerName> behindSameRouter,
         boolean mayConnect,
         Set<InetAddress> keptPaths,
+        Set<InetAddress> allPaths,
         Map<WireGuardKey, PeerState> kernel) {}

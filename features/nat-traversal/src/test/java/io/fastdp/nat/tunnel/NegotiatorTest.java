@@ -32,6 +32,25 @@ class NegotiatorTest {
         assertThat(one.negotiator.obstacles()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keyOfAnAbsentPeerGoesWithItsPath(boolean restarts) {
+        Node stays = simulation.add(Router.NONE, true);
+        Node lost = simulation.add(Router.STRICT, true);
+        advance(10);
+        lost.restart(Duration.ofDays(1));
+        if (restarts) {
+            stays.restart(Duration.ZERO);
+        }
+        advance(10);
+        assertThat(stays.host.peers).hasSize(1);
+
+        stays.paths.clear();
+        advance(1);
+
+        assertThat(stays.host.peers).isEmpty();
+    }
+
     @Test
     void onlyOneEndDialsANewTunnel() {
         simulation.add(Router.NONE, true);

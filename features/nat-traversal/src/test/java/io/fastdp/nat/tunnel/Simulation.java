@@ -48,6 +48,9 @@ final class Simulation {
         /** When the connection in the tunnel to each node last heard from it. */
         final Map<Node, Long> connected = new LinkedHashMap<>();
 
+        /** The tunnel addresses of the peers that have been connected. They survive a restart, as held paths do. */
+        final Set<InetAddress> paths = new HashSet<>();
+
         Negotiator negotiator;
         Set<InetAddress> dialled = Set.of();
         Map<PeerName, OfferMessage> inbox = new HashMap<>();
@@ -145,7 +148,8 @@ final class Simulation {
         }
         Offer.Settings device = new Offer.Settings(node.host.key, InetAddresses.fromInteger(RANGE), SimulatedHost.PORT);
         Actions actions = node.negotiator.step(
-                new NetworkSnapshot(device, members, outside, Set.of(), node.discovers, Set.of(), node.host.state()),
+                new NetworkSnapshot(
+                        device, members, outside, Set.of(), node.discovers, Set.of(), node.paths, node.host.state()),
                 node.inbox,
                 Duration.ofMillis(now - node.startsAt));
         node.inbox = new HashMap<>();
@@ -194,6 +198,8 @@ final class Simulation {
             if (passes(node, peer, target, back) && passes(target, back, node, peer) && target.isRunning()) {
                 node.connected.put(target, now);
                 target.connected.put(node, now);
+                node.paths.add(target.tunnelAddress);
+                target.paths.add(node.tunnelAddress);
             }
         } else if (hasSession && isDue) {
             peer.nextKeepalive = now + peer.settings.keepalive().toMillis();
