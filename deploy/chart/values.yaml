@@ -35,6 +35,10 @@ env: {}
 # With it, env.NAT_TRAVERSAL: "1" connects nodes behind NAT through WireGuard, on UDP port 6785.
 passwordSecret: ""
 
+# true mounts that Secret, so that the password can change without a restart. On a running cluster, first read
+# docs/operate/password.md.
+mountPassword: false
+
 # true adds deploy/admission.yaml, which limits what an agent's token can write. It needs Kubernetes 1.30.
 admissionPolicy: false
 

@@ -51,7 +51,7 @@
 {{- end }}
 {{- end }}
 
-{{- range $name, $value := pick .Values "loadKernelModules" "remove" "hostPID" "monitoring" }}
+{{- range $name, $value := pick .Values "loadKernelModules" "remove" "hostPID" "monitoring" "admissionPolicy" "mountPassword" }}
 {{- $text := include "fastdp.boolean" (toString $value) }}
 {{- if $text }}
 {{- $_ := set $settings $name (eq $text "true") }}
@@ -61,6 +61,10 @@
 {{- else if $value }}
 {{- fail (printf "%s is %q: set it to true or false" $name (toString $value)) }}
 {{- end }}
+{{- end }}
+
+{{- if and $settings.mountPassword (not .Values.passwordSecret) }}
+{{- fail "mountPassword is on, but passwordSecret is empty: set it to the name of the Secret" }}
 {{- end }}
 
 {{- toYaml $settings }}

@@ -22,8 +22,13 @@
 {{- range $name, $value := $derived }}
 {{- if and $value (not (hasKey $.Values.env $name)) }}{{ $env = append $env (dict "name" $name "value" $value) }}{{ end }}
 {{- end }}
-{{- with $.Values.passwordSecret }}
-{{- $key := dict "name" . "key" "password" }}
+{{- if $settings.mountPassword }}
+{{- $env = append $env (dict "name" "WEAVE_PASSWORD_FILE" "value" "/etc/fastdp/password") }}
+{{- $_ := set $container "volumeMounts" (append $container.volumeMounts (dict "name" "password" "mountPath" "/etc/fastdp")) }}
+{{- $secret := dict "secretName" $.Values.passwordSecret "defaultMode" 256 }}
+{{- $_ := set $pod "volumes" (append $pod.volumes (dict "name" "password" "secret" $secret)) }}
+{{- else if $.Values.passwordSecret }}
+{{- $key := dict "name" $.Values.passwordSecret "key" "password" }}
 {{- $env = append $env (dict "name" "WEAVE_PASSWORD" "valueFrom" (dict "secretKeyRef" $key)) }}
 {{- end }}
 {{- if and $settings.monitoring (not $container.ports) }}

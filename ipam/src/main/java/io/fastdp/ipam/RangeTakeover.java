@@ -135,6 +135,7 @@ final class RangeTakeover {
             outbox.info("peer " + peers.id(found.get())
                     + " is declared gone; its IPs are taken over once it is unreachable"
                     + " and all other peers have answered");
+            outbox.broadcast();
         }
         forget(found.get());
         restart(now);
@@ -145,7 +146,7 @@ final class RangeTakeover {
     void recordReport(DepartureNotice notice, Instant now) {
         if (!notice.gone().isEmpty()) {
             notice.gone().forEach(peer -> departedPeers.recordReport(peer, notice));
-notice.gone().stream().filter(peer -> !peers.isReachable(peer)).forEach(departedPeers::hearOf);
+            notice.gone().stream().filter(peer -> !peers.isReachable(peer)).forEach(departedPeers::hearOf);
             evaluateReports(now);
         }
     }

@@ -21,7 +21,7 @@ public final class Features {
             new NatFeature(),
             new MulticastFeature(),
             new GuardFeature(),
-            new FixedAddressFeature(), new RestrictedApiFeature());
+            new FixedAddressFeature(), new RestrictedApiFeature(), new PasswordFeature());
 
     private final List<Feature.Instance<?>> instances;
 

@@ -48,6 +48,9 @@ public enum LaunchFlag {
             Encrypt the traffic between nodes with the password in the first line of this file. All nodes need the same
             password; `fastdp new-password` prints a strong one. Without a password, any host that reaches this node
             can join the network."""),
+    NEXT_PASSWORD_FILE(Group.ENCRYPTION, Kind.TEXT, "FILE", "", """
+            While this file exists, accept its password too, and move the connections to it. The default is the name of
+            the password file followed by `.next`. The agent rereads both files every second."""),
     PASSWORD(Group.ENCRYPTION, Kind.SECRET, "PASSWORD", "", """
             The password itself. Prefer `--password-file`, because other users can see this value in the process list
             while the agent starts."""),

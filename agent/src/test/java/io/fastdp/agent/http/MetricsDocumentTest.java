@@ -1,5 +1,7 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.controller.membership.PasswordRotation;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.StatusBuilder;
@@ -74,7 +76,8 @@ class MetricsDocumentTest {
                         .with(MetricsPageTest.policies())
                         .with(new CacheStatus(
                                 CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), List.of(), CacheTraffic.NONE))
-                        .with(new NatStatus(Optional.empty(), Map.of()))
+                        .with(new PasswordRotation.Status(List.of()))
+.with(new NatStatus(Optional.empty(), Map.of()))
                         .with(MulticastStatuses.small()
                                 .feature(MulticastStatus.class)
                                 .orElseThrow())

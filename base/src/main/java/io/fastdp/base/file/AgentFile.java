@@ -22,6 +22,7 @@ public enum AgentFile {
     NO_HOST_RULES("no-host-rules", Lifetime.UNTIL_RESET),
     EVENTS("events", Lifetime.UNTIL_RESET),
     BUNDLE("bundle.tar.gz", Lifetime.UNTIL_RESET),
+    PASSWORD_USE("password-use", Lifetime.UNTIL_REJOIN),
     STATE("state.json", Lifetime.UNTIL_REJOIN),
     WEAVE_DATABASE("data.db", Lifetime.UNTIL_REJOIN),
     PEER_NAME("peer-name", Lifetime.PERMANENT),

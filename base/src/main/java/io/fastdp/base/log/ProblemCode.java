@@ -59,6 +59,8 @@ public enum ProblemCode {
     HOST_RULES,
     /** The host's firewall drops packets between containers of a secondary network. */
     BRIDGED_PACKETS_DROPPED,
+    /** A password file cannot be read, or a replaced password is still accepted. */
+    PASSWORD_FILE,
     /** The state file cannot be written. */
     STATE_NOT_SAVED,
     /** Network policies exist but are not enforced. */

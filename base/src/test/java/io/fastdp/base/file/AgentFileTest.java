@@ -29,6 +29,7 @@ class AgentFileTest {
                         AgentFile.Lifetime.UNTIL_RESET,
                         "kubeadm-network.old",
                         "names.changes",
+                        "password-use",
                         "ipam.journal.bak",
                         "data.db"))
                 .containsExactlyInAnyOrder("ipam.journal.bak", "data.db");

@@ -71,6 +71,10 @@ public record LaunchConfig(
                 identity, mesh, datapath.with(hooks), listeners, ipam, names, docker, logLevel, given, withoutEffect);
     }
 
+public LaunchConfig with(PasswordSource passwords) {
+return new LaunchConfig(identity, mesh.with(passwords), datapath, listeners, ipam, names, docker, logLevel, given, withoutEffect);
+}
+
     /** The line printed once at start: {@code Command line options: map[name:value …]}, without secrets. */
     public String optionLine() {
         return given.entrySet().stream()

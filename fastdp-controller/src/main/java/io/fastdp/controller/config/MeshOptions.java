@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param host address to listen on and to dial from, {@code --host}; absent = all
  * @param port TCP control and UDP sleeve port, {@code --port}; VXLAN uses the next one
  * @param password shared secret, {@code --password} or {@code WEAVE_PASSWORD}; absent = no encryption
+ * @param passwordSource the passwords as they change while the agent runs
  * @param trustedSubnets networks whose connections are not encrypted, {@code --trusted-subnets}
  * @param tunnelRange the addresses inside WireGuard tunnels, {@code --tunnel-range}; absent without {@code
  *     --nat-traversal}
@@ -24,6 +25,7 @@ public record MeshOptions(
         Optional<String> host,
         int port,
         Optional<Secret> password,
+        Optional<PasswordSource> passwordSource,
         List<IpPrefix> trustedSubnets,
         Optional<IpPrefix> tunnelRange,
         Duration rekeyAfter,
@@ -42,7 +44,28 @@ public record MeshOptions(
 
     MeshOptions with(Targets others) {
         return new MeshOptions(
-                host, port, password, trustedSubnets, tunnelRange, rekeyAfter, minProtocolVersion, others);
+                host,
+                port,
+                password,
+                passwordSource,
+                trustedSubnets,
+                tunnelRange,
+                rekeyAfter,
+                minProtocolVersion,
+                others);
+    }
+
+    MeshOptions with(PasswordSource source) {
+        return new MeshOptions(
+                host,
+                port,
+                password,
+                Optional.of(source),
+                trustedSubnets,
+                tunnelRange,
+                rekeyAfter,
+                minProtocolVersion,
+                targets);
     }
 
     /** UDP port of the VXLAN vport. */

@@ -39,6 +39,7 @@ class NeighbourFinderTest {
                         Optional.empty(),
                         6783,
                         password ? Optional.of(Secret.of("secret")) : Optional.empty(),
+                        Optional.empty(),
                         Arrays.stream(trusted).map(IpPrefix::parse).toList(),
                         Optional.empty(),
                         Duration.ofHours(1),

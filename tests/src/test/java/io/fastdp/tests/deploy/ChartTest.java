@@ -71,6 +71,22 @@ class ChartTest {
     }
 
     @Test
+    void mountedPasswordReplacesTheVariableThatWouldOverrideIt() throws IOException {
+        String secondary = Manifest.renderChart("mode=secondary", "passwordSecret=mine", "mountPassword=yes");
+
+        assertThat(secondary)
+                .contains("WEAVE_PASSWORD_FILE", "secretName: mine", "mountPath: /etc/fastdp")
+                .doesNotContain("secretKeyRef");
+        assertThatThrownBy(() -> Manifest.renderChart("mountPassword=true")).hasMessageContaining("passwordSecret");
+    }
+
+    @Test
+    void admissionPolicyIsAnOption() throws IOException {
+        assertThat(Manifest.renderChart("admissionPolicy=true")).contains("kind: ValidatingAdmissionPolicyBinding");
+        assertThat(Manifest.renderChart("admissionPolicy=off")).doesNotContain("ValidatingAdmissionPolicy");
+    }
+
+    @Test
     void valuesOverrideThePreset() throws IOException {
         Manifest manifest = Manifest.parse(Manifest.renderChart(
                 "preset=Talos",

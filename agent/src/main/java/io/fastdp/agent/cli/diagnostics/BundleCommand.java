@@ -14,6 +14,7 @@ import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
+import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundlePart;
@@ -137,6 +138,8 @@ public final class BundleCommand {
         all.add(environment.getOrDefault(LaunchVariable.WEAVE_PASSWORD.name(), ""));
         for (String file : List.of(
                 environment.getOrDefault(LaunchVariable.WEAVE_PASSWORD_FILE.name(), ""),
+                environment.getOrDefault(LaunchVariable.WEAVE_PASSWORD_FILE.name(), "") + ".next",
+                environment.getOrDefault(LaunchFlag.NEXT_PASSWORD_FILE.name(), ""),
                 "/var/run/secrets/kubernetes.io/serviceaccount/token")) {
             try {
                 if (!file.isEmpty()) {

@@ -29,12 +29,37 @@ public final class EnvironmentFileCheck {
             return List.of();
         }
         try {
-            return run(EnvironmentFile.parse(Files.readAllBytes(Path.of(name))), name, arguments, environment);
+            EnvironmentFile file = EnvironmentFile.parse(Files.readAllBytes(Path.of(name)));
+            List<SettingWarning> warnings = run(file, name, arguments, environment);
+            Path password = Path.of(name).resolveSibling("password");
+            if (!hasPassword(arguments, environment) && Files.exists(password)) {
+                warnings.add(unusedPassword(file, name, password));
+            }
+            return warnings;
         } catch (IOException e) {
             return List.of(new SettingWarning(
                     name + " cannot be checked for lines that systemd ignores: " + IoReason.of(e),
                     "make it readable for the service"));
         }
+    }
+
+    /** A file without any variable was probably emptied by accident, such as by a full disk. */
+    private static SettingWarning unusedPassword(EnvironmentFile file, String name, Path password)
+            throws FlagException {
+        String fix = "add WEAVE_PASSWORD_FILE=" + password + " to " + name + ", or delete " + password;
+        if (file.variables().isEmpty()) {
+            throw FlagException.fatal(
+                    name + " sets no variable, so traffic would not be encrypted: restore that file, or " + fix);
+        }
+        return new SettingWarning(password + " is not used, so traffic is not encrypted", fix);
+    }
+
+    /** The flags are not parsed, because an error would quote a value that may have swallowed the password. */
+    private static boolean hasPassword(List<String> arguments, Map<String, String> environment) {
+        return arguments.stream().anyMatch(word -> word.matches("--?password(-file)?(=.+)?"))
+                || Stream.of(LaunchVariable.WEAVE_PASSWORD, LaunchVariable.WEAVE_PASSWORD_FILE)
+                        .anyMatch(variable ->
+                                !environment.getOrDefault(variable.name(), "").isEmpty());
     }
 
     /**
@@ -46,14 +71,9 @@ public final class EnvironmentFileCheck {
     public static List<SettingWarning> run(
             EnvironmentFile file, String name, List<String> arguments, Map<String, String> environment)
             throws FlagException {
-        // The flags are not parsed, because an error would quote a value that may have swallowed the password.
-        boolean hasPassword = arguments.stream().anyMatch(word -> word.matches("--?password(-file)?(=.+)?"))
-                || Stream.of(LaunchVariable.WEAVE_PASSWORD, LaunchVariable.WEAVE_PASSWORD_FILE)
-                        .anyMatch(variable ->
-                                !environment.getOrDefault(variable.name(), "").isEmpty());
         List<SettingWarning> warnings = new ArrayList<>();
         for (EnvironmentFileMistake mistake : file.mistakes(name, environment)) {
-            if (mistake.setsPassword() && !hasPassword) {
+            if (mistake.setsPassword() && !hasPassword(arguments, environment)) {
                 throw FlagException.fatal(
                         mistake.text() + ". Its password would be lost, and traffic would not be encrypted");
             }

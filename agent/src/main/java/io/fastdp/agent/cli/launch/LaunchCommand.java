@@ -66,6 +66,7 @@ public final class LaunchCommand {
                 LaunchWarnings.of(values, environment, passwordFile)
                         .forEach(warning -> err.println("warning: " + warning.line()));
                 check(values);
+                PasswordReader.open(values, passwordFile);
                 return 0;
             }
             return launch(values);
@@ -104,7 +105,10 @@ public final class LaunchCommand {
     static Optional<PasswordFile> readPassword(FlagValues values) throws FlagException {
         Optional<PasswordFile> file = PasswordFile.of(values);
         if (file.isPresent()) {
-            values.set(LaunchFlag.PASSWORD, file.get().read());
+            PasswordFile present = PasswordFile.next(values, file)
+                    .filter(next -> file.get().isAbsent() && !next.isAbsent())
+                    .orElse(file.get());
+            values.set(LaunchFlag.PASSWORD, present.read());
         }
         return file;
     }
@@ -113,7 +117,10 @@ public final class LaunchCommand {
         Optional<PasswordFile> passwordFile = readPassword(values);
         LaunchConfig read = LaunchConfigReader.read(values, new HostIdentity().hostName());
         LaunchConfigReader.checkComplete(values);
-        LaunchConfig config = read.withPeerName(peerName(values));
+        LaunchConfig config = PasswordReader.open(values, passwordFile)
+                .map(read::with)
+                .orElse(read)
+                .withPeerName(peerName(values));
         LogOutput.standardError().level(config.logLevel());
         Logger log = LoggerFactory.getLogger(LaunchCommand.class);
         log.info("{}", config.optionLine());

@@ -161,6 +161,9 @@ public final class LaunchConfigReader {
                 && values.text(LaunchFlag.PASSWORD).isEmpty()) {
             throw FlagException.fatal("--nat-traversal needs a password: give every node the same --password-file");
         }
+if (values.nonBlank(LaunchFlag.NEXT_PASSWORD_FILE).isPresent() && values.text(LaunchFlag.PASSWORD).isEmpty()) {
+throw FlagException.fatal("--next-password-file needs a current password: add --password-file");
+}
         if (values.on(LaunchFlag.IPV6_ONLY)
                 && values.nonBlank(LaunchFlag.IPALLOC_RANGE6).isEmpty()) {
             throw FlagException.fatal("--ipv6-only specified without --ipalloc-range6.");
@@ -194,7 +197,7 @@ public final class LaunchConfigReader {
                 bounded(LaunchFlag.PORT, 1, MAX_PORT),
                 Optional.of(values.text(LaunchFlag.PASSWORD))
                         .filter(text -> !text.isEmpty())
-                        .map(Secret::of),
+                        .map(Secret::of), Optional.empty(),
                 trustedSubnets(),
                 tunnelRange(),
                 rekeyAfter(),

@@ -46,6 +46,18 @@ record PasswordFile(Path path) {
                 .map(text -> new PasswordFile(Path.of(text)));
     }
 
+    /** Returns the file for a second password, which need not exist. */
+    static Optional<PasswordFile> next(FlagValues values, Optional<PasswordFile> first) {
+        return values.nonBlank(LaunchFlag.NEXT_PASSWORD_FILE)
+                .or(() -> first.map(file -> file.path() + ".next"))
+                .map(text -> new PasswordFile(Path.of(text)));
+    }
+
+    /** Whether the file is known not to exist, as opposed to being out of reach. */
+    boolean isAbsent() {
+        return Files.notExists(path);
+    }
+
     /**
      * Reads the password.
      *

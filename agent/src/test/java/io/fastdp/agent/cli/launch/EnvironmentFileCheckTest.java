@@ -88,6 +88,28 @@ class EnvironmentFileCheckTest {
                 .contains("Environment=" + EnvironmentFileCheck.VARIABLE + "=/" + EnvironmentFile.OF_SERVICE);
     }
 
+    @Test
+    void passwordFileBesideAFileWithoutVariablesStopsTheStart() throws Exception {
+        Map<String, String> empty = environment("# nothing\n".getBytes(UTF_8));
+        assertThat(EnvironmentFileCheck.ofService(List.of(), empty)).isEmpty();
+
+        Files.writeString(directory.resolve("password"), "s3cret");
+
+        assertThatThrownBy(() -> EnvironmentFileCheck.ofService(List.of(), empty))
+                .hasMessageContaining("sets no variable");
+        assertThat(EnvironmentFileCheck.ofService(List.of("--password-file=/a"), empty))
+                .isEmpty();
+    }
+
+    @Test
+    void unusedPasswordFileIsAWarning() throws Exception {
+        Files.writeString(directory.resolve("password"), "s3cret");
+
+        assertThat(EnvironmentFileCheck.ofService(List.of(), environment("FASTDP_FLAGS=a".getBytes(UTF_8))))
+                .singleElement()
+                .matches(warning -> warning.what().contains("password is not used"));
+    }
+
     private Map<String, String> environment(byte[] content) throws IOException {
         Path file = Files.write(directory.resolve("fastdp.env"), content);
         return Map.of(EnvironmentFileCheck.VARIABLE, file.toString(), "FASTDP_FLAGS", "a");

@@ -1,31 +1,35 @@
 package io.fastdp.tests.e2e.agent;
 
-import io.fastdp.tests.lab.Node;
-import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.Lab;
-import org.junit.jupiter.api.Test;
-import io.fastdp.tests.lab.AnyKernel;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** The control API tells root from the node's other users, and from callers on other hosts. */
 @AnyKernel
 class RestrictedApiIT {
     private static final String NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups";
+    private static final String ALONE = "--ipalloc-init=consensus=1";
     private static final String CAPTURE = "-d kind=capture 127.0.0.1:6784/ask";
 
     @Test
     void withTheFlagOnlyRootOnTheNodeChangesAnything() {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            Agent agent = node.launch(List.of(), "--restrict-api", "--http-addr=:6784");
+            Agent agent = node.launch(List.of(), ALONE, "--restrict-api", "--http-addr=:6784");
             agent.awaitReady();
             assertThat(curl(node, "", "-X POST 127.0.0.1:6784/ip/web")).endsWith("200");
 
-            assertThat(curl(node, NOBODY, "-X DELETE 127.0.0.1:6784/ip/web")).contains("user 65534", "sudo").endsWith("403");
+            assertThat(curl(node, NOBODY, "-X DELETE 127.0.0.1:6784/ip/web"))
+                    .contains("user 65534", "sudo")
+                    .endsWith("403");
             assertThat(curl(lab.node(2), "", "-X DELETE " + node.address() + ":6784/ip/web"))
-                    .contains("cannot be identified").endsWith("403");
+                    .contains("cannot be identified")
+                    .endsWith("403");
 
             assertThat(curl(node, NOBODY, "127.0.0.1:6784/ip/web")).endsWith("200");
             assertThat(curl(node, NOBODY, "127.0.0.1:6784/status")).contains("ControlAPI: only root");
@@ -37,15 +41,20 @@ class RestrictedApiIT {
     void withoutTheFlagOnlyCapturesNeedRoot() {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            node.launch(List.of()).awaitReady();
+            node.launch(List.of(), ALONE).awaitReady();
 
-            assertThat(curl(node, NOBODY, CAPTURE)).contains("capturing packets needs root").endsWith("403");
+            assertThat(curl(node, NOBODY, CAPTURE))
+                    .contains("capturing packets needs root")
+                    .endsWith("403");
             assertThat(curl(node, "", CAPTURE)).endsWith("200");
             assertThat(curl(node, NOBODY, "-X POST 127.0.0.1:6784/ip/web")).endsWith("200");
         }
     }
 
     private static String curl(Node node, String user, String arguments) {
-        return node.run("sh", "-fc", user + " curl -qsS -w %{http_code} " + arguments).orFail().output().strip();
+        return node.run("sh", "-fc", user + " curl -qsS -w %{http_code} " + arguments)
+                .orFail()
+                .output()
+                .strip();
     }
 }

@@ -72,6 +72,7 @@ class RealKubernetesIT {
     @BeforeEach
     void startCluster() throws IOException {
         kubernetes = RealKubernetes.start(lab, 2);
+        kubernetes.kubectl("apply", "-f", "deploy/admission.yaml");
         applyManifest();
     }
 

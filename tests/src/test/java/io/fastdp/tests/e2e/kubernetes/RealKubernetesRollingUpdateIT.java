@@ -42,7 +42,7 @@ class RealKubernetesRollingUpdateIT {
                 new ClusterConditions().images(OciImage.archive(), BusyboxImage.create(lab.directory("busybox"))));
         kubernetes.apply(RealKubernetesIT.manifest());
         awaitRollout();
-        List<ContinuousPing> pings = pingBetweenAllNodes();
+        List<ContinuousPing> pings = pingBetweenNodes(kubernetes, NODES);
 
         kubernetes.kubectl("-n", "kube-system", "patch", "daemonset/weave-net", "--patch", SLOW_START);
         awaitRollout();
@@ -51,16 +51,17 @@ class RealKubernetesRollingUpdateIT {
         pings.forEach(ping -> ping.endWithoutLoss(kubernetes::logs));
     }
 
-    private List<ContinuousPing> pingBetweenAllNodes() throws IOException {
+    /** Starts pings in a ring between pods on the first nodes. */
+    static List<ContinuousPing> pingBetweenNodes(RealKubernetes kubernetes, int nodes) throws IOException {
         List<TestPod> pods = new ArrayList<>();
-        for (int node = 1; node <= NODES; node++) {
+        for (int node = 1; node <= nodes; node++) {
             kubernetes.apply(RealKubernetesIT.pod("pod" + node, node));
             kubernetes.await("condition=Ready", "pod", "pod" + node);
             pods.add(kubernetes.pod("pod" + node));
         }
         List<ContinuousPing> pings = new ArrayList<>();
-        for (int i = 0; i < NODES; i++) {
-            TestPod next = pods.get((i + 1) % NODES);
+        for (int i = 0; i < nodes; i++) {
+            TestPod next = pods.get((i + 1) % nodes);
             pods.get(i).awaitPing(next, kubernetes::logs);
             pings.add(ContinuousPing.start(pods.get(i), next));
         }

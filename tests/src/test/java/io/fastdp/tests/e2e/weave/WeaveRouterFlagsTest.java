@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.cli.launch.LaunchCommand;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.config.PasswordSource;
 import io.fastdp.tests.lab.CommandTable;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -44,7 +45,10 @@ class WeaveRouterFlagsTest {
         LaunchConfig with = launched(Map.of(assignment[0], assignment[1]), NAME);
 
         if (variable.outcome().startsWith("-")) {
-            assertThat(withoutWords(with)).isEqualTo(withoutWords(launched(Map.of(), NAME, variable.outcome())));
+            assertThat(withoutWords(with))
+                    .usingRecursiveComparison()
+                    .withEqualsForType((one, other) -> one.current().equals(other.current()), PasswordSource.class)
+                    .isEqualTo(withoutWords(launched(Map.of(), NAME, variable.outcome())));
         } else {
             check(variable, with, assignment[0]);
         }

@@ -42,13 +42,19 @@ public final class ContinuousPing {
 
     /** Ends it; an error unless each request was answered, but for packets that the full queue of a processor dropped. */
     public void endWithoutLoss(Supplier<String> describe) {
+        end(0, describe);
+    }
+
+    /** Like {@link #endWithoutLoss}, but so many requests may stay unanswered. Returns their number. */
+    public long end(int allowedLoss, Supplier<String> describe) {
         ping.interrupt();
         ping.await(ANSWERED);
         Await.until(
                 "answers to all requests of " + from,
                 ANSWERED,
                 () -> lost() + " lost\n" + describe.get(),
-                () -> lost() <= Lab.backlogDrops() - droppedBefore);
+                () -> lost() <= allowedLoss + Lab.backlogDrops() - droppedBefore);
+        return lost();
     }
 
     private long lost() {

@@ -1,0 +1,78 @@
+package io.fastdp.agent.feature;
+
+import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.status.Metrics;
+import io.fastdp.base.file.AgentFile;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.base.text.Abridged;
+import io.fastdp.controller.membership.PasswordRotation;
+import io.fastdp.controller.state.StateFile;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Connects {@link PasswordRotation} to the agent. It has a status only while the agent accepts two passwords. */
+final class PasswordFeature implements Feature<PasswordRotation.Status> {
+    private static final int NAMED = 5;
+
+    @Override
+    public Declaration<PasswordRotation.Status> declaration() {
+        return new Declaration<>(
+                "Passwords", PasswordRotation.Status.class, List.of(LaunchFlag.NEXT_PASSWORD_FILE), "");
+    }
+
+    @Override
+    public Instance<PasswordRotation.Status> create(FeatureContext context) {
+        return new Running(context);
+    }
+
+    @Override
+    public String summary(PasswordRotation.Status status, RouterReport router) {
+        Map<String, String> nickNames = new HashMap<>();
+        router.heldPeers().forEach(peer -> nickNames.put(peer.name(), peer.nickName()));
+        router.peers().forEach(peer -> nickNames.put(peer.name(), peer.nickName()));
+        nickNames.values().removeIf(String::isEmpty);
+        List<String> names = status.outdated().stream()
+                .map(peer -> LogMessageFormatter.singleLine(nickNames.getOrDefault(peer.toString(), peer.toString())))
+                .toList();
+        return names.isEmpty()
+                ? "2; all connections use the new one"
+                : "2; the old one is still used by " + Abridged.join(names, NAMED);
+    }
+
+    @Override
+    public List<MetricSnapshot> metrics(PasswordRotation.Status status) {
+        return List.of(Metrics.gauge(
+                "fastdp_old_password_peers",
+                "Neighbours that still use the older of two passwords.",
+                status.outdated().size()));
+    }
+
+    private static final class Running implements Instance<PasswordRotation.Status> {
+        private final FeatureContext context;
+        private volatile Optional<PasswordRotation> rotation = Optional.empty();
+
+        private Running(FeatureContext context) {
+            this.context = context;
+        }
+
+        @Override
+        public void start(FeatureContext.Node node) {
+            StateFile file = new StateFile(
+                    AgentFile.PASSWORD_USE.path(context.config().identity().dbPrefix()));
+            rotation = context.config()
+                    .mesh()
+                    .passwordSource()
+                    .map(source -> new PasswordRotation(source, node.mesh(), node.revoker(), file, context.problems()));
+            rotation.ifPresent(it -> context.parts().add(it).start());
+        }
+
+        @Override
+        public Optional<PasswordRotation.Status> snapshot() {
+            return rotation.flatMap(PasswordRotation::status);
+        }
+    }
+}
