@@ -1,8 +1,5 @@
 package io.fastdp.mesh;
 
-import java.util.OptionalLong;
-import io.fastdp.mesh.wire.Introduction;
-
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.CloseReason;
@@ -22,6 +19,7 @@ import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.topology.Topology;
 import io.fastdp.mesh.wire.Features;
 import io.fastdp.mesh.wire.Introduced;
+import io.fastdp.mesh.wire.Introduction;
 import io.fastdp.mesh.wire.IntroductionSettings;
 import io.fastdp.mesh.wire.ProtocolException;
 import io.fastdp.mesh.wire.ProtocolMessage;
@@ -39,6 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,8 +68,8 @@ final class ConnectionManager implements PeerConnection.Owner {
     private final Map<PeerConnection, MeshLink> introduced = new LinkedHashMap<>();
     private final Map<PeerName, MeshLink> added = new TreeMap<>();
     private final Tunnels tunnels = new Tunnels();
-private final DuplicateConnections duplicates;
-private final MeshPasswords passwords;
+    private final DuplicateConnections duplicates;
+    private final MeshPasswords passwords;
     /** When each unreachable peer was first rejected by the connection limit. */
     private final Map<PeerName, Duration> firstRejected = new HashMap<>();
 
@@ -93,7 +92,7 @@ private final MeshPasswords passwords;
             Consumer<MeshEvent> events,
             Runnable changed) {}
 
-private record Handshake(Features ours, ConnectionAttempt attempt) {}
+    private record Handshake(Features ours, ConnectionAttempt attempt) {}
 
     ConnectionManager(
             MeshConfig config,
@@ -104,8 +103,8 @@ private record Handshake(Features ours, ConnectionAttempt attempt) {}
         this.config = config;
         this.scheduler = scheduler;
         this.environment = environment;
-this.overlay = overlay;
-this.passwords = new MeshPasswords(config.security().password());
+        this.overlay = overlay;
+        this.passwords = new MeshPasswords(config.security().password());
         this.dependencies = dependencies;
         this.duplicates = new DuplicateConnections(config.identity().id(), dependencies.outcomes());
     }
@@ -124,11 +123,11 @@ this.passwords = new MeshPasswords(config.security().password());
         return Optional.ofNullable(added.get(neighbour));
     }
 
-MeshPasswords passwords() {
-return passwords;
-}
+    MeshPasswords passwords() {
+        return passwords;
+    }
 
-Collection<MeshLink> added() {
+    Collection<MeshLink> added() {
         return added.values();
     }
 
@@ -139,8 +138,10 @@ Collection<MeshLink> added() {
         return names;
     }
 
+    /** Includes a connection that is being replaced, whose reset may overtake the end of the new handshake. */
     List<ConnectionMaker.Live> live() {
-        return added.values().stream()
+        Stream<MeshLink> replaced = handshakes.values().stream().flatMap(each -> each.attempt().replaces().stream());
+        return Stream.concat(added.values().stream(), replaced.filter(MeshLink::hasEnded))
                 .map(link -> new ConnectionMaker.Live(
                         link.remote().name(),
                         link.connection().remoteAddress(),
@@ -180,7 +181,7 @@ Collection<MeshLink> added() {
             return;
         }
         log.info("->[{}] connection accepted", Addresses.text(stream.remote()));
-        open(stream, new ConnectionAttempt(false, true, passwords.newestFirst(), OptionalLong.empty(), (code, text) -> {}));
+        open(stream, new ConnectionAttempt(false, true, passwords.newestFirst(), Optional.empty(), (code, text) -> {}));
     }
 
     void open(ByteStream stream, ConnectionAttempt attempt) {
@@ -188,31 +189,32 @@ Collection<MeshLink> added() {
             stream.reset();
             return;
         }
-boolean outbound = attempt.outbound();
+        boolean outbound = attempt.outbound();
         boolean isTunnelled = tunnels.carry(stream.local(), stream.remote());
         if (isTunnelled) {
             stream.shortenTimeout();
         }
         Map<String, String> extra = new HashMap<>(config.extraFeatures());
         extra.put(MeshLink.ADDRESSES, MeshLink.addresses(stream.local(), stream.remote()));
-attempt.replaces().ifPresent(uid -> extra.put(MeshLink.REPLACES, Long.toUnsignedString(uid)));
-boolean trusted = !isTunnelled
+        attempt.replaces().ifPresent(old -> extra.put(MeshLink.REPLACES, Long.toUnsignedString(old.connectionUid())));
+        boolean trusted = !isTunnelled
                 && config.security().trustedSubnets().stream()
                         .anyMatch(subnet -> subnet.contains(stream.remote().getAddress()));
         Features ours = Features.of(
                 dependencies.peers().selfSummary(), environment.random().nextLong(), trusted, overlay.feature(), extra);
-        IntroductionSettings settings = new IntroductionSettings(
-                outbound, config.versions(), passwords.oldest(), ours, environment.keys());
-        PeerConnection connection = new PeerConnection(stream, outbound, scheduler, Introduction.of(settings, attempt.passwords()), this);
+        IntroductionSettings settings =
+                new IntroductionSettings(outbound, config.versions(), passwords.oldest(), ours, environment.keys());
+        PeerConnection connection =
+                new PeerConnection(stream, outbound, scheduler, Introduction.of(settings, attempt.passwords()), this);
         handshakes.put(connection, new Handshake(ours, attempt));
         connection.start();
     }
 
     @Override
     public void onIntroduced(PeerConnection connection, Introduced outcome) {
-if (passwords.closeIfRemoved(connection)) {
-return;
-}
+        if (passwords.closeIfRemoved(connection)) {
+            return;
+        }
         Handshake handshake = handshakes.remove(connection);
         if (handshake == null) {
             return;
@@ -310,7 +312,7 @@ return;
         PeerConnection connection = link.connection();
         firstRejected.remove(name);
         added.put(name, link);
-passwords.added(link);
+        passwords.added(link);
         link.state(MeshLink.State.ADDED);
         dependencies.peers().connectionAdded(tunnels.describe(link));
         if (link.compares()) {
@@ -402,15 +404,18 @@ passwords.added(link);
     }
 
     private void endHandshake(PeerConnection connection, CloseReason reason, String text) {
-Handshake handshake = handshakes.remove(connection);
-if (handshake == null || reason == CloseReason.LOCAL) {
+        Handshake handshake = handshakes.remove(connection);
+        if (handshake == null || reason == CloseReason.LOCAL) {
             return;
         }
         log.info(
                 "->[{}] connection shutting down due to error during handshake: {}",
                 Addresses.text(connection.remoteAddress()),
                 text);
-handshake.attempt().onFailure().accept(connection.failure(), text);
+        handshake.attempt().onFailure().accept(connection.failure(), text);
+        if (handshake.attempt().replaces().filter(MeshLink::hasEnded).isPresent()) {
+            dependencies.outcomes().failed(connection.remoteAddress(), connection.failure(), text);
+        }
     }
 
     private void endLink(MeshLink link, CloseReason reason, String text) {
@@ -433,7 +438,7 @@ handshake.attempt().onFailure().accept(connection.failure(), text);
         if (wasAdded) {
             log.info("{}: connection deleted", link);
             added.remove(remote.name());
-passwords.removed(link);
+            passwords.removed(link);
             dependencies.peers().connectionRemoved(remote.name());
         } else {
             dependencies.peers().collect();

@@ -1,25 +1,24 @@
 package io.fastdp.mesh;
 
-import org.slf4j.Logger;
-import java.time.Duration;
-import io.fastdp.mesh.connection.MeshTransport;
-import java.util.LinkedHashMap;
-import io.fastdp.mesh.connection.PeerConnection;
 import io.fastdp.mesh.connection.ByteStream;
-import java.util.HashSet;
-import java.util.Set;
+import io.fastdp.mesh.connection.MeshTransport;
+import io.fastdp.mesh.connection.PeerConnection;
+import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.UnicastGossiper;
 import io.fastdp.mesh.peer.ConnectionFailure;
-import java.util.OptionalLong;
 import io.fastdp.mesh.peer.PeerName;
-import java.net.InetSocketAddress;
-import io.fastdp.mesh.gossip.GossipChannel;
-import com.google.common.collect.Comparators;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
 import io.fastdp.mesh.wire.Password;
-
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves connections from the old password to the new one (ADR 65). The end that has dialled a connection dials again, and
@@ -73,7 +72,9 @@ final class ConnectionRenewal implements UnicastGossiper {
     }
 
     private boolean needsRenewal(MeshLink link) {
-        return link.state() == MeshLink.State.ESTABLISHED && link.isRenewable() && links.passwords().isOutdated(link.connection());
+        return link.state() == MeshLink.State.ESTABLISHED
+                && link.isRenewable()
+                && links.passwords().isOutdated(link.connection());
     }
 
     private void consider(MeshLink link) {
@@ -88,7 +89,7 @@ final class ConnectionRenewal implements UnicastGossiper {
     }
 
     private void renewAfter(MeshLink link, Duration delay) {
-        due.merge(link, transport.scheduler().uptime().plus(delay), Comparators::min);
+        due.merge(link, transport.scheduler().uptime().plus(delay), BinaryOperator.minBy(Duration::compareTo));
         schedule();
     }
 
@@ -117,7 +118,8 @@ final class ConnectionRenewal implements UnicastGossiper {
         due.put(link, transport.scheduler().uptime().plus(RETRY_AFTER_REFUSAL));
         dialling.add(link);
         PeerConnection old = link.connection();
-        transport.dial(new InetSocketAddress(old.localAddress().getAddress(), 0), old.remoteAddress(), new Redial(link));
+        transport.dial(
+                new InetSocketAddress(old.localAddress().getAddress(), 0), old.remoteAddress(), new Redial(link));
     }
 
     private final class Redial implements MeshTransport.DialListener {
@@ -131,7 +133,7 @@ final class ConnectionRenewal implements UnicastGossiper {
         public void onConnected(ByteStream stream) {
             if (needsRenewal(link)) {
                 List<Password> newest = links.passwords().newestFirst().subList(0, 1);
-                links.open(stream, new ConnectionAttempt(true, false, newest, OptionalLong.of(link.connectionUid()), this::onDialFailed));
+                links.open(stream, new ConnectionAttempt(true, false, newest, Optional.of(link), this::onDialFailed));
             } else {
                 stream.reset();
             }

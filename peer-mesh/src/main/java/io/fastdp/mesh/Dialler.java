@@ -1,8 +1,5 @@
 package io.fastdp.mesh;
 
-import java.util.OptionalLong;
-import io.fastdp.mesh.wire.Password;
-
 import io.fastdp.mesh.connection.Addresses;
 import io.fastdp.mesh.connection.ByteStream;
 import io.fastdp.mesh.connection.ConnectionMaker;
@@ -12,6 +9,7 @@ import io.fastdp.mesh.connection.MeshTransport;
 import io.fastdp.mesh.connection.RateLimit;
 import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.wire.Password;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -281,12 +279,12 @@ final class Dialler implements ConnectionManager.DialOutcomes {
         }
     }
 
-private void dial(ConnectionMaker.Dial dial) {
-dial(dial, dependencies.links().get().passwords().newestFirst());
-}
+    private void dial(ConnectionMaker.Dial dial) {
+        dial(dial, dependencies.links().get().passwords().newestFirst());
+    }
 
-/** Dials with the first of these passwords, and at once with the next if the remote refuses it. */
-private void dial(ConnectionMaker.Dial dial, List<Password> passwords) {
+    /** Dials with the first of these passwords, and at once with the next if the remote refuses it. */
+    private void dial(ConnectionMaker.Dial dial, List<Password> passwords) {
         log.info("->[{}] attempting connection", Addresses.text(dial.address()));
         Attempt attempt = new Attempt(dial, passwords);
         connecting.put(dial.address(), attempt);
@@ -296,10 +294,10 @@ private void dial(ConnectionMaker.Dial dial, List<Password> passwords) {
     /** One dial. Its outcome is discarded if a newer one has replaced it. */
     private final class Attempt implements MeshTransport.DialListener {
         private final ConnectionMaker.Dial dial;
-private final List<Password> passwords;
+        private final List<Password> passwords;
 
-Attempt(ConnectionMaker.Dial dial, List<Password> passwords) {
-this.passwords = passwords;
+        Attempt(ConnectionMaker.Dial dial, List<Password> passwords) {
+            this.passwords = passwords;
             this.dial = dial;
         }
 
@@ -307,20 +305,21 @@ this.passwords = passwords;
         public void onConnected(ByteStream stream) {
             if (connecting.remove(dial.address(), this)) {
                 List<Password> first = passwords.stream().limit(1).toList();
-var attempt = new ConnectionAttempt(true, dial.acceptUnknown(), first, OptionalLong.empty(), this::onHandshakeFailed);
-dependencies.links().get().open(stream, attempt);
+                var attempt = new ConnectionAttempt(
+                        true, dial.acceptUnknown(), first, Optional.empty(), this::onHandshakeFailed);
+                dependencies.links().get().open(stream, attempt);
             } else {
                 stream.reset();
             }
         }
 
-private void onHandshakeFailed(ConnectionFailure failure, String text) {
-if (failure == ConnectionFailure.PASSWORD && passwords.size() > 1) {
-dial(dial, passwords.subList(1, passwords.size()));
-} else {
-failed(dial.address(), failure, text);
-}
-}
+        private void onHandshakeFailed(ConnectionFailure failure, String text) {
+            if (failure == ConnectionFailure.PASSWORD && passwords.size() > 1) {
+                dial(dial, passwords.subList(1, passwords.size()));
+            } else {
+                failed(dial.address(), failure, text);
+            }
+        }
 
         @Override
         public void onDialFailed(String text) {

@@ -31,8 +31,8 @@ final class MeshLink implements OverlayLink {
     /** The feature with the two addresses of the connection, as the sender sees them. */
     static final String ADDRESSES = "Addresses";
 
-/** The feature with the UID of the connection that the dialler wants this one to replace. */
-static final String REPLACES = "Replaces";
+    /** The feature with the UID of the connection that the dialler wants this one to replace. */
+    static final String REPLACES = "Replaces";
 
     private static final Logger log = LoggerFactory.getLogger(MeshLink.class);
 
@@ -96,15 +96,16 @@ static final String REPLACES = "Replaces";
         return introduction.ours().connectionUid(theirs());
     }
 
-boolean replaces(MeshLink other) {
-Features dialler = connection.outbound() ? introduction.ours() : theirs();
-return Long.toUnsignedString(other.connectionUid()).equals(dialler.entries().get(REPLACES));
-}
+    boolean replaces(MeshLink other) {
+        Features dialler = connection.outbound() ? introduction.ours() : theirs();
+        return Long.toUnsignedString(other.connectionUid())
+                .equals(dialler.entries().get(REPLACES));
+    }
 
-/** Whether the remote may have a second password. Weave Net and protocol version 1 know only one. */
-boolean isRenewable() {
-return theirs().entries().containsKey(ADDRESSES);
-}
+    /** Whether the remote may have a second password. Weave Net and protocol version 1 know only one. */
+    boolean isRenewable() {
+        return theirs().entries().containsKey(ADDRESSES);
+    }
 
     /** Both ends see each other in a trusted subnet. */
     boolean trusted() {
@@ -140,6 +141,10 @@ return theirs().entries().containsKey(ADDRESSES);
 
     State state() {
         return state;
+    }
+
+    boolean hasEnded() {
+        return state == State.ENDED;
     }
 
     void state(State next) {

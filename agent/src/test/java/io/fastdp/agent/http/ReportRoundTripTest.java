@@ -111,7 +111,7 @@ class ReportRoundTripTest {
                         List.of(new IpamReport.Clash("one", Cidr.parse("10.32.0.5/12"), "00:00:00:00:00:01", B)),
                         List.of(new IpamReport.Clash("two", Cidr.parse("10.32.0.6/12"), C, C)),
                         List.of("lost"),
-                        List.of()), Set.of());
+                        List.of()));
         assertThat(ReportReader.ipamStatus(Map.of(ReportReader.PATH, written())::get))
                 .contains(new IpamReport.Status(false, "summary"));
     }
@@ -271,7 +271,8 @@ class ReportRoundTripTest {
                         "two", Cidr.parse("10.32.0.6/12"), PeerName.of(3), PeerName.of(3))),
                 0,
                 List.of("lost"),
-                Set.of(), Set.of());
+                Set.of(),
+                Set.of());
         return new AllocatorStatus(
                 "summary",
                 Optional.empty(),

@@ -1,17 +1,18 @@
 package io.fastdp.agent.cli.launch;
 
-import java.nio.file.Path;
-import java.io.IOException;
-import org.junit.jupiter.api.BeforeEach;
-import io.fastdp.controller.config.Secret;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.fastdp.controller.config.PasswordSource;
+import io.fastdp.controller.config.Secret;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import java.util.List;
 
 /** A running agent's passwords follow real files. */
 class PasswordReaderTest {

@@ -113,7 +113,7 @@ public final class RealKubernetes {
                 "--advertise-address=" + lab.ownAddress(),
                 "--cert-dir=" + home,
                 "--token-auth-file=" + tokens,
-                "--authorization-mode=RBAC",
+                "--authorization-mode=Node,RBAC",
                 "--allow-privileged",
                 // For kubectl exec: the nodes' names do not resolve.
                 "--kubelet-preferred-address-types=InternalIP",

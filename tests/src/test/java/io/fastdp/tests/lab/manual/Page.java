@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 
 /** A page of the manual, or a part of one, as the source of the commands that a test runs. */
 public final class Page {
-    private static final Pattern COMMANDS = Pattern.compile("^```sh\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
+    private static final Pattern COMMANDS =
+            Pattern.compile("^ *```sh\n(.*?)^ *```$", Pattern.MULTILINE | Pattern.DOTALL);
 
     /** A fenced block of shell commands, and the text between it and the previous one. */
     public record Block(String introduction, String commands) {}

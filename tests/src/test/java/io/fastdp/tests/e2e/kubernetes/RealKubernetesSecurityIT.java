@@ -1,0 +1,105 @@
+package io.fastdp.tests.e2e.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.tests.lab.Agent;
+import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.kubernetes.RealKubernetes;
+import io.fastdp.tests.lab.manual.Page;
+import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.traffic.ContinuousPing;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Follows the manual's procedure for a lost node on a real cluster, and checks what an agent's token may write. */
+@Thorough
+@AnyKernel
+class RealKubernetesSecurityIT {
+    private static final String AS_AGENT = " --dry-run=server --token $(kubectl -n kube-system create token weave-net"
+            + " --bound-object-kind=Pod --bound-object-name=agent) 2>&1 || true";
+
+    @AutoClose
+    private final Lab lab = Lab.open();
+
+    @Test
+    void editingTheSecretShutsOutALostNodeWithoutARestart() throws IOException {
+        RealKubernetes kubernetes = RealKubernetes.start(lab, 3);
+        Terminal terminal = kubernetes.workstation();
+        terminal.paste("cd '%s'; cp -R '%s/deploy' .; RANGE=10.32.0.0/12"
+                .formatted(lab.directory("clone"), Environment.installation().getParent()));
+        Page.read("docs/start/quickstart-kubernetes.md")
+                .from("3. Create a password")
+                .blocks()
+                .subList(0, 3)
+                .forEach(block -> terminal.paste(block.commands()));
+        Page page = Page.read("docs/operate/password.md").replacing("LOST=node3", "LOST=node03");
+        assertThat(
+                        terminal.paste(
+                                "kubectl -n kube-system auth can-i get secret/fastdp-password --as system:node:node03 --as-group system:nodes"))
+                .contains("yes");
+
+        assertThat(terminal.paste(page.from("A host was lost").blocks().get(0).commands()))
+                .contains("\nno - ");
+        terminal.paste("kubectl -n kube-system rollout status daemonset/weave-net");
+        String pods =
+                "kubectl -n kube-system get pods -o jsonpath='{.items[*].status.containerStatuses[*].containerID}'";
+        String containers = terminal.paste(pods);
+        List<ContinuousPing> pings = RealKubernetesRollingUpdateIT.pingBetweenNodes(kubernetes, 2);
+        List<Page.Block> edits = page.before("A host was lost").blocks().subList(2, 4);
+        terminal.paste(edits.get(0).commands());
+        awaitStatus(
+                kubernetes, status -> status.contains("Passwords: 2") && !status.matches("(?s).*used by node0[12].*"));
+        terminal.paste(edits.get(1).commands());
+
+        awaitStatus(kubernetes, status -> !status.contains("Passwords:") && status.contains("1 established"));
+        assertThat(terminal.paste(pods)).isNotEmpty().isEqualTo(containers);
+        // Without ESP in the kernel, sleeve pauses while its connection is replaced.
+        int allowedLoss = Environment.encryptedOverlay().equals("sleeve") ? 20 : 0;
+        pings.forEach(ping -> ping.end(allowedLoss, kubernetes::logs));
+    }
+
+    private void awaitStatus(RealKubernetes kubernetes, Predicate<String> expected) {
+        for (Node node : List.of(lab.node(1), lab.node(2))) {
+            Await.until(
+                    "the passwords of " + node,
+                    Duration.ofMinutes(4),
+                    kubernetes::logs,
+                    () -> expected.test(node.inside(() -> Agent.answer("GET /status HTTP/1.0\r\n\r\n", 30_000))));
+        }
+    }
+
+    @Test
+    void tokenChangesOnlyTheNetworkConditionOfItsOwnNode() throws IOException {
+        RealKubernetes kubernetes = RealKubernetes.start(lab, 2);
+        kubernetes.kubectl("apply", "-f", "deploy/admission.yaml", "-f", "deploy/fastdp.yaml");
+        kubernetes.await("condition=NetworkUnavailable=False", "node", "node01");
+        Terminal terminal = kubernetes.workstation();
+        terminal.paste("""
+                kubectl create clusterrole read-before-patch --verb=get --resource=nodes/status
+                kubectl create clusterrolebinding read-before-patch --clusterrole=read-before-patch --serviceaccount=kube-system:weave-net
+                kubectl -n kube-system run agent --image=none --overrides='{"spec": {"nodeName": "node01", "serviceAccountName": "weave-net"}}'
+                """);
+        String patch = "kubectl patch node %s --subresource=status --patch '%s'" + AS_AGENT;
+        String condition = "status: {conditions: [{type: NetworkUnavailable, status: Unknown}]}";
+
+        assertThat(terminal.paste(patch.formatted("node01", condition))).contains("patched");
+        assertThat(terminal.paste(patch.formatted("node02", condition))).contains("only the node on which");
+        for (String other : List.of(
+                "metadata: {labels: {a: b}}",
+                "status: {capacity: {pods: 1}}",
+                condition.replace("NetworkUnavailable", "Ready"))) {
+            assertThat(terminal.paste(patch.formatted("node01", other))).contains("only the condition");
+        }
+        assertThat(terminal.paste("kubectl -n kube-system create configmap other" + AS_AGENT))
+                .contains("only the ConfigMaps");
+    }
+}
