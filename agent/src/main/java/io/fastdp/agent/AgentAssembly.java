@@ -5,6 +5,7 @@ import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.feature.FeatureContext;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.feature.GuardFeature;
+import io.fastdp.agent.feature.IsolationFeature;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.policy.PolicyFirewall;
 import io.fastdp.agent.policy.PolicyNetwork;
@@ -280,12 +281,15 @@ final class AgentAssembly {
         var forFeatures = new FeatureContext.Node(
                 forwarder.mesh(),
                 forwarder.loop()::state,
-forwarder.programmer(), forwarder.revoker(queue), forwarder.dataPath(),
+                forwarder.programmer(),
+                forwarder.revoker(queue),
+                forwarder.dataPath(),
                 forwarder.sleeve(),
                 adopted.ipsec().isPresent(),
                 node.route(),
                 host.attached(),
                 backend.containers().attachments(),
+                backend.containers().names(),
                 allocator(),
                 services::ranges,
                 firewall,
@@ -343,8 +347,10 @@ forwarder.programmer(), forwarder.revoker(queue), forwarder.dataPath(),
     }
 
     private Attacher attacher(DataPath dataPath, RouteNetlink route) {
+        String bridge = config.datapath().bridge();
+        var admission = features.get(IsolationFeature.Running.class).admission();
         return new Attacher(
-                route, config.datapath().bridge(), dataPath.portAttacher(route), services::ranges, guard.ownership());
+                route, bridge, dataPath.portAttacher(route), services::ranges, guard.ownership(), admission);
     }
 
     private HostBridge host(
@@ -355,7 +361,7 @@ forwarder.programmer(), forwarder.revoker(queue), forwarder.dataPath(),
                 node.selector(), node.route(), node::plan, bridge, new RepairBackoff(clock), restart(forwarder.mesh()));
         AttachedContainers attached = new AttachedContainers(queue, guard.ownership());
         HostBridge.followContainers(attached, forwarder.dataPath(), kernel, self, parts);
-        HostGateway gateway = HostGateway.open(config, attacher);
+        HostGateway gateway = parts.add(HostGateway.open(config, kernel, attacher));
         guard.adopt(
                 new SourceGuard.Agent(
                         forwarder.mesh(), forwarder.loop()::state, forwarder.programmer(), attached, gateway),
@@ -454,7 +460,7 @@ forwarder.programmer(), forwarder.revoker(queue), forwarder.dataPath(),
         node.selector().restartWhenModuleAppears(bridge, programmer, restart);
         addresses.ifPresent(it -> {
             forwarder.reportWeavePeers(it, clock);
-forwarder.revoker(queue).watch(() -> it.host().status().problems().declaredGone());
+            forwarder.revoker(queue).watch(() -> it.host().status().problems().declaredGone());
             new AllocatorWatchdog(it.host()::isBroken, restart).watch(programmer);
             it.watchBridge(programmer, host.gateway(), host.attacher(), host.attached(), services);
         });

@@ -34,7 +34,9 @@ final class AgentStartup {
             Consumer<AgentLifecycle.Outcome> onEnd)
             throws IOException {
         AgentFacade facade = new AgentFacade(HostResourceNames.of(config), extension, succession::handBack);
-        DoctorRpcHandler findings = new DoctorRpcHandler(DiagnosticsAssembly.doctor(config, kernel, extension, facade));
+        DoctorRpcHandler findings = new DoctorRpcHandler(
+                DiagnosticsAssembly.doctor(config, kernel, extension, facade),
+                config.ipam().isolation().isOn());
         HttpApi api = parts.add(HttpApi.open(config.listeners(), facade, findings::findings));
         parts.add(succession::afterStop);
         requireFreePort(config.mesh());
@@ -55,11 +57,7 @@ final class AgentStartup {
         if (config.docker().isPresent()) {
             Runnable onDockerStart = () -> agent.firewall().ifPresent(HostRulesReconciler::changed);
             DockerIntegration docker = parts.add(DockerIntegration.start(
-                    config.docker().get(),
-                    containers.attachments(),
-                    containers.executor(),
-                    containers.names(),
-                    onDockerStart));
+                    config, containers.attachments(), containers.executor(), containers.names(), onDockerStart));
             facade.setDockerProblems(docker::problems);
         }
         if (config.listeners().cni().isPresent()) {

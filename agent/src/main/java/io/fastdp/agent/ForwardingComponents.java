@@ -1,7 +1,5 @@
 package io.fastdp.agent;
 
-import io.fastdp.controller.membership.PathRevoker;
-
 import io.fastdp.agent.status.CounterCollector;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.addressing.IpamIntegration;
@@ -15,6 +13,7 @@ import io.fastdp.controller.loop.AgentLoop;
 import io.fastdp.controller.loop.BacklogLogger;
 import io.fastdp.controller.loop.EndpointMoveCounter;
 import io.fastdp.controller.loop.EventQueue;
+import io.fastdp.controller.membership.PathRevoker;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.dns.DnsService;
@@ -67,9 +66,9 @@ record ForwardingComponents(
                 () -> to.reportWeavePeers(mesh.view(), gossip.claims(), clock.get()));
     }
 
-PathRevoker revoker(EventQueue queue) {
-return new PathRevoker(loop::state, queue, programmer);
-}
+    PathRevoker revoker(EventQueue queue) {
+        return new PathRevoker(loop::state, queue, programmer);
+    }
 
     CounterCollector counters(ProgrammerCounters kernel, EventQueue queue, EndpointMoveCounter moves) {
         return new CounterCollector(loop::state, kernel, dataPath, sleeve, queue, moves, overlay::renewals);
@@ -83,6 +82,7 @@ return new PathRevoker(loop::state, queue, programmer);
                         self,
                         mesh,
                         config.identity().dbPrefix(),
-                        () -> loop.state().endpoints())));
+                        () -> loop.state().endpoints(),
+                        config.ipam().isolation())));
     }
 }

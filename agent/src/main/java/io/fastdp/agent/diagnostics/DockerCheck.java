@@ -1,5 +1,7 @@
 package io.fastdp.agent.diagnostics;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.net.HostAndPort;
 import io.fastdp.diagnostics.doctor.ExternalCheck;
 import io.fastdp.diagnostics.doctor.finding.Finding;
@@ -22,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,6 +75,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
             found.addAll(names(server.get(), networks, docker));
         }
         ours.get().ipam().filter(any -> isPlugin).ifPresent(ipam -> found.addAll(overlaps(networks, ipam.range())));
+        found.addAll(sharedSubnets(networks));
         return found;
     }
 
@@ -112,6 +116,23 @@ public record DockerCheck(Path root) implements ExternalCheck {
         return text.isBlank()
                 ? List.of()
                 : DaemonSettings.read(text.getBytes(StandardCharsets.UTF_8)).dns();
+    }
+
+    private static List<Finding> sharedSubnets(List<DockerNetwork> networks) {
+        ListMultimap<Cidr, String> names = ArrayListMultimap.create();
+        networks.stream()
+                .filter(DockerNetwork::isOurs)
+                .sorted(Comparator.comparing(DockerNetwork::name))
+                .forEach(network -> network.subnets().forEach(subnet -> names.put(subnet, network.name())));
+        return names.keySet().stream()
+                .filter(subnet -> names.get(subnet).size() > 1)
+                .map(
+                        subnet -> Finding.of(
+                                Severity.NOTE,
+                                "Docker's networks " + String.join(" and ", names.get(subnet))
+                                        + " are one network, because they share the subnet " + subnet,
+                                "to separate them, give each a --subnet of its own, and start the agents with --isolate-subnets"))
+                .toList();
     }
 
     private static List<Finding> overlaps(List<DockerNetwork> networks, Cidr range) {

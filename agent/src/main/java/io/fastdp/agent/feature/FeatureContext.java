@@ -1,7 +1,5 @@
 package io.fastdp.agent.feature;
 
-import io.fastdp.controller.membership.PathRevoker;
-
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.base.log.OpenProblems;
@@ -11,6 +9,8 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.datapath.DataPath;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.membership.PathRevoker;
+import io.fastdp.dns.DnsService;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
@@ -35,13 +35,14 @@ public record FeatureContext(
             Mesh mesh,
             Supplier<ForwardingState> state,
             KernelProgrammer programmer,
-PathRevoker revoker,
-DataPath dataPath,
+            PathRevoker revoker,
+            DataPath dataPath,
             Optional<SleeveForwarder> sleeve,
             boolean hasIpsec,
             RouteNetlink route,
             AttachedContainers attached,
             AttachmentService attachments,
+            Optional<DnsService> names,
             Optional<AllocatorService> allocator,
             Supplier<List<IpPrefix>> serviceRanges,
             Optional<HostRulesReconciler> firewall,

@@ -21,7 +21,10 @@ public final class Features {
             new NatFeature(),
             new MulticastFeature(),
             new GuardFeature(),
-            new FixedAddressFeature(), new RestrictedApiFeature(), new PasswordFeature());
+            new FixedAddressFeature(),
+            new IsolationFeature(),
+            new RestrictedApiFeature(),
+            new PasswordFeature());
 
     private final List<Feature.Instance<?>> instances;
 

@@ -98,6 +98,9 @@ public enum LaunchFlag {
     SOURCE_GUARD(Group.FORWARDING, Kind.SWITCH, "", "true", """
             Keep this node's containers from claiming the IP and MAC addresses of other containers and of the nodes'
             bridges. Turn it off with `--source-guard=false`."""),
+    ISOLATE_SUBNETS(Group.FORWARDING, """
+            Make each subnet of the range, except the default one, a network that no other container and no host can
+            reach. All nodes need this flag. Running containers join their networks when they are recreated."""),
     WEAVE_BRIDGE(Group.FORWARDING, Kind.TEXT, "NAME", HostResourceNames.DEFAULT_BRIDGE, """
             The name of the bridge to which containers are attached."""),
     DATAPATH(Group.FORWARDING, Kind.TEXT, "NAME", "", """

@@ -10,6 +10,7 @@ import io.fastdp.controller.attach.AttachRequest;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.AttachmentService.Attached;
 import io.fastdp.controller.attach.BridgePorts;
+import io.fastdp.controller.attach.ExposeMode;
 import io.fastdp.controller.attach.InterfaceOptions;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.NamespaceRef;
@@ -110,12 +111,18 @@ final class ControlHandler {
     }
 
     private CompletionStage<ApiResponse> expose(ApiRequest request) {
-        boolean masquerade = !request.isTrue("skipNAT");
         return onAddress(
                 request,
-                address -> onBridge(ports -> ports.expose(address, masquerade))
+                address -> onBridge(ports -> ports.expose(address, mode(request)))
                         .thenApply(added -> ApiResponse.noContent())
                         .exceptionally(e -> ApiResponse.error(500, "unable to expose: " + Futures.message(e))));
+    }
+
+    private static ExposeMode mode(ApiRequest request) {
+        if (request.isTrue("hostOnly")) {
+            return ExposeMode.HOST_ONLY;
+        }
+        return request.isTrue("skipNAT") ? ExposeMode.ROUTED : ExposeMode.MASQUERADED;
     }
 
     private CompletionStage<ApiResponse> hide(ApiRequest request) {
@@ -197,11 +204,10 @@ final class ControlHandler {
 
     /** Exposes this host with the addresses that the {@code address} parameters request. */
     private CompletionStage<ApiResponse> exposeWanted(ApiRequest request) {
-        boolean masquerade = !request.isTrue("skipNAT");
         return parseThen(
                 () -> wanted(request),
                 "",
-                wanted -> attempt(wanted, network -> network.expose(wanted, masquerade), Function.identity()));
+                wanted -> attempt(wanted, network -> network.expose(wanted, mode(request)), Function.identity()));
     }
 
     /** The operation is cancelled if the client disconnects. */

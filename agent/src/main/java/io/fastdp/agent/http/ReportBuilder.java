@@ -4,6 +4,7 @@ import io.fastdp.agent.feature.DirectRoutingFormatter;
 import io.fastdp.agent.feature.FixedRangeFormatter;
 import io.fastdp.agent.feature.MulticastFormatter;
 import io.fastdp.agent.feature.NatFormatter;
+import io.fastdp.agent.feature.RestrictedApiFeature;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -11,6 +12,7 @@ import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.CacheReport;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.ebpf.CacheStatus;
@@ -60,6 +62,8 @@ final class ReportBuilder {
                 status.feature(MulticastStatus.class)
                         .map(multicast -> MulticastFormatter.report(multicast, status.router())),
                 status.feature(GuardStatus.class).map(guard -> guard.state().code()),
+                status.feature(IsolationReport.class),
+                status.feature(RestrictedApiFeature.Restricted.class).map(any -> true),
                 status.names().map(names -> DnsHandler.report(names, tables)),
                 Optional.of(status.parts()),
                 Optional.of(problems),

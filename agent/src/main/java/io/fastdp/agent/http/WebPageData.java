@@ -8,6 +8,7 @@ import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.log.Problem;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.report.ConnectionReport;
+import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.direct.DirectRoutingStatus;
@@ -68,6 +69,7 @@ final class WebPageData {
                 .ifPresent(multicast -> all.with("multicast", MulticastFormatter.webPage(multicast, status.router())));
         NatFormatter.report(status).ifPresent(nat -> all.with("natTraversal", nat.summary()));
         status.host().ipam().ifPresent(ipam -> all.with("addresses", addresses(ipam)));
+        status.feature(IsolationReport.class).ifPresent(isolation -> all.with("isolation", JsonObject.of(isolation)));
         status.policies().ifPresent(policies -> all.with("policies", policies(policies)));
         return all;
     }

@@ -2,6 +2,7 @@ package io.fastdp.agent.kubernetes;
 
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.controller.attach.AttachmentService;
+import io.fastdp.controller.attach.ExposeMode;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
 import io.fastdp.ipam.AllocatorStatus;
@@ -164,7 +165,7 @@ final class BridgeAddressTask implements Runnable {
         if (LocalAgentAdapter.await(agent.attachments()
                 .orElseThrow(() -> new IOException("the agent is still starting"))
                 .ports()
-                .expose(address, true))) {
+                .expose(address, ExposeMode.MASQUERADED))) {
             LOG.info("The bridge has address {}", address);
         }
     }

@@ -179,11 +179,17 @@ function multicastFacts({ error, groups, subscribers, sent, suppressed, flooded 
     ['Get all groups', flooded.length ? flooded.map(each => make('div', {}, make('bdi', {}, names(each)), `: ${each.reason}`)) : 'No nodes']];
 }
 
+function networkFacts(networks) {
+  if (!networks.length) return [['Networks', 'None has a container on this node']];
+  return networks.map(network => [network.Subnet,
+    [...network.Members, ...network.NotIsolated.map(name => `${name}: not isolated until it is recreated`)].map(text => make('div', {}, text))]);
+}
+
 function facts() {
   const section = (title, id, rows) => make('section', { 'aria-labelledby': id }, make('h2', { id }, title),
     make('dl', {}, rows.filter(([, value]) => value !== undefined && value !== '').map(([name, value]) => [make('dt', {}, name), make('dd', {}, value)]).flat()));
-  const { addresses, policies, podMtu, multicast } = data;
-  const state = [addresses, policies, podMtu, multicast, data.rules, data.bridgeType, data.directRouting, data.natTraversal, data.encryption, data.name];
+  const { addresses, policies, podMtu, multicast, isolation } = data;
+  const state = [addresses, policies, podMtu, multicast, isolation, data.rules, data.bridgeType, data.directRouting, data.natTraversal, data.encryption, data.name];
   draw('facts', state, () => [
     section('This node', 'this', [
       ['Peer name', data.name],
@@ -198,6 +204,7 @@ function facts() {
       ['Range', `${addresses.range}, ${number(addresses.size)} addresses`],
       ['In use here', number(addresses.used)],
       ['Waiting', addresses.waiting ? count(addresses.waiting, 'request') : '']]) : '',
+    isolation ? section('Isolated networks', 'isolation', networkFacts(isolation.Networks)) : '',
     multicast ? section('Multicast', 'multicast', multicastFacts(multicast)) : '',
     policies ? section('Network policies', 'policies', [
       ['State', policies.summary],

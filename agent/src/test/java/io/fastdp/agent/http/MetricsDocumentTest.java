@@ -1,11 +1,11 @@
 package io.fastdp.agent.http;
 
-import io.fastdp.controller.membership.PasswordRotation;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.agent.status.StatusBuilder;
+import io.fastdp.controller.membership.PasswordRotation;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.dns.DnsStatus;
 import io.fastdp.ebpf.CacheStatus;
@@ -77,7 +77,8 @@ class MetricsDocumentTest {
                         .with(new CacheStatus(
                                 CacheStatus.State.ON, Optional.empty(), 1, 0, List.of(), List.of(), CacheTraffic.NONE))
                         .with(new PasswordRotation.Status(List.of()))
-.with(new NatStatus(Optional.empty(), Map.of()))
+                        .with(new IsolationReport(List.of()))
+                        .with(new NatStatus(Optional.empty(), Map.of()))
                         .with(MulticastStatuses.small()
                                 .feature(MulticastStatus.class)
                                 .orElseThrow())

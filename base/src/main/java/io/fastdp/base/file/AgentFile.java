@@ -11,6 +11,7 @@ import java.util.Optional;
 public enum AgentFile {
     IPAM_JOURNAL("ipam.journal", Lifetime.UNTIL_RESET),
     EXPOSED("exposed", Lifetime.UNTIL_RESET),
+    HOST_ONLY("host-only", Lifetime.UNTIL_RESET),
     OWNERS("owners", Lifetime.UNTIL_RESET),
     NAMES("names", Lifetime.UNTIL_RESET),
     DNS_PORT_CONFLICTS("dns-port-conflicts", Lifetime.UNTIL_RESET),
@@ -22,7 +23,7 @@ public enum AgentFile {
     NO_HOST_RULES("no-host-rules", Lifetime.UNTIL_RESET),
     EVENTS("events", Lifetime.UNTIL_RESET),
     BUNDLE("bundle.tar.gz", Lifetime.UNTIL_RESET),
-    PASSWORD_USE("password-use", Lifetime.UNTIL_REJOIN),
+    PASSWORD_USE("password-use", Lifetime.UNTIL_RESET),
     STATE("state.json", Lifetime.UNTIL_REJOIN),
     WEAVE_DATABASE("data.db", Lifetime.UNTIL_REJOIN),
     PEER_NAME("peer-name", Lifetime.PERMANENT),

@@ -23,18 +23,24 @@ public final class DoctorRpcHandler implements RpcHandler<RpcKind.Empty, DoctorR
 
     /** The {@link NodeFindings} and the agent's version. Agents before 0.4.0 send no version. */
     public record Response(
-            List<Finding.Plain> findings, String version, List<String> notSeen, List<InetAddress> openAddresses)
+            List<Finding.Plain> findings,
+            String version,
+            List<String> notSeen,
+            List<InetAddress> openAddresses,
+            Optional<Boolean> isolatesSubnets)
             implements JsonRecord {}
 
     private static final long CACHE_NANOS = Duration.ofSeconds(3).toNanos();
 
     private final Doctor doctor;
+    private final boolean isolatesSubnets;
     private final ReentrantLock lock = new ReentrantLock();
     private Optional<NodeFindings> last = Optional.empty();
     private long cachedAt;
 
     /** Creates the handler without running the doctor. */
-    public DoctorRpcHandler(Doctor doctor) {
+    public DoctorRpcHandler(Doctor doctor, boolean isolatesSubnets) {
+        this.isolatesSubnets = isolatesSubnets;
         this.doctor = doctor;
     }
 
@@ -57,6 +63,7 @@ public final class DoctorRpcHandler implements RpcHandler<RpcKind.Empty, DoctorR
         NodeFindings result = findings();
         List<Finding.Plain> findings =
                 result.findings().stream().map(Finding::withoutMarkup).toList();
-        return new Response(findings, ProgramVersion.text(), result.unseen(), result.openAddresses());
+        return new Response(
+                findings, ProgramVersion.text(), result.unseen(), result.openAddresses(), Optional.of(isolatesSubnets));
     }
 }

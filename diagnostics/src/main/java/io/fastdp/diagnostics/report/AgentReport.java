@@ -6,6 +6,7 @@ import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.SkipReason;
 import io.fastdp.netlink.route.IpPrefix;
@@ -25,6 +26,8 @@ import java.util.Optional;
  * @param fixedRange the fixed range and its users, if there is one
  * @param multicast the state of multicast snooping, if it is on
  * @param sourceGuard the code of the source guard's state; empty on a secondary network
+ * @param isolation the isolated networks, with {@code --isolate-subnets}
+ * @param restrictedApi present with {@code --restrict-api}
  * @param host the names of the agent's devices and files; empty for Weave Net and the first fastdp release, which do
  *     not report them
  * @param problems absent if the agent predates machine-readable codes; {@link StatusSource#problems} covers both cases
@@ -45,6 +48,8 @@ public record AgentReport(
         Optional<FixedRangeReport> fixedRange,
         Optional<MulticastReport> multicast,
         Optional<String> sourceGuard,
+        Optional<IsolationReport> isolation,
+        @JsonMember("RestrictedAPI") Optional<Boolean> restrictedApi,
         @JsonMember("DNS") Optional<Dns> dns,
         Optional<HostResourceNames> host,
         Optional<List<Problem>> problems,
@@ -78,6 +83,10 @@ public record AgentReport(
     /** The {@code host:port} of the DNS server, if it listens. */
     public Optional<String> dnsAddress() {
         return dns.map(Dns::address).filter(address -> !address.isEmpty());
+    }
+
+    public IsolatedSubnets isolatedSubnets() {
+        return isolation.flatMap(any -> ipam).map(IpamReport::subnetsIfIsolated).orElse(IsolatedSubnets.NONE);
     }
 
     /** Whether the report says that the mesh has no password. */

@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.report;
 
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord.Capitalized;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
@@ -79,4 +80,10 @@ public record IpamReport(
      * @param text for people
      */
     public record Status(boolean ready, String text) implements Capitalized {}
+
+    public IsolatedSubnets subnetsIfIsolated() {
+        return new IsolatedSubnets(
+                Optional.of(range),
+                Optional.of(defaultSubnet).filter(text -> !text.isEmpty()).map(Cidr::parse));
+    }
 }

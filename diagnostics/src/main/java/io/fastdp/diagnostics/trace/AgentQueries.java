@@ -8,6 +8,7 @@ import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DirectRoutingReport;
@@ -107,6 +108,10 @@ final class AgentQueries {
                 .map(each -> IpVersion.of(each.address().startsWith("[")))
                 .collect(Collectors.toSet());
         return used.isEmpty() ? Set.of(IpVersion.IPV4, IpVersion.IPV6) : used;
+    }
+
+    IsolatedSubnets isolation() {
+        return report.map(AgentReport::isolatedSubnets).orElse(IsolatedSubnets.NONE);
     }
 
     String nodeName() {

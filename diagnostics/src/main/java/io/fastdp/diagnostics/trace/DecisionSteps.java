@@ -8,8 +8,10 @@ import io.fastdp.diagnostics.trace.StepCounters.Counter;
 import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
+import io.fastdp.ipam.address.Cidr;
 import java.net.InetAddress;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Factory methods for the decision steps in the output of {@code fastdp trace}. The output lists a packet's path as a
@@ -98,5 +100,15 @@ final class DecisionSteps {
                         "drops traffic between nodes: " + rule.name().text(),
                         "let it accept TCP and UDP " + meshPort + ", UDP " + (meshPort + 1) + " and ESP between nodes")
                 .counted(Counter.firewall(rule.key()));
+    }
+
+    /** Either end may be outside all isolated networks. */
+    static TraceStep isolated(Optional<Cidr> from, Optional<Cidr> to) {
+        Function<Optional<Cidr>, String> name =
+                network -> network.map(it -> "the isolated network " + it).orElse("the default network");
+        return TraceStep.end(
+                "isolation",
+                "separates the source in " + name.apply(from) + " from the destination in " + name.apply(to),
+                "connect both to one network; recreate a container that is older than the flag");
     }
 }

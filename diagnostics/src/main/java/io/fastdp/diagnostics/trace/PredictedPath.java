@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.trace;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
@@ -11,6 +12,7 @@ import io.fastdp.diagnostics.trace.TraceContext.Host;
 import io.fastdp.diagnostics.trace.TraceContext.Source;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.diagnostics.trace.TraceStep.Verdict;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.Link;
 import java.net.InetAddress;
@@ -127,6 +129,9 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         private boolean fromPod(ContainerDevice pod) {
+            if (source.hop().filter(hop -> hop.device().equals(pod.device())).isEmpty() && !isInSameNetwork()) {
+                return false;
+            }
             if (source.hop().isEmpty()) {
                 return path.stop(
                         source.name(),
@@ -169,10 +174,19 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             if (!bridge.get().isUp()) {
                 return path.stop(host.bridge(), "is down", "ip link set " + host.bridge() + " up");
             }
-            if (!path.passes(filter.byPort(pod.port()))) {
+            if (!isInSameNetwork() || !path.passes(filter.byPort(pod.port()))) {
                 return false;
             }
             return mac.get().equals(bridge.get().mac()) ? byHost() : switched(mac.get());
+        }
+
+        private boolean isInSameNetwork() {
+            IsolatedSubnets subnets = context.agent().isolation();
+            Optional<MacAddress> receiver = resolved(destination)
+                    .filter(any -> subnets.range().isPresent() && !host.own().contains(destination));
+            Optional<Cidr> from = source.pod().flatMap(pod -> subnets.networkOf(pod.mac()));
+            Optional<Cidr> to = receiver.flatMap(subnets::networkOf);
+            return receiver.isEmpty() || from.equals(to) || path.stop(DecisionSteps.isolated(from, to));
         }
 
         /** Returns the MAC address that ARP or neighbour discovery would yield for an address. */
@@ -190,7 +204,8 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         }
 
         private boolean fromHost() {
-            if (!translate()
+            if (!isInSameNetwork()
+                    || !translate()
                     || !path.passes(filter.at(
                             Hook.OUTPUT, "", host.hop().map(Hop::device).orElse(""), false))) {
                 return false;

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
 import io.fastdp.controller.attach.ContainerDevice;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
@@ -207,7 +208,19 @@ record TraceContext(
      * @param connection the connection over which that node is reached
      * @param relays the nodes between this one and the owner, in order
      */
-    record Agent(Optional<String> trouble, Optional<Owner> owner, Optional<PathToPeer> connection, List<Relay> relays) {
+    record Agent(
+            Optional<String> trouble,
+            Optional<Owner> owner,
+            Optional<PathToPeer> connection,
+            List<Relay> relays,
+            IsolatedSubnets isolation) {
+        Agent(Optional<String> trouble, Optional<Owner> owner, Optional<PathToPeer> connection, List<Relay> relays) {
+            this(trouble, owner, connection, relays, IsolatedSubnets.NONE);
+        }
+
+        Agent with(IsolatedSubnets subnets) {
+            return new Agent(trouble, owner, connection, relays, subnets);
+        }
 
         /** The owner's name to display; blank if it is unknown. */
         String ownerName() {

@@ -193,12 +193,12 @@ public final class AttachExecutor implements BridgePorts, Closeable {
 
     @Override
     public CompletionStage<Set<IpPrefix>> bridgeAddresses() {
-        return run(Attacher::bridgeAddresses);
+        return run(attacher -> host.gateway().routing(attacher.bridgeAddresses()));
     }
 
     @Override
-    public CompletionStage<Boolean> expose(Cidr address, boolean masquerade) {
-        return withRules(attacher -> host.gateway().expose(attacher, address, masquerade));
+    public CompletionStage<Boolean> expose(Cidr address, ExposeMode mode) {
+        return withRules(attacher -> host.gateway().expose(attacher, address, mode));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static io.fastdp.controller.attach.NamespaceWork.in;
 import static io.fastdp.controller.attach.NamespaceWork.inside;
 import static io.fastdp.controller.attach.NamespaceWork.withErrorContext;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.BridgePorts.AttachResult;
@@ -11,7 +12,6 @@ import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.BridgeException;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
-import io.fastdp.controller.device.VethPair;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
@@ -43,10 +43,11 @@ public final class Attacher {
     private final PortAttacher plug;
     private final Supplier<List<IpPrefix>> services;
     private final AddressOwnership ownership;
+    private final NetworkAdmission admission;
 
     /** An attacher for any data path; the caller owns {@code route}. */
     public Attacher(RouteNetlink route, String bridge, PortAttacher plug) {
-        this(route, bridge, plug, List::of, AddressOwnership.UNGUARDED);
+        this(route, bridge, plug, List::of, AddressOwnership.UNGUARDED, NetworkAdmission.NONE);
     }
 
     /** @param services the current Service ranges, to which containers get {@link ServiceRoutes} */
@@ -55,7 +56,9 @@ public final class Attacher {
             String bridge,
             PortAttacher plug,
             Supplier<List<IpPrefix>> services,
-            AddressOwnership ownership) {
+            AddressOwnership ownership,
+            NetworkAdmission admission) {
+        this.admission = admission;
         this.ownership = ownership;
         this.services = services;
         this.route = route;
@@ -161,13 +164,15 @@ public final class Attacher {
      * @return false if one of them exists
      */
     private boolean create(String name, InterfaceRequest request, Link master, NetworkNamespace namespace)
-            throws NetlinkException {
+            throws IOException {
         LinkSpec inner = LinkSpec.peer(request.interfaceName())
                 .withMtu(request.options().mtu().orElse(master.mtu()))
                 .inNamespace(namespace);
-        LinkSpec outer = LinkSpec.veth(name, request.mac().map(inner::withMac).orElse(inner))
-                .withMtu(VethPair.LARGEST_MTU)
-                .started();
+        LinkSpec outer = admission.pair(
+                name,
+                request.mac().map(inner::withMac).orElse(inner),
+                request.addresses(),
+                request.options().mac());
         return NetlinkCalls.attempt(() -> route.links().create(plug.prepare(outer, master)), Errno.EEXIST);
     }
 
@@ -214,6 +219,7 @@ public final class Attacher {
             throws IOException {
         Set<InetAddress> present = isNew ? Set.of() : end.addresses();
         Set<InetAddress> missing = Sets.difference(wanted.ipAddresses(), present);
+        admission.admit(hostEnd, Collections2.filter(wanted.addresses(), each -> !present.contains(each.address())));
         // The container may have changed the MAC address of an existing interface.
         boolean choseMac = isNew || (!missing.isEmpty() && wanted.mac().equals(Optional.of(end.mac())));
         ownership.grant(
@@ -338,7 +344,7 @@ public final class Attacher {
     }
 
     DockerVethPairs offered() throws IOException {
-        return new DockerVethPairs(route, bridge(), plug, ownership);
+        return new DockerVethPairs(route, bridge(), plug, ownership, admission);
     }
 
     private BridgeAddresses own() throws IOException {

@@ -4,7 +4,9 @@ import com.google.common.collect.Sets;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.PortAlias.Word;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
@@ -68,6 +70,7 @@ public record Attachment(
                         .map(Set::of)
                         .orElse(Set.of()),
                 addressOf(mac)
+                        .or(() -> IsolatedSubnets.memberBehind(hostEnd).map(Cidr::address))
                         .or(() -> PortAlias.read(hostEnd, Word.IPV4)
                                 .flatMap(Attachment::parse)
                                 .map(IpPrefix::address)));
@@ -160,7 +163,7 @@ public record Attachment(
 
     /** Whether a MAC address is derived from this IPv4 address, or from the one at the end of this IPv6 address. */
     public static boolean isDerived(MacAddress mac, InetAddress from) {
-        return macOf(Ipv6Range.ipv4Of(from)).equals(mac);
+        return macOf(Ipv6Range.ipv4Of(from)).equals(mac) || IsolatedSubnets.isMemberMac(mac, Ipv6Range.ipv4Of(from));
     }
 
     /** The address from which the MAC was derived; empty if the MAC has another origin. */

@@ -2,8 +2,10 @@ package io.fastdp.controller.attach;
 
 import io.fastdp.base.concurrent.Transaction;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
+import io.fastdp.controller.device.BridgeException;
 import io.fastdp.ipam.AddressAssignments;
 import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.AllocatorReply;
@@ -15,6 +17,8 @@ import io.fastdp.netlink.route.LinkIndex;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +54,7 @@ public final class AttachmentService {
     private final Map<String, Transaction<?>> attempts = new ConcurrentHashMap<>();
 
     private volatile Optional<FixedAddressSource> fixedAddresses = Optional.empty();
+    private volatile IsolatedSubnets isolation = IsolatedSubnets.NONE;
     private volatile Admission admission = port -> CompletableFuture.completedFuture(null);
     private volatile Function<Inet4Address, CompletionStage<?>> releaseReservation = CompletableFuture::completedFuture;
 
@@ -100,6 +106,7 @@ public final class AttachmentService {
                 config.ipam().ipv6(),
                 AttachExecutor.afterTimeout(),
                 config.role());
+        isolation = config.ipam().isolation();
     }
 
     /**
@@ -108,6 +115,16 @@ public final class AttachmentService {
      */
     public static String reservationOf(Inet4Address address) {
         return "docker-reserved:" + address.getHostAddress();
+    }
+
+    /** Groups requested addresses so that one interface can have each group. */
+    public Collection<List<RequestedAddress>> byNetwork(List<RequestedAddress> wanted) {
+        return wanted.stream()
+                .collect(Collectors.groupingBy(
+                        each -> RequestedAddress.named(each).flatMap(isolation::networkOf),
+                        LinkedHashMap::new,
+                        Collectors.toList()))
+                .values();
     }
 
     /** The name of the bridge. */
@@ -214,16 +231,14 @@ public final class AttachmentService {
 
     /**
      * Gives the bridge addresses, so that this host reaches the containers.
-     *
-     * @param masquerade whether traffic between the containers' network and others gets this host's address
      */
-    public Transaction<List<Cidr>> expose(List<RequestedAddress> wanted, boolean masquerade) {
+    public Transaction<List<Cidr>> expose(List<RequestedAddress> wanted, ExposeMode mode) {
         Transaction<List<Cidr>> transaction = new Transaction<>();
         return transaction.commitAfter(inSequence(
                         wanted, each -> unreserve(each).thenCompose(done -> assign(transaction, each, EXPOSED)))
                 .thenCompose(addresses -> inSequence(
                         addresses,
-                        address -> ports.expose(address, masquerade).thenApply(added -> {
+                        address -> ports.expose(address, mode).thenApply(added -> {
                             if (added) {
                                 transaction.onRollback(() -> ports.hide(address));
                             }
@@ -353,12 +368,20 @@ public final class AttachmentService {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         Cidr container = addresses.get(0);
+        if (isolation.networkOf(container).isPresent()) {
+            return CompletableFuture.failedFuture(
+                    new BridgeException(
+                            container.network()
+                                    + " is an isolated network, so the host cannot be its gateway: use the default subnet, or name a container as the gateway"));
+        }
         return ports.bridgeAddresses().thenCompose(own -> {
             Optional<AllocatorStatus> status = allocator.map(AddressControl::status);
             Optional<Inet4Address> found = GatewaySelector.of(container, own, status.map(AllocatorStatus::range));
             return found.isPresent()
                     ? CompletableFuture.completedFuture(found)
-                    : expose(List.of(new RequestedAddress.Free(status.flatMap(it -> subnet(container, it)))), true)
+                    : expose(
+                                    List.of(new RequestedAddress.Free(status.flatMap(it -> subnet(container, it)))),
+                                    ExposeMode.GATEWAY)
                             .result()
                             .thenApply(given -> Optional.of(given.get(0).address()));
         });

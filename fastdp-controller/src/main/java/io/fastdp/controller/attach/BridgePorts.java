@@ -41,15 +41,13 @@ public interface BridgePorts {
     /** All attached interfaces. */
     CompletionStage<List<Attachment>> list();
 
-    /** The bridge's own addresses. */
+    /** The bridge's addresses that can be a gateway. */
     CompletionStage<Set<IpPrefix>> bridgeAddresses();
 
     /**
      * Gives the bridge an address, by which containers reach this host; false if the bridge had it.
-     *
-     * @param masquerade whether traffic between the containers' network and others gets this host's address
      */
-    CompletionStage<Boolean> expose(Cidr address, boolean masquerade);
+    CompletionStage<Boolean> expose(Cidr address, ExposeMode mode);
 
     /** Removes an address from the bridge; false if the bridge did not have it. */
     CompletionStage<Boolean> hide(Cidr address);

@@ -2,7 +2,7 @@ package io.fastdp.controller.attach;
 
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
-import io.fastdp.controller.device.VethPair;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.IpPrefix;
@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
  * Creates the veth pairs for Docker's network plugin. Docker itself moves the inner end into the container and
  * configures it. Confined to one thread; blocks on the kernel.
  */
-record DockerVethPairs(RouteNetlink route, Link bridge, PortAttacher plug, AddressOwnership ownership) {
+record DockerVethPairs(
+        RouteNetlink route, Link bridge, PortAttacher plug, AddressOwnership ownership, NetworkAdmission admission) {
     /**
      * Creates a pair whose outer end is attached and whose inner end stays on the host. A failure leaves nothing
      * behind.
@@ -29,13 +30,12 @@ record DockerVethPairs(RouteNetlink route, Link bridge, PortAttacher plug, Addre
         LinkSpec inner = LinkSpec.peer(DeviceNames.innerOfEndpoint(endpoint))
                 .withMac(mac)
                 .withMtu(bridge.mtu());
-        route.links()
-                .create(plug.prepare(
-                        LinkSpec.veth(name, inner).withMtu(VethPair.LARGEST_MTU).started(), bridge));
+        route.links().create(plug.prepare(admission.pair(name, inner, Cidr.ipv4(addresses), Optional.of(mac)), bridge));
         try {
             Link hostEnd = LinkSettings.present(route, name);
             route.links().setAlias(hostEnd.index(), PortAlias.of(identifier, addresses, mac));
             LinkSettings.refuseRouterAdvertisements(name);
+            admission.admit(hostEnd, Cidr.ipv4(addresses));
             plug.attach(hostEnd, bridge, true);
             ownership.grant(
                     hostEnd,

@@ -1,7 +1,9 @@
 package io.fastdp.controller.attach;
 
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.IpPrefix;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -12,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 public interface HostAttachment {
 
     /** Adds an address to the bridge; yields whether it is new. */
-    CompletionStage<Boolean> expose(Attacher attacher, Cidr address, boolean masquerade) throws IOException;
+    CompletionStage<Boolean> expose(Attacher attacher, Cidr address, ExposeMode mode) throws IOException;
 
     /** Removes an address from the bridge; yields whether the bridge had it. */
     CompletionStage<Boolean> hide(Attacher attacher, Cidr address) throws IOException;
@@ -22,4 +24,9 @@ public interface HostAttachment {
 
     /** Disconnects such a bridge; yields whether it was connected. */
     CompletionStage<Boolean> part(Attacher attacher, String otherBridge) throws IOException;
+
+    /** Those of the bridge's addresses for which the host routes. */
+    default Set<IpPrefix> routing(Set<IpPrefix> addresses) {
+        return addresses;
+    }
 }

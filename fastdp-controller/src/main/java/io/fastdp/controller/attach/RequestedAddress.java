@@ -57,4 +57,12 @@ public sealed interface RequestedAddress {
         }
         return new Fixed(Cidr.parse(address), true);
     }
+
+    /** The address or the subnet; empty for any address of the default subnet. */
+    static Optional<Cidr> named(RequestedAddress wanted) {
+        if (wanted instanceof Free free) {
+            return free.subnet();
+        }
+        return Optional.of(wanted instanceof Fixed fixed ? fixed.address() : ((Given) wanted).address());
+    }
 }

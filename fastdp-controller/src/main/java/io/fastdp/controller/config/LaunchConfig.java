@@ -71,9 +71,19 @@ public record LaunchConfig(
                 identity, mesh, datapath.with(hooks), listeners, ipam, names, docker, logLevel, given, withoutEffect);
     }
 
-public LaunchConfig with(PasswordSource passwords) {
-return new LaunchConfig(identity, mesh.with(passwords), datapath, listeners, ipam, names, docker, logLevel, given, withoutEffect);
-}
+    public LaunchConfig with(PasswordSource passwords) {
+        return new LaunchConfig(
+                identity,
+                mesh.with(passwords),
+                datapath,
+                listeners,
+                ipam,
+                names,
+                docker,
+                logLevel,
+                given,
+                withoutEffect);
+    }
 
     /** The line printed once at start: {@code Command line options: map[name:value …]}, without secrets. */
     public String optionLine() {
@@ -107,12 +117,13 @@ return new LaunchConfig(identity, mesh.with(passwords), datapath, listeners, ipa
             Optional<Cidr> defaultSubnet,
             Optional<String> init,
             Optional<Ipv6Range> ipv6,
-            Optional<Cidr> fixedRange) {
+            Optional<Cidr> fixedRange,
+            IsolatedSubnets isolation) {
 
         /** Without a fixed range. */
         public Ipam(
                 Optional<Cidr> range, Optional<Cidr> defaultSubnet, Optional<String> init, Optional<Ipv6Range> ipv6) {
-            this(range, defaultSubnet, init, ipv6, Optional.empty());
+            this(range, defaultSubnet, init, ipv6, Optional.empty(), IsolatedSubnets.NONE);
         }
 
         /** Returns the address of the fixed range that this one is, or is derived from. */
@@ -134,7 +145,8 @@ return new LaunchConfig(identity, mesh.with(passwords), datapath, listeners, ipa
             Optional<ListenAddress> control,
             Optional<ListenAddress> status,
             Optional<ListenAddress> metrics,
-            Optional<Path> cni, boolean restricted) {
+            Optional<Path> cni,
+            boolean restricted) {
 
         /** HTTP only. */
         public Listeners(

@@ -20,7 +20,7 @@ final class ExposedAddressStore {
     private static final String NO_NAT = " skipNAT";
 
     private final StateFile file;
-    private Map<Cidr, ExposedAddress> exposures = new LinkedHashMap<>();
+    private volatile Map<Cidr, ExposedAddress> exposures = new LinkedHashMap<>();
     private boolean isWritten = true;
 
     /** Starts empty; {@link #restore} reads the file. */

@@ -1,9 +1,12 @@
 package io.fastdp.controller.gateway;
 
+import com.google.common.collect.Sets;
 import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.attach.Attacher;
+import io.fastdp.controller.attach.ExposeMode;
 import io.fastdp.controller.attach.HostAttachment;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.device.BestEffort;
@@ -16,11 +19,14 @@ import io.fastdp.firewall.ExposedAddress;
 import io.fastdp.firewall.HostRulesReconciler;
 import io.fastdp.ipam.AllocatorStatus.AddressConflict;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.IpPrefix;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -37,7 +43,7 @@ import org.slf4j.LoggerFactory;
  * #facts}. A secondary network has no gateway, and refuses both. Thread-safe: changes are serialized, so that the file,
  * the bridge and the rules agree.
  */
-public final class HostGateway implements HostAttachment {
+public final class HostGateway implements HostAttachment, Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HostGateway.class);
 
@@ -45,26 +51,26 @@ public final class HostGateway implements HostAttachment {
     private final String bridge;
     private final NetworkRole role;
     private final GatewayIpv6Addresses ipv6;
+    private final HostOnlyFilter hostOnly;
+    private final IsolatedSubnets isolation;
     private boolean joined;
     private Supplier<CompletionStage<?>> listener = () -> CompletableFuture.completedFuture(true);
     private Consumer<List<IpPrefix>> addressListener = addresses -> {};
     private volatile Optional<AddressConflict> clash = Optional.empty();
 
-    private HostGateway(ExposedAddressStore exposures, String bridge, Optional<Ipv6Range> range, NetworkRole role) {
-        this.role = role;
-        this.ipv6 = new GatewayIpv6Addresses(range);
-        this.exposures = exposures;
-        this.bridge = bridge;
+    private HostGateway(LaunchConfig config, NetlinkKernel kernel) {
+        role = config.role();
+        ipv6 = new GatewayIpv6Addresses(config.ipam().ipv6());
+        exposures = new ExposedAddressStore(
+                new StateFile(AgentFile.EXPOSED.path(config.identity().dbPrefix())));
+        hostOnly = new HostOnlyFilter(config, kernel);
+        isolation = config.ipam().isolation();
+        bridge = config.datapath().bridge();
     }
 
     /** Exposes the saved addresses again, and adopts those that the bridge has. */
-    public static HostGateway open(LaunchConfig config, Attacher attacher) {
-        StateFile file = new StateFile(AgentFile.EXPOSED.path(config.identity().dbPrefix()));
-        HostGateway gateway = new HostGateway(
-                new ExposedAddressStore(file),
-                config.datapath().bridge(),
-                config.ipam().ipv6(),
-                config.role());
+    public static HostGateway open(LaunchConfig config, NetlinkKernel kernel, Attacher attacher) {
+        HostGateway gateway = new HostGateway(config, kernel);
         if (config.role() == NetworkRole.PRIMARY) {
             gateway.restore(attacher, config.ipam().range());
         }
@@ -103,8 +109,15 @@ public final class HostGateway implements HostAttachment {
     private synchronized void restore(Attacher attacher, Optional<Cidr> range) {
         try {
             exposures.restore();
+            hostOnly.restore(exposures.all());
             joined = attacher.hasJoined();
             for (ExposedAddress each : exposures.all()) {
+                isolation
+                        .networkOf(each.address())
+                        .ifPresent(network -> LOG.warn(
+                                "The host does not reach the isolated network {}: run 'fastdp hide {}'",
+                                network,
+                                each.address()));
                 if (attacher.expose(each.address())) {
                     LOG.info("Re-exposing {} on bridge \"{}\"", each.address(), bridge);
                 }
@@ -133,6 +146,7 @@ public final class HostGateway implements HostAttachment {
      * missing.
      */
     public synchronized boolean repair(Attacher attacher, RepairBackoff backoff) throws IOException {
+        hostOnly.repair(exposures.all());
         List<String> missing = new ArrayList<>();
         try {
             BestEffort.run(addresses(), each -> {
@@ -167,12 +181,14 @@ public final class HostGateway implements HostAttachment {
     }
 
     @Override
-    public synchronized CompletionStage<Boolean> expose(Attacher attacher, Cidr address, boolean masquerade)
+    public synchronized CompletionStage<Boolean> expose(Attacher attacher, Cidr address, ExposeMode mode)
             throws IOException {
         requirePrimary("the host cannot have an address in it");
+        requirePossible(attacher, address, mode);
+        hostOnly.set(address, mode == ExposeMode.HOST_ONLY, exposures.all());
         exposeIpv6(attacher, address); // first, since it is the one that a host may refuse
         boolean added = attacher.expose(address);
-        return exposures.put(new ExposedAddress(address, masquerade))
+        return exposures.put(new ExposedAddress(address, mode.masquerades()))
                 ? changed(added)
                 : CompletableFuture.completedFuture(added);
     }
@@ -181,6 +197,7 @@ public final class HostGateway implements HostAttachment {
     public synchronized CompletionStage<Boolean> hide(Attacher attacher, Cidr address) throws IOException {
         boolean removed = attacher.hide(address);
         exposures.remove(address);
+        hostOnly.set(address, false, exposures.all());
         ipv6.hidden(address);
         return changed(removed);
     }
@@ -199,7 +216,8 @@ public final class HostGateway implements HostAttachment {
     public synchronized void replace(Attacher attacher, Cidr old, Cidr next) throws IOException {
         boolean masquerade =
                 exposures.all().stream().noneMatch(each -> each.address().equals(old) && !each.masquerade());
-        expose(attacher, next, masquerade);
+        ExposeMode routed = masquerade ? ExposeMode.MASQUERADED : ExposeMode.ROUTED;
+        expose(attacher, next, hostOnly.contains(old) ? ExposeMode.HOST_ONLY : routed);
         hide(attacher, old);
         attacher.reroute(old.address(), next.address());
         Optional<IpPrefix> derived = ipv6.current(old);
@@ -239,6 +257,36 @@ public final class HostGateway implements HostAttachment {
         boolean removed = attacher.part(other);
         joined = attacher.hasJoined();
         return changed(removed);
+    }
+
+    @Override
+    public synchronized void close() {
+        hostOnly.close();
+    }
+
+    @Override
+    public Set<IpPrefix> routing(Set<IpPrefix> addresses) {
+        return Sets.filter(addresses, each -> Cidr.ipv4(List.of(each)).stream().noneMatch(hostOnly::contains));
+    }
+
+    private void requirePossible(Attacher attacher, Cidr address, ExposeMode mode) throws BridgeException {
+        if (isolation.networkOf(address).isPresent()) {
+            throw new BridgeException(address.network()
+                    + " is an isolated network, so the host can have no address in it: publish a port instead");
+        }
+        if (mode == ExposeMode.GATEWAY && hostOnly.contains(address)) {
+            throw new BridgeException("the container needs a gateway, but " + address
+                    + " is only for the host: run 'fastdp expose' without --host-only");
+        }
+        if (mode == ExposeMode.HOST_ONLY
+                && !hostOnly.contains(address)
+                && attacher.list().stream()
+                        .filter(each -> each.network().isPresent())
+                        .flatMap(each -> each.addresses().stream())
+                        .anyMatch(each -> address.contains(Ipv6Range.ipv4Of(each)))) {
+            throw new BridgeException("the CNI plugin's containers in " + address.network()
+                    + " need the host as their gateway: leave out --host-only");
+        }
     }
 
     private void requirePrimary(String consequence) throws BridgeException {

@@ -59,7 +59,7 @@ class AttachExecutorTest {
     /** The work of these tests changes none of the host's addresses. */
     private static final class NoHost implements HostAttachment {
         @Override
-        public CompletionStage<Boolean> expose(Attacher attacher, Cidr address, boolean masquerade) {
+        public CompletionStage<Boolean> expose(Attacher attacher, Cidr address, ExposeMode mode) {
             throw new UnsupportedOperationException();
         }
 

@@ -154,7 +154,7 @@ class AttachmentServiceTest {
         bridge.held.put("other", FIXED);
 
         Transaction<List<Cidr>> attempt = bridge.attachments()
-                .expose(List.of(RequestedAddress.ANY, new RequestedAddress.Fixed(FIXED, true)), true);
+                .expose(List.of(RequestedAddress.ANY, new RequestedAddress.Fixed(FIXED, true)), ExposeMode.MASQUERADED);
 
         assertThat(failure(attempt)).hasMessageEndingWith("is in use");
         assertThat(bridge.held).containsOnlyKeys("other");

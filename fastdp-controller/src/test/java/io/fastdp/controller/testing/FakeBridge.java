@@ -4,6 +4,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.attach.BridgePorts;
 import io.fastdp.controller.attach.BridgePorts.AttachResult;
+import io.fastdp.controller.attach.ExposeMode;
 import io.fastdp.controller.attach.InterfaceRequest;
 import io.fastdp.controller.attach.NamespaceRef;
 import io.fastdp.controller.config.NetworkRole;
@@ -241,7 +242,7 @@ public final class FakeBridge implements BridgePorts, AddressControl {
     }
 
     @Override
-    public CompletionStage<Boolean> expose(Cidr address, boolean masquerade) {
+    public CompletionStage<Boolean> expose(Cidr address, ExposeMode mode) {
         return unlessInTrouble(() -> onBridge.add(address.prefix()));
     }
 

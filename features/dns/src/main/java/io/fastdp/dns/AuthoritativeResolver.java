@@ -69,7 +69,15 @@ final class AuthoritativeResolver {
                 || (name.length() > 1 && name.indexOf('.') == name.length() - 1);
     }
 
-    /** Whether the table has addresses for the name, so that the response depends on the client. */
+    boolean dependsOnClient(DnsQuery query) {
+        return isRegistered(query)
+                || (containerAddresses.hasIsolatedNetworks()
+                        && internetQuestion(query)
+                                .flatMap(asked -> reverse(DomainNames.canonical(asked.name())))
+                                .isPresent());
+    }
+
+    /** Whether the table has addresses for the name. */
     boolean isRegistered(DnsQuery query) {
         return internetQuestion(query)
                 .filter(asked -> !entries(asked).isEmpty())
@@ -125,6 +133,8 @@ final class AuthoritativeResolver {
         boolean isOurs = DomainNames.isIn(name, options.domain());
         if (asked.type().equals(DnsRecordType.PTR) && !isOurs) {
             return reverse(name)
+                    .filter(any -> containerAddresses.isVisibleTo(
+                            client, ipv4Of(addressIn(name).orElseThrow())))
                     .map(found -> query.answer(
                             List.of(new DefaultDnsPtrRecord(asked.name(), DnsRecord.CLASS_IN, options.ttl(), found)),
                             size));
@@ -134,6 +144,7 @@ final class AuthoritativeResolver {
             return Optional.of(query.answer(List.of(soa(name)), size));
         }
         List<Inet4Address> addresses = new ArrayList<>(client.usable(entries(asked), this::isOnNetwork));
+        addresses.removeIf(each -> !containerAddresses.isVisibleTo(client, each));
         if (addresses.isEmpty() && !isOurs) {
             return Optional.empty();
         }

@@ -3,11 +3,17 @@ package io.fastdp.dns;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.forwarding.EndpointTable;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.MacAddress;
 import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -24,9 +30,12 @@ final class ContainerAddressIndex {
     private final Supplier<EndpointTable> endpoints;
     private final SetMultimap<Inet4Address, InetAddress> byIpv4 = HashMultimap.create();
     private final Set<InetAddress> claimed = new HashSet<>();
+    private final IsolatedSubnets isolation;
+    private final Map<InetAddress, Cidr> networks = new HashMap<>();
     private EndpointTable indexed = EndpointTable.EMPTY;
 
-    ContainerAddressIndex(Supplier<EndpointTable> endpoints) {
+    ContainerAddressIndex(Supplier<EndpointTable> endpoints, IsolatedSubnets isolation) {
+        this.isolation = isolation;
         this.endpoints = endpoints;
     }
 
@@ -42,6 +51,18 @@ final class ContainerAddressIndex {
         return claimed.contains(address);
     }
 
+    boolean hasIsolatedNetworks() {
+        return isolation.isOn();
+    }
+
+    /** Whether a client may learn the name of an address. An attached one must share a network with that container. */
+    boolean isVisibleTo(QuerySource client, Inet4Address address) {
+        return !client.isAttached()
+                || !isClaimed(address)
+                || client.subnets().stream()
+                        .anyMatch(own -> Objects.equals(networks.get(own.address()), networks.get(address)));
+    }
+
     @SuppressWarnings("ReferenceEquality") // tables are large, and replaced when they change
     private void refresh() {
         EndpointTable now = endpoints.get();
@@ -49,12 +70,14 @@ final class ContainerAddressIndex {
             indexed = now;
             byIpv4.clear();
             claimed.clear();
-            now.local().values().forEach(each -> index(each.addresses()));
-            now.remote().values().forEach(each -> index(each.addresses()));
+            networks.clear();
+            now.local().forEach((mac, each) -> index(mac, each.addresses()));
+            now.remote().forEach((mac, each) -> index(mac, each.addresses()));
         }
     }
 
-    private void index(Set<InetAddress> addresses) {
+    private void index(MacAddress mac, Set<InetAddress> addresses) {
+        isolation.networkOf(mac).ifPresent(network -> addresses.forEach(each -> networks.put(each, network)));
         claimed.addAll(addresses);
         for (InetAddress each : addresses) {
             if (each instanceof Inet6Address && !each.isLinkLocalAddress()) {

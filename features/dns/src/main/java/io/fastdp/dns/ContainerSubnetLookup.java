@@ -83,9 +83,6 @@ final class ContainerSubnetLookup {
                 .filter(each -> attached.contains(each.link()))
                 .map(InterfaceAddress::prefix)
                 .toList();
-        return Ipv6Range.assigned(onNetwork).stream()
-                .map(Cidr::network)
-                .distinct()
-                .toList();
+        return Ipv6Range.assigned(onNetwork).stream().distinct().toList();
     }
 }

@@ -3,6 +3,7 @@ package io.fastdp.dns;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.config.DnsOptions;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DockerBridges;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.state.BootId;
@@ -112,8 +113,14 @@ public final class DnsService implements AutoCloseable {
      * reports any problems.
      */
     public static DnsService start(
-            DnsOptions options, PeerName self, Mesh mesh, String dbPrefix, Supplier<EndpointTable> endpoints) {
-        DnsService service = new DnsService(options, self, mesh, dbPrefix, new ContainerAddressIndex(endpoints));
+            DnsOptions options,
+            PeerName self,
+            Mesh mesh,
+            String dbPrefix,
+            Supplier<EndpointTable> endpoints,
+            IsolatedSubnets isolation) {
+        DnsService service =
+                new DnsService(options, self, mesh, dbPrefix, new ContainerAddressIndex(endpoints, isolation));
         service.reconcile();
         var unusedReconciliation = service.thread.scheduleWithFixedDelay(service::reconcile, 1, 1, TimeUnit.SECONDS);
         var unusedPurges =

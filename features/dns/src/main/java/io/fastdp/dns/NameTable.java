@@ -191,7 +191,7 @@ public final class NameTable implements Gossiper {
         return next != null && next.endsWith(suffix);
     }
 
-    synchronized Optional<String> nameOf(Inet4Address address) {
+    public synchronized Optional<String> nameOf(Inet4Address address) {
         return byAddress.get(address).stream()
                 .filter(this::isAnswered)
                 .map(NameEntry::hostname)

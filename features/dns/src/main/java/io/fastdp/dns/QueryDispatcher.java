@@ -141,7 +141,7 @@ final class QueryDispatcher {
     }
 
     private CompletableFuture<QuerySource> identify(InetAddress source, DnsQuery query) {
-        boolean withSubnets = resolver.isRegistered(query);
+        boolean withSubnets = resolver.dependsOnClient(query);
         return withSubnets || access == Access.LOCAL_RECURSION
                 ? clients.apply(source, withSubnets)
                 : CompletableFuture.completedFuture(QuerySource.REMOTE);

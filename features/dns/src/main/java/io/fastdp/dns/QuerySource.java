@@ -10,7 +10,8 @@ import java.util.function.Predicate;
  * it gets recursion. Immutable.
  *
  * @param isLocal whether the client is this host, or a container or virtual machine on it
- * @param subnets the client's subnets on the container network; empty unless it is a container attached to this node
+ * @param subnets the client's addresses on the container network, with their prefix lengths; empty unless it is a
+ *     container attached to this node
  * @param exposed the subnets of the container network to which this host has a route
  */
 record QuerySource(boolean isLocal, List<Cidr> subnets, List<Cidr> exposed) {

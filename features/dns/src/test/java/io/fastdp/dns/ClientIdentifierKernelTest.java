@@ -76,12 +76,12 @@ class ClientIdentifierKernelTest {
     @Test
     void containerIsKnownByItsOtherAddressAndFollowedToAFurtherNetwork() throws IOException {
         NetworkNamespace container = container("1", "10.32.1.1/24");
-        assertThat(identify(SOURCE).subnets()).containsExactly(Cidr.parse("10.32.1.0/24"));
+        assertThat(identify(SOURCE).subnets()).containsExactly(Cidr.parse("10.32.1.1/24"));
 
         connect(container, "vethwepl9", "10.32.9.1/24");
 
         assertThat(identify(SOURCE).subnets())
-                .containsExactlyInAnyOrder(Cidr.parse("10.32.1.0/24"), Cidr.parse("10.32.9.0/24"));
+                .containsExactlyInAnyOrder(Cidr.parse("10.32.1.1/24"), Cidr.parse("10.32.9.1/24"));
         assertThat(identify("172.19.0.3")).isEqualTo(QuerySource.LOCAL);
     }
 
@@ -94,7 +94,7 @@ class ClientIdentifierKernelTest {
 
         container("2", "10.32.2.1/24");
 
-        assertThat(identify(SOURCE).subnets()).containsExactly(Cidr.parse("10.32.2.0/24"));
+        assertThat(identify(SOURCE).subnets()).containsExactly(Cidr.parse("10.32.2.1/24"));
     }
 
     @Test

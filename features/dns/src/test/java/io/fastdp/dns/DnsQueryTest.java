@@ -3,6 +3,7 @@ package io.fastdp.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
@@ -25,7 +26,7 @@ class DnsQueryTest {
         NameTable table = new NameTable(PeerName.of(1), InstantSource.system(), any -> true);
         table.add("web.weave.local.", "c1", Cidr.parseAddress("10.32.0.1"));
         AuthoritativeResolver resolver = new AuthoritativeResolver(
-                table, Queries.options(""), new ContainerAddressIndex(() -> EndpointTable.EMPTY));
+                table, Queries.options(""), new ContainerAddressIndex(() -> EndpointTable.EMPTY, IsolatedSubnets.NONE));
         Random random = new Random(1);
         int answered = 0;
         for (int round = Integer.getInteger("fastdp.fuzz.iterations", 5000); round > 0; round--) {

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Bytes;
 import io.fastdp.controller.config.DnsOptions;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
@@ -63,7 +64,8 @@ class QueryDispatcherTest {
         QueryDispatcher responder = new QueryDispatcher(
                 loop,
                 options,
-                new AuthoritativeResolver(table, options, new ContainerAddressIndex(() -> EndpointTable.EMPTY)),
+                new AuthoritativeResolver(
+                        table, options, new ContainerAddressIndex(() -> EndpointTable.EMPTY, IsolatedSubnets.NONE)),
                 new UpstreamForwarder(
                         loop, options.fallbackTimeout(), () -> List.of(outside.address()), System::nanoTime),
                 (source, withSubnets) -> CompletableFuture.completedFuture(asker),

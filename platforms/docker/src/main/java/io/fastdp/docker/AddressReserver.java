@@ -77,11 +77,7 @@ final class AddressReserver {
      */
     synchronized void reconcile(List<DockerNetwork> networks, Set<Inet4Address> held) {
         listed.clear();
-        networks.stream()
-                .map(DockerNetwork::ipam)
-                .filter(ipam -> DockerIntegration.DRIVERS.contains(ipam.driver()))
-                .flatMap(ipam -> ipam.config().stream())
-                .filter(DockerNetwork.Pool::isIpv4)
+        DockerNetwork.ourPools(networks).stream()
                 .flatMap(AddressReserver::ofPool)
                 .forEach(each -> listed.put(each.address(), each));
         requested.keySet().removeAll(listed.keySet());

@@ -15,6 +15,7 @@ import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -225,17 +226,7 @@ final class ContainerLifecycle {
         if (wanted.isEmpty()) {
             return;
         }
-        String owner = ID_PREFIX + container.id();
-        InterfaceRequest link = new InterfaceRequest(
-                container.id(),
-                new NamespaceRef.OfProcess(container.pid()),
-                List.of(),
-                InterfaceRequest.DEFAULT_INTERFACE,
-                Optional.of(owner),
-                options);
-        CompletableFuture<AttachmentService.Attached> result = attachments
-                .attach(new AttachRequest(owner, wanted, false, link))
-                .result();
+        CompletableFuture<List<Inet4Address>> result = attachInterfaces(container, wanted);
         run.attaching = Optional.of(result);
         var unused = result.whenCompleteAsync(
                 (attached, failure) -> {
@@ -244,14 +235,39 @@ final class ContainerLifecycle {
                     }
                     run.attaching = Optional.empty();
                     if (failure == null) {
-                        run.attached =
-                                attached.addresses().stream().map(Cidr::address).toList();
+                        run.attached = attached;
                         updateNames(run);
                     } else {
                         failed(container, Futures.cause(failure));
                     }
                 },
                 thread);
+    }
+
+    /** Each isolated network gets an interface of its own. Cancelling the result cancels those that are not ready. */
+    private CompletableFuture<List<Inet4Address>> attachInterfaces(
+            ContainerInfo container, List<RequestedAddress> wanted) {
+        String owner = ID_PREFIX + container.id();
+        List<CompletableFuture<AttachmentService.Attached>> all = new ArrayList<>();
+        for (List<RequestedAddress> group : attachments.byNetwork(wanted)) {
+            InterfaceRequest link = new InterfaceRequest(
+                    container.id(),
+                    new NamespaceRef.OfProcess(container.pid()),
+                    List.of(),
+                    InterfaceRequest.DEFAULT_INTERFACE + (all.isEmpty() ? "" : "-" + all.size()),
+                    Optional.of(owner),
+                    all.isEmpty() ? options : InterfaceOptions.WITHOUT_ROUTES);
+            all.add(attachments
+                    .attach(new AttachRequest(owner, group, false, link))
+                    .result());
+        }
+        var result = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
+                .thenApply(done -> all.stream()
+                        .flatMap(each -> each.join().addresses().stream())
+                        .map(Cidr::address)
+                        .toList());
+        var unused = result.whenComplete((done, failure) -> all.forEach(each -> each.cancel(false)));
+        return result;
     }
 
     private void failed(ContainerInfo container, Throwable reason) {

@@ -8,8 +8,11 @@ import io.fastdp.base.socket.LocalSocket;
 import io.fastdp.controller.attach.AttachExecutor;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.config.DockerOptions;
+import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.dns.DnsService;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AllocatorService;
+import io.fastdp.mesh.peer.PeerName;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -62,11 +65,14 @@ public final class DockerIntegration implements Closeable {
     private static final Duration DAEMON_STOP_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration SHARE_RETRY_DELAY = Duration.ofMinutes(5);
     private static final Duration START_RETRY_DELAY = Duration.ofSeconds(3);
     private static final Logger LOG = LoggerFactory.getLogger(DockerIntegration.class);
 
     private final DockerOptions options;
     private final DockerApi docker;
+    private final PeerName self;
+    private final NetworkSubnets subnets = new NetworkSubnets();
     private final Runnable onDockerChange;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(Threads.named("fastdp-docker"));
@@ -80,17 +86,18 @@ public final class DockerIntegration implements Closeable {
     private volatile Optional<String> connectionProblem = Optional.empty();
 
     private DockerIntegration(
-            DockerOptions options,
+            LaunchConfig config,
             AttachmentService attachments,
             AttachExecutor attachExecutor,
             Optional<DnsService> names,
             Runnable onDockerChange) {
-        this.options = options;
+        this.options = config.docker().orElseThrow();
+        this.self = PeerName.parse(config.identity().name().orElseThrow());
         this.onDockerChange = onDockerChange;
         this.docker = new DockerApi(options.api());
         this.containers = new ContainerLifecycle(docker, attachments, names, options.multicast(), thread);
         this.endpoints = new PluginEndpoints(attachments, attachExecutor);
-        this.plugin = new NetworkPlugin(endpoints, options.multicast());
+        this.plugin = new NetworkPlugin(endpoints, subnets, config.ipam().isolation(), options.multicast());
     }
 
     /**
@@ -100,14 +107,14 @@ public final class DockerIntegration implements Closeable {
      * @throws IOException if the socket for plugin calls cannot be opened
      */
     public static DockerIntegration start(
-            DockerOptions options,
+            LaunchConfig config,
             AttachmentService attachments,
             AttachExecutor attachExecutor,
             Optional<DnsService> names,
             Runnable onDockerChange)
             throws IOException {
-        DockerIntegration host = new DockerIntegration(options, attachments, attachExecutor, names, onDockerChange);
-        if (options.plugin()) {
+        DockerIntegration host = new DockerIntegration(config, attachments, attachExecutor, names, onDockerChange);
+        if (host.options.plugin()) {
             ServerSocketChannel server = LocalSocket.open(CALLS, "--plugin");
             host.socket = Optional.of(server);
             Threads.start(
@@ -118,6 +125,8 @@ public final class DockerIntegration implements Closeable {
                     0,
                     SWEEP_INTERVAL.toMillis(),
                     TimeUnit.MILLISECONDS);
+            var unusedShares = host.thread.scheduleWithFixedDelay(
+                    () -> runBestEffort(host::acquireShares), 0, 1, TimeUnit.SECONDS);
             LOG.info("Listening for Docker network plugin calls on {}", CALLS);
         }
         var unusedSweeps = host.thread.scheduleWithFixedDelay(
@@ -204,8 +213,24 @@ public final class DockerIntegration implements Closeable {
         }
     }
 
+    private void acquireShares() throws IOException {
+        for (Cidr pool : subnets.takeUnshared(endpoints.allocator().status(), self)) {
+            calls.execute(() -> runBestEffort(() -> acquireShare(pool)));
+        }
+    }
+
+    private void acquireShare(Cidr pool) throws IOException {
+        try {
+            endpoints.acquireShare(pool);
+        } catch (IOException e) {
+            var unused =
+                    thread.schedule(() -> subnets.retry(pool), SHARE_RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
+            throw e;
+        }
+    }
+
     private void readNetworks() {
-        runBestEffort(() -> endpoints.readNetworks(docker));
+        runBestEffort(() -> endpoints.readNetworks(docker, subnets));
     }
 
     private void handle(DockerApi.Event event) throws IOException {

@@ -18,10 +18,22 @@ public record DockerNetwork(
     record Ipam(String driver, List<Pool> config) implements Capitalized {}
 
     /** The gateway may have a prefix length. */
-    record Pool(String subnet, String gateway, Map<String, String> auxiliaryAddresses) implements Capitalized {
+    record Pool(
+            String subnet, @JsonMember("IPRange") String range, String gateway, Map<String, String> auxiliaryAddresses)
+            implements Capitalized {
         boolean isIpv4() {
             return subnet.matches("[0-9.]+/\\d+");
         }
+    }
+
+    /** The IPv4 pools whose addresses fastdp allocates. */
+    static List<Pool> ourPools(List<DockerNetwork> networks) {
+        return networks.stream()
+                .map(DockerNetwork::ipam)
+                .filter(ipam -> DockerIntegration.DRIVERS.contains(ipam.driver()))
+                .flatMap(ipam -> ipam.config().stream())
+                .filter(Pool::isIpv4)
+                .toList();
     }
 
     /** Whether it uses fastdp's network plugin. */

@@ -7,9 +7,11 @@ import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord.Capitalized;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.InterfaceRequest;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.ipam.address.Cidr;
+import io.fastdp.ipam.address.Ipv4;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.IpPrefix;
@@ -53,10 +55,13 @@ final class NetworkPlugin {
     /** Docker's route type for a directly connected route. */
     private static final int CONNECTED = 1;
 
+    private static final int EXAMPLE_PREFIX_LENGTH = 24;
     private static final Duration SAME_NETWORK_WINDOW = Duration.ofSeconds(1);
 
     private final PluginEndpoints endpoints;
     private final boolean multicast;
+    private final NetworkSubnets subnets;
+    private final IsolatedSubnets isolation;
 
     /** The endpoint that has the multicast route, by sandbox. Docker fails if a second endpoint adds that route. */
     private final Cache<String, String> routed =
@@ -86,7 +91,9 @@ final class NetworkPlugin {
 
     private record Interface(String address, String addressIPv6, String macAddress) implements Capitalized {}
 
-    NetworkPlugin(PluginEndpoints endpoints, boolean multicast) {
+    NetworkPlugin(PluginEndpoints endpoints, NetworkSubnets subnets, IsolatedSubnets isolation, boolean multicast) {
+        this.subnets = subnets;
+        this.isolation = isolation;
         this.endpoints = endpoints;
         this.multicast = multicast;
     }
@@ -144,6 +151,9 @@ final class NetworkPlugin {
         }
         AllocatorStatus status = endpoints.allocator().status();
         String given = call.pool();
+        if (given.isEmpty() && isolation.isOn() && subnets.contains(status.defaultSubnet())) {
+            throw new IOException(sameNetwork(status.range()));
+        }
         long now = System.nanoTime();
         // Docker retries forever while the returned subnet overlaps a host route.
         if (given.isEmpty() && now - defaultUntil.getAndSet(now + SAME_NETWORK_WINDOW.toNanos()) < 0) {
@@ -162,6 +172,17 @@ final class NetworkPlugin {
         creating.put(id, true);
         // If the response names a gateway, Docker does not allocate an address for one.
         return new PluginResponse.Pool(id, subnet, Map.of(GATEWAY, subnet));
+    }
+
+    private static String sameNetwork(Cidr range) {
+        int length = Math.max(EXAMPLE_PREFIX_LENGTH, range.prefixLength() + 1);
+        Cidr example = new Cidr(Ipv4.ofLong(Ipv4.toLong(range.address()) + range.size() - 1), length).network();
+        return """
+                another network has the default subnet, so the two would be one network. Give each its own part of %s, \
+                the same on all hosts: add --subnet %s, or these lines to the network in a Compose file:
+                    ipam:
+                      driver: fastdp
+                      config: [{subnet: %2$s}]""".formatted(range, example);
     }
 
     private PluginResponse requestAddress(AddressRequest call) throws IOException {
@@ -202,6 +223,9 @@ final class NetworkPlugin {
                                 + " --ipam-driver " + driver + " --subnet "
                                 + endpoints.allocator().status().defaultSubnet() + " NAME'");
             }
+            if (isolation.isOn()) {
+                subnets.created(Cidr.parse(pool.pool()));
+            }
         }
     }
 
@@ -209,7 +233,10 @@ final class NetworkPlugin {
         Interface link = call.link();
         Cidr address = Cidr.parse(link.address());
         String given = link.macAddress();
-        MacAddress mac = given.isEmpty() ? Attachment.macOf(address.address()) : MacAddress.parse(given);
+        MacAddress derived = isolation.networkOf(address).isPresent()
+                ? IsolatedSubnets.memberMac(address)
+                : Attachment.macOf(address.address());
+        MacAddress mac = given.isEmpty() ? derived : MacAddress.parse(given);
         // Docker rejects a response that repeats a value from its request.
         Optional<IpPrefix> ipv6 =
                 endpoints.derivedIpv6(address).filter(any -> link.addressIPv6().isEmpty());

@@ -88,6 +88,11 @@ final class PluginEndpoints {
         }
     }
 
+    /** Gets this node a part of a pool, so that its containers can start here while the pool's owner is down. */
+    void acquireShare(Cidr pool) throws IOException {
+        freeAddress(assign(new RequestedAddress.Free(Optional.of(pool))));
+    }
+
     /** Claims a specific address. First frees it if it belongs to a container that stopped while no agent ran. */
     synchronized Inet4Address claim(Cidr address) throws IOException {
         if (reservations.contains(address.address())) {
@@ -117,7 +122,7 @@ final class PluginEndpoints {
     }
 
     /** Reconciles the reserved addresses with the networks that Docker has. */
-    void readNetworks(DockerApi docker) throws IOException {
+    void readNetworks(DockerApi docker, NetworkSubnets subnets) throws IOException {
         if (attachments.addresses().isPresent()) {
             Set<Inet4Address> held = new HashSet<>();
             await(allocator().allAddresses())
@@ -125,7 +130,9 @@ final class PluginEndpoints {
                             .map(Cidr::address)
                             .filter(each -> owner.equals(AttachmentService.reservationOf(each)))
                             .forEach(held::add));
-            reservations.reconcile(docker.networks(), held);
+            List<DockerNetwork> networks = docker.networks();
+            reservations.reconcile(networks, held);
+            subnets.listed(networks);
         }
     }
 

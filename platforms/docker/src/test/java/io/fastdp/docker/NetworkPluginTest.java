@@ -11,6 +11,7 @@ import static org.mockito.Mockito.when;
 
 import io.fastdp.base.json.JsonWriter;
 import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.testing.FakeBridge;
 import io.fastdp.ipam.address.Cidr;
@@ -27,7 +28,7 @@ class NetworkPluginTest {
     private static final Cidr ADDRESS = Cidr.parse("10.35.1.7/16");
 
     private final PluginEndpoints endpoints = mock();
-    private final NetworkPlugin plugin = new NetworkPlugin(endpoints, true);
+    private final NetworkPlugin plugin = new NetworkPlugin(endpoints, new NetworkSubnets(), IsolatedSubnets.NONE, true);
 
     @BeforeEach
     void provideAllocator() throws IOException {

@@ -16,6 +16,7 @@ import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.DataPathReport;
+import io.fastdp.diagnostics.report.IsolationReport;
 import io.fastdp.diagnostics.report.OverlayReport;
 import io.fastdp.diagnostics.report.PeerReport;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -69,6 +70,7 @@ public final class ClusterOnPage implements StubAgent {
     private enum Feature {
         NONE,
         SNOOPING,
+        ISOLATION,
         NAT_TRAVERSAL
     }
 
@@ -95,6 +97,10 @@ public final class ClusterOnPage implements StubAgent {
     /** The same with multicast snooping, which the nodes 2 to 6 lack. */
     ClusterOnPage withSnooping() {
         return new ClusterOnPage(nickNames, Feature.SNOOPING);
+    }
+
+    ClusterOnPage withIsolation() {
+        return new ClusterOnPage(nickNames, Feature.ISOLATION);
     }
 
     /** The same with a tunnel to node 2, and with none to the relayed node. */
@@ -218,6 +224,9 @@ public final class ClusterOnPage implements StubAgent {
                         Optional.of(new RulesStatus("nftables", ""))),
                 new AgentStatus.Features(
                         switch (feature) {
+                            case ISOLATION ->
+                                List.of(new IsolationReport(List.of(new IsolationReport.Network(
+                                        "10.32.1.0/24", List.of("<b>web"), List.of("db")))));
                             case SNOOPING -> List.of(snooping());
                             case NAT_TRAVERSAL ->
                                 List.of(new NatStatus(

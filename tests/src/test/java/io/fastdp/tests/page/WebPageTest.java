@@ -174,6 +174,18 @@ class WebPageTest {
     }
 
     @Test
+    void isolatedNetworksAreListedWithTheirContainers() throws IOException {
+        try (ClusterOnPage.Served isolated =
+                ClusterOnPage.of(20).withIsolation().serve()) {
+            browser.open(isolated.address());
+
+            assertThat(browser.evaluate("document.getElementById('isolation').parentElement.innerText")
+                            .asText())
+                    .contains("10.32.1.0/24", "<b>web", "db: not isolated");
+        }
+    }
+
+    @Test
     void natTraversalNamesTunnelsAndWhyANodeHasNone() throws IOException {
         browser.emulateScreen(1280, 1100, false);
         try (ClusterOnPage.Served nat = ClusterOnPage.of(70).withNatTraversal().serve()) {

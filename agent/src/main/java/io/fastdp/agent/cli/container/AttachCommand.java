@@ -45,7 +45,7 @@ public final class AttachCommand extends AttachCommandBase {
         Arguments read = Command.EXPOSE.parse(arguments);
         Optional<Duration> limit = ResponseTimeout.limit(read.option(Option.TIMEOUT));
         return guarded(() -> {
-            HttpReply exposed = new AttachTarget.Host(!read.has(Option.WITHOUT_MASQUERADE))
+            HttpReply exposed = new AttachTarget.Host(!read.has(Option.WITHOUT_MASQUERADE), read.has(Option.HOST_ONLY))
                     .attach(agent, wanted(read.words()), addresses.timeout(limit));
             if (exposed.isSuccess() && read.option(Option.EXPOSED_NAME).isPresent()) {
                 registerName(

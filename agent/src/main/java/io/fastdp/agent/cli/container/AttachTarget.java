@@ -44,7 +44,7 @@ sealed interface AttachTarget {
      *
      * @param masquerade whether traffic between the container network and other networks is masqueraded
      */
-    record Host(boolean masquerade) implements AttachTarget {
+    record Host(boolean masquerade, boolean hostOnly) implements AttachTarget {
         @Override
         public String identifier() {
             return AttachmentService.EXPOSED;
@@ -53,7 +53,13 @@ sealed interface AttachTarget {
         @Override
         public HttpReply attach(AgentClient agent, List<String> wanted, ResponseTimeout timeout) throws IOException {
             return agent.post(
-                    "/expose", Map.of("address", wanted, "skipNAT", List.of(masquerade ? "false" : "true")), timeout);
+                    "/expose",
+                    Map.of(
+                            "address",
+                            wanted,
+                            hostOnly ? "hostOnly" : "skipNAT",
+                            List.of(String.valueOf(hostOnly || !masquerade))),
+                    timeout);
         }
 
         @Override

@@ -35,7 +35,7 @@ public final class DetachCommand extends AttachCommandBase {
     /** {@code fastdp hide}: removes addresses that {@code expose} gave this host. */
     public int hide(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.HIDE.parse(arguments);
-        return guarded(() -> detach(new AttachTarget.Host(true), read.words()));
+        return guarded(() -> detach(new AttachTarget.Host(true, false), read.words()));
     }
 
     private int detach(AttachTarget target, List<String> words) throws IOException {

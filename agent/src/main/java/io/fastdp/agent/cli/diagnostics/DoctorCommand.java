@@ -1,5 +1,7 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.install.InstalledSettings;
@@ -176,6 +178,7 @@ public final class DoctorCommand {
         FloodedTraffic flooded = FloodedTraffic.NONE;
         boolean inconclusive = node.isPresent();
         boolean hasAgent = true;
+        ListMultimap<Boolean, String> isolating = ArrayListMultimap.create();
         if (node.isEmpty()) {
             NodeReadings result = new Doctor(
                             NetlinkKernel.host(),
@@ -198,9 +201,11 @@ public final class DoctorCommand {
             flooded = result.flooded();
             inconclusive = result.isInconclusive();
             hasAgent = result.hasAgent();
+            isolating.put(result.isolatesSubnets(), "this node");
             result.agentVersion().ifPresent(versions::addOwn);
         }
-        int responses = hasAgent ? addRemoteFindings(replies, findings, unseen, notes, versions) : 0;
+        int responses = hasAgent ? addRemoteFindings(replies, findings, unseen, notes, versions, isolating) : 0;
+        advice.addAll(DoctorNote.ofIsolation(isolating));
         if (!versions.areAllOthersWeaveNet()) { // Weave Net neither filters nor announces its groups
             advice.addAll(DoctorNote.ofFloodedTraffic(flooded));
         }
@@ -220,7 +225,8 @@ public final class DoctorCommand {
             ClusterFindings findings,
             List<String> unseen,
             List<OpenNode> notes,
-            NodeVersions versions) {
+            NodeVersions versions,
+            ListMultimap<Boolean, String> isolating) {
         int responses = 0;
         try {
             progress().accept("other nodes");
@@ -233,6 +239,9 @@ public final class DoctorCommand {
                         .forEach(finding -> findings.add(reply.node(), finding));
                 OpenNode.of(reply).ifPresent(notes::add);
                 versions.add(reply);
+                if (reply.refusal().isEmpty()) {
+                    isolating.put(reply.answer().isolatesSubnets().orElse(false), reply.node());
+                }
             }
         } catch (ExecutionException e) {
             unseen.add("other nodes: " + Futures.cause(e).getMessage());

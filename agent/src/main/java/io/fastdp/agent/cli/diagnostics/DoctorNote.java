@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.diagnostics;
 
+import com.google.common.collect.ListMultimap;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
@@ -50,6 +51,17 @@ record DoctorNote(
                 "if pod addresses may appear on that segment, start the agents with --direct-routing"
                         + " (DIRECT_ROUTING=1)",
                 new Peers(Optional.empty(), peers)));
+    }
+
+    /** Names the nodes without {@code --isolate-subnets}, if others have it. */
+    static List<DoctorNote> ofIsolation(ListMultimap<Boolean, String> isolating) {
+        if (isolating.keySet().size() < 2) {
+            return List.of();
+        }
+        return List.of(new DoctorNote(
+                "the isolated networks are open on " + DoctorCommand.names(isolating.get(false)),
+                "start all agents with --isolate-subnets (ISOLATE_SUBNETS=1)",
+                new Peers(Optional.empty(), isolating.get(false))));
     }
 
     /** Suggests multicast snooping if it could save much. */

@@ -7,6 +7,7 @@ import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.controller.config.MeshOptions;
@@ -161,9 +162,10 @@ public final class LaunchConfigReader {
                 && values.text(LaunchFlag.PASSWORD).isEmpty()) {
             throw FlagException.fatal("--nat-traversal needs a password: give every node the same --password-file");
         }
-if (values.nonBlank(LaunchFlag.NEXT_PASSWORD_FILE).isPresent() && values.text(LaunchFlag.PASSWORD).isEmpty()) {
-throw FlagException.fatal("--next-password-file needs a current password: add --password-file");
-}
+        if (values.nonBlank(LaunchFlag.NEXT_PASSWORD_FILE).isPresent()
+                && values.text(LaunchFlag.PASSWORD).isEmpty()) {
+            throw FlagException.fatal("--next-password-file needs a current password: add --password-file");
+        }
         if (values.on(LaunchFlag.IPV6_ONLY)
                 && values.nonBlank(LaunchFlag.IPALLOC_RANGE6).isEmpty()) {
             throw FlagException.fatal("--ipv6-only specified without --ipalloc-range6.");
@@ -197,7 +199,8 @@ throw FlagException.fatal("--next-password-file needs a current password: add --
                 bounded(LaunchFlag.PORT, 1, MAX_PORT),
                 Optional.of(values.text(LaunchFlag.PASSWORD))
                         .filter(text -> !text.isEmpty())
-                        .map(Secret::of), Optional.empty(),
+                        .map(Secret::of),
+                Optional.empty(),
                 trustedSubnets(),
                 tunnelRange(),
                 rekeyAfter(),
@@ -315,7 +318,8 @@ throw FlagException.fatal("--next-password-file needs a current password: add --
                 listener(LaunchFlag.HTTP_ADDR),
                 listener(LaunchFlag.STATUS_ADDR),
                 listener(LaunchFlag.METRICS_ADDR),
-                socket(LaunchFlag.CNI_SOCKET), values.on(LaunchFlag.RESTRICT_API));
+                socket(LaunchFlag.CNI_SOCKET),
+                values.on(LaunchFlag.RESTRICT_API));
     }
 
     private Optional<Path> socket(LaunchFlag flag) throws FlagException {
@@ -356,7 +360,19 @@ throw FlagException.fatal("--next-password-file needs a current password: add --
         if (init.isPresent()) {
             IpamInitSyntax.check(init.get());
         }
-        return new LaunchConfig.Ipam(range, subnet, init, ipv6Range(), fixedRange(range, subnet));
+        return new LaunchConfig.Ipam(
+                range, subnet, init, ipv6Range(), fixedRange(range, subnet), isolation(range, subnet));
+    }
+
+    private IsolatedSubnets isolation(Optional<Cidr> range, Optional<Cidr> subnet) throws FlagException {
+        if (!values.on(LaunchFlag.ISOLATE_SUBNETS)) {
+            return IsolatedSubnets.NONE;
+        }
+        if (range.isEmpty() || values.on(LaunchFlag.NO_BRIDGED_FASTDP)) {
+            throw FlagException.fatal(
+                    "--isolate-subnets needs --ipalloc-range, and cannot be used with --no-bridged-fastdp");
+        }
+        return new IsolatedSubnets(range, subnet);
     }
 
     private Optional<Cidr> fixedRange(Optional<Cidr> range, Optional<Cidr> subnet) throws FlagException {

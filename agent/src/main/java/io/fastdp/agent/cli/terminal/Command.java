@@ -40,7 +40,7 @@ public enum Command {
             unlisted(Option.WITHOUT_DNS, Option.REWRITE_HOSTS, Option.ADD_HOST)),
     DETACH("[ADDRESS ...] CONTAINER", Option.IFNAME, Option.ID, Option.BRIDGE),
     PS("[CONTAINER ...]", Option.NAMES, Option.BRIDGE),
-    EXPOSE("[ADDRESS ...]", Option.EXPOSED_NAME, Option.WITHOUT_MASQUERADE, Option.TIMEOUT),
+    EXPOSE("[ADDRESS ...]", Option.EXPOSED_NAME, Option.HOST_ONLY, Option.WITHOUT_MASQUERADE, Option.TIMEOUT),
     HIDE("[ADDRESS ...]"),
     ATTACH_BRIDGE("[BRIDGE]"),
     DETACH_BRIDGE("[BRIDGE]"),

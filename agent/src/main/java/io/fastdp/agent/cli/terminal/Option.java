@@ -39,6 +39,9 @@ public enum Option {
     ADD_HOST("--add-host NAME:ADDRESS", Option.IGNORED),
     NAMES("--names", "Show the names of containers and pods instead of their ids."),
     EXPOSED_NAME("-h NAME", "Also register this DNS name for the address."),
+    HOST_ONLY("--host-only", """
+            Let only this host's own programs use the address. Without this option, the host also routes into the subnet,
+            for example for the containers of Docker's other networks."""),
     WITHOUT_MASQUERADE("--without-masquerade", """
             Do not masquerade traffic between the containers and other networks, so that it keeps its source
             addresses."""),

@@ -46,6 +46,7 @@ class LaunchFlagTest {
             ipalloc-range TEXT "10.32.0.0/12"
             ipalloc-range6 TEXT ""
             ipv6-only SWITCH "false"
+            isolate-subnets SWITCH "false"
             log-level TEXT "info"
             max-list-size NUMBER "1024"
             metrics-addr TEXT ""
@@ -54,6 +55,7 @@ class LaunchFlagTest {
             multicast-snooping SWITCH "false"
             name TEXT ""
             nat-traversal SWITCH "false"
+            next-password-file TEXT ""
             nickname TEXT ""
             no-bridged-fastdp SWITCH "false"
             no-default-ipalloc SWITCH "false"
@@ -81,6 +83,7 @@ class LaunchFlagTest {
             proxy SWITCH "false"
             rekey-after DURATION "8h"
             resolv-conf TEXT ""
+            restrict-api SWITCH "false"
             resume SWITCH "false"
             rewrite-inspect SWITCH "false"
             secondary SWITCH "false"
@@ -130,6 +133,9 @@ class LaunchFlagTest {
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",
                         "EBPF ebpf",
+                        "ISOLATE_SUBNETS isolate-subnets",
+                        "RESTRICT_API restrict-api",
+                        "NEXT_PASSWORD_FILE next-password-file",
                         "MULTICAST_SNOOPING multicast-snooping",
                         "FIXED_RANGE fixed-range",
                         "NAT_TRAVERSAL nat-traversal",

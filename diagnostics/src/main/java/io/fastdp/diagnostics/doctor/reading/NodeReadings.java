@@ -87,6 +87,10 @@ public record NodeReadings(
         return agent.state() == AgentSnapshot.State.RESPONDING;
     }
 
+    public boolean isolatesSubnets() {
+        return agent.report().flatMap(AgentReport::isolation).isPresent();
+    }
+
     /** The version of the agent, if it responds. */
     public Optional<String> agentVersion() {
         return agent.report().flatMap(AgentReport::version);

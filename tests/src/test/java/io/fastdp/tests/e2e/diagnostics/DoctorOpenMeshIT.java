@@ -37,7 +37,7 @@ class DoctorOpenMeshIT {
                 agent.stop();
                 agent = node.launch(List.of(), "--no-fastdp", flag);
                 agent.awaitReady();
-                assertThat(run(node).output()).as(flag).isNotEmpty().doesNotContain("note: ");
+                assertThat(run(node).output()).as(flag).isNotEmpty().doesNotContain("no password");
             }
         }
     }

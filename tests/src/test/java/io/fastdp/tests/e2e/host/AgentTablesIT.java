@@ -69,7 +69,8 @@ class AgentTablesIT {
     /** A new entry of the registry does not compile until it is listed here, and fails unless the node has its tables. */
     private static Setup setupOf(AgentTable table) {
         return switch (table) {
-            case VXLAN, REFLECTED, PROBES, DIRECT, SOURCES, MULTICAST, EBPF, HOST_RULES -> Setup.PRIMARY;
+            case VXLAN, REFLECTED, PROBES, DIRECT, SOURCES, MULTICAST, EBPF, SUBNETS, HOST_ONLY, HOST_RULES ->
+                Setup.PRIMARY;
             case SECONDARY -> Setup.SECONDARY;
             case POLICY -> Setup.KUBERNETES;
             case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
@@ -86,12 +87,15 @@ class AgentTablesIT {
                 "--no-masq-local",
                 "--multicast-snooping",
                 "--ebpf",
+                "--isolate-subnets",
                 "--ipalloc-range6=" + Lab.IPV6_RANGE)) {
             cluster.await(DIRECT);
             cluster.await(
                     DIRECT,
                     cluster.pod(1).withDerivedIpv6(Lab.IPV6_RANGE),
                     cluster.pod(2).withDerivedIpv6(Lab.IPV6_RANGE));
+            cluster.node(1).pod("member", "10.32.9.1/24");
+            cluster.node(1).fastdp("expose", "--host-only", "192.168.77.1/24").orFail();
             GuardHooks.awaitIngress(cluster.node(1));
 
             damageEach(Setup.PRIMARY, cluster.node(1), cluster.agent(1));

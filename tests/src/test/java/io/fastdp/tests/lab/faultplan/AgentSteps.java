@@ -63,6 +63,7 @@ record AgentSteps(FaultCluster cluster, Supplier<Path> previousRelease) {
 
     /** Rolls a host back to the previous release, or upgrades it again. */
     void switchVersion(Host host) {
+        require(!host.has(Feature.ISOLATE_SUBNETS), "a network without isolation, which the previous release lacks");
         host.install(host.isCurrent() ? previousRelease.get() : Environment.program());
         restart(host, Signal.TERM);
     }

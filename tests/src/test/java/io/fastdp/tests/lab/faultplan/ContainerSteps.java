@@ -90,7 +90,7 @@ final class ContainerSteps {
         run.cluster()
                 .journal()
                 .note("  the interrupted call has the status " + attempt.join().status());
-        boolean mustRelease = attachment == Attachment.CNI && !container.release();
+        boolean mustRelease = container.attachment() == Attachment.CNI && !container.release();
         host.agent().start();
         if (mustRelease) {
             container.release();

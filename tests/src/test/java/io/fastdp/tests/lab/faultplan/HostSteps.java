@@ -84,7 +84,9 @@ final class HostSteps {
                                 .node()
                                 .fastdp("rmpeer", "--gone", host.node().peerName()));
         run.checker().await(new RangeReclaimed(host, successor));
-        List<String> slots = cluster.containers().freeSlots();
+        List<String> slots = cluster.containers().freeSlots().stream()
+                .filter(slot -> !successor.isolates(slot))
+                .toList();
         for (int i = 0; i < Math.min(slots.size(), addresses.size()); i++) {
             // A successor that had no gateway yet may have taken the address for that.
             if (!successor.bridgeAddresses().contains(addresses.get(i))) {

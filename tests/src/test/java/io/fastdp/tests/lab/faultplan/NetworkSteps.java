@@ -38,6 +38,7 @@ record NetworkSteps(FaultCluster cluster) {
 
     void flushRules(Host host) {
         require(cluster.kernel().nftables(), "nftables");
+        cluster.traffic().beforeFlush();
         interfere(host, "nft flush ruleset").orFail();
     }
 

@@ -45,6 +45,9 @@ final class PlanGenerator {
         if (profile.hasPassword(seed)) {
             features.add(Feature.PASSWORD);
         }
+        if (profile.isolates(seed)) {
+            features.add(Feature.ISOLATE_SUBNETS);
+        }
         return features;
     }
 
@@ -58,6 +61,7 @@ final class PlanGenerator {
         for (int round = 0; round < ROUNDS; round++) {
             boolean harsh = random.nextInt(3) > 0;
             List<StepType> types = Stream.of(StepType.values())
+                    .filter(type -> type != StepType.CHANGE_PASSWORD || profile.hasPassword(seed))
                     .flatMap(type -> Collections.nCopies(type.weight(harsh), type).stream())
                     .toList();
             for (int i = 0; i < STEPS_PER_ROUND; i++) {

@@ -15,6 +15,7 @@ public final class PlanRun implements AutoCloseable {
     private final Checker checker;
     private final ContainerSteps containers;
     private final AgentSteps agents;
+    private final PasswordSteps passwords = new PasswordSteps(this);
     private final HostSteps hosts;
     private final NetworkSteps network;
     private final RecoverySteps recovery;
@@ -100,6 +101,10 @@ public final class PlanRun implements AutoCloseable {
 
     ContainerSteps containers() {
         return containers;
+    }
+
+    PasswordSteps passwords() {
+        return passwords;
     }
 
     AgentSteps agents() {

@@ -45,4 +45,9 @@ public record Profile(
     boolean hasPassword(int seed) {
         return mostlyEncrypted != (seed % 6 == 0);
     }
+
+    /** User-mode Linux, which stands in for openvswitch, has no nftables for bridges. */
+    boolean isolates(int seed) {
+        return always.contains(Feature.NO_OPENVSWITCH) && seed % 3 == 0;
+    }
 }

@@ -77,6 +77,7 @@ final class RecoverySteps {
      * address, and resets all hosts.
      */
     void finish() {
+        run.passwords().complete();
         cluster.containers().all().forEach(cluster.containers()::remove);
         cluster.hosts().forEach(this::restoreSettings);
         run.containers().fill();

@@ -70,6 +70,7 @@ public enum StepType {
     TOGGLE(gentle(2), (run, in) -> run.agents().toggle(in.host(), in.oneOf(Feature.class)), VICTIM, FEATURE),
     SWITCH_VERSION(gentle(1), (run, in) -> run.agents().switchVersion(in.host()), VICTIM),
 
+    CHANGE_PASSWORD(gentle(3), (run, in) -> run.passwords().advance(in.host()), NODE),
     REBOOT(harsh(2), (run, in) -> run.hosts().reboot(in.host()), VICTIM),
     WIPE(harsh(2), (run, in) -> run.hosts().wipe(in.host()), VICTIM),
     FAIL_OVER(harsh(2), (run, in) -> run.hosts().failOver(in.host(), in.host()), VICTIM, PEER),

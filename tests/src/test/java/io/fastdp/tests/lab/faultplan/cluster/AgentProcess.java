@@ -89,7 +89,10 @@ public final class AgentProcess {
                 "--host-rules=" + (cluster.kernel().nftables() ? "nftables" : "off"),
                 "--ipalloc-range=" + FaultCluster.RANGE,
                 "--ipalloc-range6=" + Lab.IPV6_RANGE));
-        Stream.of(Feature.values()).filter(host::has).map(Feature::flag).forEach(command::add);
+        Stream.of(Feature.values())
+                .filter(host::has)
+                .map(each -> each == Feature.PASSWORD ? host.passwords().flag() : each.flag())
+                .forEach(command::add);
         cluster.peersOf(host).forEach(peer -> command.add(peer.node().address()));
         return command;
     }

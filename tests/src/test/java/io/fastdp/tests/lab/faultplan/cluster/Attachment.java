@@ -3,6 +3,7 @@ package io.fastdp.tests.lab.faultplan.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.lab.CommandResult;
 import java.nio.file.Files;
@@ -42,7 +43,8 @@ public enum Attachment {
         @Override
         CommandResult attach(Container container, Optional<String> address) {
             List<String> words = new ArrayList<>(List.of("attach"));
-            address.ifPresent(each -> words.add(each + FaultCluster.PREFIX_LENGTH));
+            Cidr subnet = container.isIsolated() ? FaultCluster.ISOLATED : Cidr.parse(FaultCluster.RANGE);
+            words.add(address.map(each -> each + "/" + subnet.prefixLength()).orElse("net:" + subnet));
             words.addAll(List.of(container.name(), "--id", container.identifier(), "--timeout", TIMEOUT_SECONDS + "s"));
             return container.host().node().fastdp(words.toArray(String[]::new));
         }

@@ -3,6 +3,7 @@ package io.fastdp.tests.lab.faultplan.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.traffic.FrameCensus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,8 @@ public final class BackgroundTraffic {
     private final Map<Host, Long> heldSince = new HashMap<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> ticking;
+    private final FrameCensus census = new FrameCensus();
+    private boolean wereRulesFlushed;
 
     BackgroundTraffic(FaultCluster cluster) {
         this.cluster = cluster;
@@ -40,6 +43,8 @@ public final class BackgroundTraffic {
     }
 
     private synchronized void tick() {
+        census.send();
+        census.within().clear();
         heldSince.forEach((host, since) -> {
             if (System.nanoTime() - since > HOLD.toNanos()) {
                 allowLoss(host);
@@ -79,7 +84,8 @@ public final class BackgroundTraffic {
         for (int i = 0; i < all.size(); i++) {
             for (int k = 0; k < i; k++) {
                 Set<Container> pair = Set.of(all.get(i), all.get(k));
-                if (!conversations.containsKey(pair)) {
+                if (!conversations.containsKey(pair)
+                        && all.get(i).isIsolated() == all.get(k).isIsolated()) {
                     Family family = (i + k) % 2 == 0 ? Family.IPV6 : Family.IPV4;
                     conversations.put(pair, new Conversation(all.get(k), all.get(i), family));
                 }
@@ -89,6 +95,7 @@ public final class BackgroundTraffic {
 
     /** Ends the conversations of a container, and records what they have lost. */
     synchronized void disconnect(Container container) {
+        census.remove(container.name());
         for (Set<Container> pair : List.copyOf(conversations.keySet())) {
             if (pair.contains(container)) {
                 Conversation ended = conversations.remove(pair);
@@ -105,10 +112,38 @@ public final class BackgroundTraffic {
 
     /** Reports each lost datagram once. */
     public synchronized void checkLoss(Violations found) {
+        checkIsolation(found);
+        wereRulesFlushed = false;
         conversations.values().forEach(each -> each.checkLoss(found));
     }
 
+    /** With isolation, has the container try to reach all others from now on. */
+    synchronized void watch(Container container) {
+        if (container.host().has(Feature.ISOLATE_SUBNETS)) {
+            census.add(
+                    cluster.lab(),
+                    container.name(),
+                    container.pod().device(),
+                    container.isIsolated() ? "isolated" : "default");
+        }
+    }
+
+    /** Lets frames cross between the networks until the next check. */
+    public synchronized void beforeFlush() {
+        checkIsolation(cluster.violations());
+        wereRulesFlushed = true;
+    }
+
+    private void checkIsolation(Violations found) {
+        found.expect(
+                wereRulesFlushed || census.across().isEmpty(),
+                Violation.Kind.ISOLATION,
+                census.across().toString());
+        census.clear();
+    }
+
     synchronized void close() {
+        census.close();
         thread.shutdown();
         conversations.values().forEach(Conversation::close);
         conversations.clear();

@@ -29,7 +29,8 @@ public final class Container {
         this.slot = slot;
         this.name = name;
         this.host = host;
-        this.attachment = attachment;
+        // CNI gives each container a gateway, which an isolated network cannot have.
+        this.attachment = isIsolated() ? Attachment.CLI : attachment;
         this.pod = TestPod.create(host.node().lab(), name, "0.0.0.0/0");
         // TCP must outlast every outage. On kernels that know the second setting, it also resumes promptly.
         pod.run("sysctl", "-qew", "net.ipv4.tcp_retries2=255", "net.ipv4.tcp_rto_max_ms=3000")
@@ -112,6 +113,10 @@ public final class Container {
     /** Returns a blocking socket that is bound to the container's group. */
     public DatagramChannel membership(Family family) {
         return memberships.get(family);
+    }
+
+    public boolean isIsolated() {
+        return host.isolates(slot);
     }
 
     public String slot() {

@@ -61,6 +61,7 @@ public final class Containers {
                             Kind.DUPLICATE_ADDRESS,
                             container + " and " + other);
         }
+        cluster.traffic().watch(container);
         running.put(container.slot(), container);
         return true;
     }

@@ -1,5 +1,6 @@
 package io.fastdp.tests.lab.faultplan.cluster;
 
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.tests.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +24,9 @@ public final class FaultCluster implements AutoCloseable {
 
     public static final List<String> ADDRESSES =
             IntStream.rangeClosed(1, 30).mapToObj(last -> "10.32.0." + last).toList();
+
+    /** With isolation, the slots d and e are in this subnet. */
+    public static final Cidr ISOLATED = Cidr.parse("10.32.0.16/28");
 
     public static final int MTU = 1500;
 

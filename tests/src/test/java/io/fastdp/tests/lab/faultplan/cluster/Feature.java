@@ -1,7 +1,5 @@
 package io.fastdp.tests.lab.faultplan.cluster;
 
-import io.fastdp.tests.lab.SharedPair;
-
 /** A flag of the agent that a plan can set. */
 public enum Feature {
     DIRECT_ROUTING("--direct-routing"),
@@ -10,7 +8,8 @@ public enum Feature {
     NO_SOURCE_GUARD("--source-guard=false"),
     NO_FASTDP("--no-fastdp"),
     NO_OPENVSWITCH("--no-openvswitch"),
-    PASSWORD(SharedPair.PASSWORD);
+    ISOLATE_SUBNETS("--isolate-subnets"),
+    PASSWORD("--password-file");
 
     private final String flag;
 

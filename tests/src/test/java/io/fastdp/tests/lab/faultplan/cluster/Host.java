@@ -4,6 +4,7 @@ import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.PasswordFiles;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ public final class Host {
     private final FaultCluster cluster;
     private final int number;
     private final AgentProcess agent;
+    private final PasswordFiles passwords;
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private Path program = Environment.program();
     private Node node;
@@ -29,12 +31,21 @@ public final class Host {
         this.number = number;
         this.features.addAll(features);
         this.node = cluster.lab().node(number);
+        this.passwords = PasswordFiles.create(cluster.lab().directory("password" + number), "the first password");
         this.agent = new AgentProcess(cluster, this);
     }
 
     /** Returns the network namespace of the latest boot. It exists only while the host is on. */
     public Node node() {
         return node;
+    }
+
+    public boolean isolates(String slot) {
+        return has(Feature.ISOLATE_SUBNETS) && slot.compareTo("d") >= 0;
+    }
+
+    public PasswordFiles passwords() {
+        return passwords;
     }
 
     public AgentProcess agent() {

@@ -12,6 +12,7 @@ public record Violation(Kind kind, String detail) {
         MTU,
         STALLED_CONNECTION,
         LOSS,
+        ISOLATION,
         NAME,
         ATTACH_REFUSED,
         LEAKED_ADDRESS,

@@ -49,7 +49,9 @@ public final class Checker {
         for (Container from : all) {
             await(new LocalLink(from));
             for (Family family : Family.values()) {
-                all.stream().filter(to -> to != from).forEach(to -> await(new Reachability(from, to, family)));
+                all.stream()
+                        .filter(to -> to != from && to.isIsolated() == from.isIsolated())
+                        .forEach(to -> await(new Reachability(from, to, family)));
             }
         }
         await(cluster.traffic()::checkProgress);

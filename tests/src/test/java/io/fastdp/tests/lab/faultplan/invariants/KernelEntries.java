@@ -20,7 +20,7 @@ record KernelEntries(FaultCluster cluster) implements Invariant {
 
     /** An IPv4 address of the range, or the MAC or IPv6 address that is derived from it. */
     private static final Pattern ADDRESS =
-            Pattern.compile("10\\.32\\.0\\.\\d+|(?:0a:58:0a:20:00:|fd00:32::a20:)(\\p{XDigit}+)");
+            Pattern.compile("10\\.32\\.0\\.\\d+|(?:(?:0a:58|0e:1c):0a:20:00:|fd00:32::a20:)(\\p{XDigit}+)");
 
     @Override
     public void check(Violations found) throws IOException {
@@ -34,6 +34,8 @@ record KernelEntries(FaultCluster cluster) implements Invariant {
                         .filter(each -> each.host().isCurrent() && !guarded.contains(each.address()))
                         .forEach(each -> found.add(Kind.UNGUARDED_ADDRESS, each + " is unknown on " + host));
             }
+            // Its rules name the bounds of a network, and no container.
+            tables.remove("table bridge fastdp-subnets");
             if (mixed) {
                 // A host that was rolled back to a release without the guard cannot withdraw what it has announced.
                 tables.keySet().removeIf(name -> name.contains("fastdp-sources"));

@@ -1,0 +1,142 @@
+package io.fastdp.agent.feature;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.Sets;
+import com.google.common.collect.TreeMultimap;
+import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.status.Metrics;
+import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.controller.attach.Attachment;
+import io.fastdp.controller.attach.NetworkAdmission;
+import io.fastdp.controller.attach.PodRef;
+import io.fastdp.controller.config.IsolatedSubnets;
+import io.fastdp.controller.subnets.SubnetFilter;
+import io.fastdp.diagnostics.report.IsolationReport;
+import io.fastdp.diagnostics.report.RouterReport;
+import io.fastdp.firewall.table.AgentTable;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.route.LinkIndex;
+import io.prometheus.metrics.model.snapshots.MetricSnapshot;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the {@link SubnetFilter} to the agent. */
+public final class IsolationFeature implements Feature<IsolationReport> {
+    private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration SCAN_INTERVAL = Duration.ofSeconds(10);
+    private static final Logger LOG = LoggerFactory.getLogger(IsolationFeature.class);
+
+    @Override
+    public Declaration<IsolationReport> declaration() {
+        return new Declaration<>(
+                "Isolation",
+                IsolationReport.class,
+                List.of(LaunchFlag.ISOLATE_SUBNETS),
+                "its guests choose their own MAC addresses");
+    }
+
+    @Override
+    public Instance<IsolationReport> create(FeatureContext context) {
+        return new Running(context);
+    }
+
+    @Override
+    public String summary(IsolationReport report, RouterReport router) {
+        int networks = report.networks().size();
+        int outdated = report.containersToRecreate().size();
+        return networks + (networks == 1 ? " network" : " networks") + " on this node"
+                + (outdated == 0 ? "" : "; containers to recreate: " + outdated);
+    }
+
+    @Override
+    public List<MetricSnapshot> metrics(IsolationReport report) {
+        return List.of(Metrics.gauge(
+                "fastdp_unisolated_containers",
+                "Containers of an isolated subnet that were attached without the isolation.",
+                report.containersToRecreate().size()));
+    }
+
+    public static final class Running implements Instance<IsolationReport> {
+        private final FeatureContext context;
+        private final IsolatedSubnets subnets;
+        private volatile Optional<Started> started = Optional.empty();
+
+        private record Started(SubnetFilter filter, FeatureContext.Node node) {}
+
+        private Running(FeatureContext context) {
+            this.context = context;
+            this.subnets = context.config().ipam().isolation();
+        }
+
+        public NetworkAdmission admission() {
+            return new NetworkAdmission(
+                    subnets, () -> started.orElseThrow().filter().update());
+        }
+
+        @Override
+        public void start(FeatureContext.Node node) throws IOException {
+            if (!subnets.isOn()) {
+                node.programmer()
+                        .run(
+                                "isolated subnets",
+                                () -> AgentTable.SUBNETS
+                                        .remove(context.kernel())
+                                        .forEach(table ->
+                                                LOG.warn("The subnets are no longer isolated; removed the {}", table)));
+                return;
+            }
+            if (node.dataPath().devices().routerPort().isEmpty()) {
+                throw new IOException(
+                        "--isolate-subnets needs a Linux bridge, but this node's is an openvswitch datapath: run 'fastdp reset' first");
+            }
+            SubnetFilter filter = context.parts()
+                    .add(new SubnetFilter(
+                            context.kernel(), node.route(), subnets.range().orElseThrow()));
+            filter.update();
+            started = Optional.of(new Started(filter, node));
+            node.programmer().every(AUDIT_INTERVAL, "isolated subnets", filter::repair);
+            node.programmer().every(SCAN_INTERVAL, "ports of isolated subnets", filter::update);
+        }
+
+        @Override
+        public Optional<IsolationReport> snapshot() {
+            return started.map(it -> report(it.filter().members(), it.node()));
+        }
+
+        private IsolationReport report(Map<LinkIndex, Cidr> ports, FeatureContext.Node node) {
+            Multimap<String, String> members = TreeMultimap.create();
+            Multimap<String, String> others = TreeMultimap.create();
+            for (Attachment container : node.attached().lastPublished()) {
+                Cidr member = ports.get(container.hostIndex());
+                for (Cidr address : member == null ? Cidr.ipv4(container.prefixes()) : List.of(member)) {
+                    subnets.networkOf(address)
+                            .ifPresent(network -> (member == null ? others : members)
+                                    .put(network.toString(), name(container, address, node)));
+                }
+            }
+            return new IsolationReport(Sets.union(members.keySet(), others.keySet()).stream()
+                    .map(each -> new IsolationReport.Network(
+                            each, List.copyOf(members.get(each)), List.copyOf(others.get(each))))
+                    .toList());
+        }
+
+        private static String name(Attachment container, Cidr address, FeatureContext.Node node) {
+            String name = container
+                    .pod()
+                    .map(PodRef::toString)
+                    .or(() -> node.names()
+                            .flatMap(names -> names.table().nameOf(address.address()))
+                            .map(CharMatcher.is('.')::trimTrailingFrom))
+                    .or(container::identifier)
+                    .orElse(container.hostLink());
+            return LogMessageFormatter.singleLine(name) + " ("
+                    + address.address().getHostAddress() + ")";
+        }
+    }
+}

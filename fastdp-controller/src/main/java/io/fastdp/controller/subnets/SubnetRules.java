@@ -1,0 +1,160 @@
+package io.fastdp.controller.subnets;
+
+import static io.fastdp.netlink.nft.PacketField.DESTINATION_MAC;
+import static io.fastdp.netlink.nft.PacketField.INCOMING_INDEX;
+import static io.fastdp.netlink.nft.PacketField.OUTGOING_INDEX;
+import static io.fastdp.netlink.nft.PacketField.SOURCE_MAC;
+
+import com.google.common.collect.ImmutableSetMultimap;
+import io.fastdp.controller.config.IsolatedSubnets;
+import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.firewall.table.SetContent;
+import io.fastdp.firewall.table.TableContent;
+import io.fastdp.ipam.address.Cidr;
+import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.route.LinkIndex;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * The bridge's table for isolated networks. A frame's source MAC address names its network. The sender's node checks that
+ * against the port by which it enters, and the receiver's node against the port by which it leaves. Stateless.
+ */
+final class SubnetRules {
+    private static final NftSet MEMBERS = NftSet.of("members", FieldType.INTERFACE_INDEX);
+    private static final String ENTER = "enter";
+    private static final String LEAVE = "leave";
+    private static final String TO_HOST = "to-host";
+
+    /** Before br_netfilter, so that conntrack never sees a refused frame. */
+    private static final int PRIORITY = -410;
+
+    /** Sets of a fixed size are faster. A bridge has at most 1024 ports, and deleted ones stay for a moment. */
+    private static final int SET_SIZE = 4096;
+
+    /** The ports towards other nodes, and only those, have names that begin like this. */
+    private static final FieldValue PEER_PORTS =
+            FieldValue.of((DeviceNames.PREFIX + "-").getBytes(StandardCharsets.UTF_8));
+
+    /** Selects the first octet of a MAC address, and the bits of the second that no prefix length has. */
+    private static final long ANY_PREFIX_LENGTH = 0xffe0_0000_0000L;
+
+    private static final int ARP = 0x0806;
+    private static final int IGMP = 2;
+    private static final int ICMPV6 = 58;
+
+    /** MLD's reports and done message, and neighbour solicitations and advertisements. */
+    private static final List<Integer> ANNOUNCEMENTS = List.of(131, 132, 143, 135, 136);
+
+    private SubnetRules() {}
+
+    static TableContent of(Cidr range, ImmutableSetMultimap<Cidr, LinkIndex> members) {
+        TableContent table = new TableContent();
+        fill(table, MEMBERS, Set.copyOf(members.values()));
+        List<NftRule> enter = new ArrayList<>();
+        List<NftRule> leave = new ArrayList<>();
+        for (Cidr network : members.keySet()) {
+            String ports = "ports-" + network.toString().replaceAll("[./]", "-");
+            fill(table, NftSet.of(ports, FieldType.INTERFACE_INDEX), members.get(network));
+            enter.add(within(from(network), DESTINATION_MAC, network)
+                    .in(ports, true, INCOMING_INDEX)
+                    .accept());
+            enter.add(
+                    toGroup(from(network), true).in(ports, true, INCOMING_INDEX).accept());
+            leave.add(from(network).in(ports, true, OUTGOING_INDEX).accept());
+        }
+        enter.add(NftRule.builder()
+                .equal(PacketField.INCOMING_NAME, PEER_PORTS, false)
+                .drop());
+        leave.add(NftRule.builder()
+                .equal(PacketField.OUTGOING_NAME, PEER_PORTS, false)
+                .drop());
+        return table.chain(NftChain.of(ENTER), enter)
+                .chain(NftChain.of(LEAVE), leave)
+                .chain(NftChain.of(TO_HOST), toHost())
+                .chain(
+                        at(NftHook.PREROUTING),
+                        List.of(
+                                isolated(SOURCE_MAC, range).goTo(ENTER),
+                                onMemberPort(INCOMING_INDEX).drop(),
+                                isolated(DESTINATION_MAC, range).drop()))
+                .chain(
+                        at(NftHook.POSTROUTING),
+                        List.of(
+                                isolated(SOURCE_MAC, range).goTo(LEAVE),
+                                onMemberPort(OUTGOING_INDEX).drop()))
+                // Frames for the reserved addresses of IEEE 802.1D come here without passing prerouting.
+                .chain(
+                        at(NftHook.INPUT),
+                        List.of(
+                                isolated(SOURCE_MAC, range).goTo(TO_HOST),
+                                onMemberPort(INCOMING_INDEX).drop()));
+    }
+
+    /** The agent must hear which groups a member joins, and which addresses it announces. */
+    private static List<NftRule> toHost() {
+        List<NftRule> rules = new ArrayList<>();
+        rules.add(toGroup(NftRule.builder(), false).drop());
+        rules.add(NftRule.builder()
+                .equal(PacketField.ETHER_TYPE, FieldValue.be16(ARP), true)
+                .accept());
+        rules.add(NftRule.builder()
+                .equal(PacketField.PROTOCOL, FieldValue.u8(IGMP), true)
+                .accept());
+        for (int type : ANNOUNCEMENTS) {
+            rules.add(NftRule.builder()
+                    .equal(PacketField.PROTOCOL, FieldValue.u8(ICMPV6), true)
+                    .equal(PacketField.transport(0, 1), FieldValue.u8(type), true)
+                    .accept());
+        }
+        rules.add(NftRule.builder().drop());
+        return rules;
+    }
+
+    private static void fill(TableContent table, NftSet set, Set<LinkIndex> ports) {
+        table.set(set, (make, it) -> make.addFixedSet(it, SET_SIZE))
+                .fill(set, SetContent.of(ports, port -> FieldValue.u32(port.value())));
+    }
+
+    private static NftChain at(NftHook hook) {
+        return NftChain.at(hook, PRIORITY, false, hook.name().toLowerCase(Locale.ROOT));
+    }
+
+    private static NftRule.Builder onMemberPort(PacketField port) {
+        return NftRule.builder().in(MEMBERS.name(), true, port);
+    }
+
+    private static NftRule.Builder toGroup(NftRule.Builder rule, boolean is) {
+        return rule.anyBit(PacketField.link(0, 1), FieldValue.u8(1), is);
+    }
+
+    private static NftRule.Builder from(Cidr network) {
+        return within(NftRule.builder(), SOURCE_MAC, network);
+    }
+
+    private static NftRule.Builder within(NftRule.Builder rule, PacketField field, Cidr network) {
+        long first = IsolatedSubnets.memberMac(network).toLong();
+        return rule.between(field, mac(first), mac(first + network.size() - 1), true);
+    }
+
+    /** Matches the MAC addresses of all networks, also of those without a member on this node. */
+    private static NftRule.Builder isolated(PacketField field, Cidr range) {
+        long mask = ANY_PREFIX_LENGTH | ((1L << Integer.SIZE) - range.size());
+        return NftRule.builder()
+                .masked(field, mac(mask), mac(IsolatedSubnets.memberMac(range).toLong() & mask));
+    }
+
+    private static FieldValue mac(long value) {
+        return FieldValue.mac(MacAddress.of(value));
+    }
+}
