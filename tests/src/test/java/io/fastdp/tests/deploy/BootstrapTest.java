@@ -159,6 +159,21 @@ class BootstrapTest {
     }
 
     @Test
+    void neitherAStaleNextPasswordNorAnEmptiedFileOpensTheNetwork() throws Exception {
+        Path secret = Files.writeString(directory.resolve("secret"), "first");
+        bootstrap("--password-file", secret.toString());
+        file("etc/fastdp/password.next", "second");
+        Files.writeString(secret, "third");
+
+        assertThat(bootstrap("--password-file", secret.toString()).lines())
+                .singleElement()
+                .asString()
+                .contains("password.next: delete that file");
+        file("etc/fastdp/fastdp.env", "");
+        assertThat(bootstrap("192.0.2.7").lines()).singleElement().asString().contains("sets no variable");
+    }
+
+    @Test
     void variablesThatSomebodyAddedStay() throws Exception {
         bootstrap();
         String added = "WEAVE_PASSWORD=\"with \\\" in it\"\nWEAVE_MTU=1400\n";

@@ -38,6 +38,14 @@ record InstallPlan(ServiceConfig config, List<InstallCheckResult> notices) {
         } catch (FlagException e) {
             throw new IOException("the agent would not start: " + e.getMessage(), e);
         }
+        if (launch.mesh().password().isEmpty()
+                && host.exists(ServiceConfig.PASSWORD_FILE)
+                && host.exists(ServiceConfig.FILE)
+                && present.filter(ServiceConfig::isEmpty).isPresent()) {
+            throw new IOException(
+                    ServiceConfig.FILE + " sets no variable, so traffic would not be encrypted: add --password-file "
+                            + ServiceConfig.PASSWORD_FILE + ", or delete that file");
+        }
         notices.addAll(SystemChecks.run(host, options, launch));
         notices.addAll(NetworkChecks.run(host, options, launch));
         // An environment file that cannot be read may have a password.

@@ -135,6 +135,10 @@ record ServiceConfig(EnvironmentFile file) {
         return flag(LaunchFlag.IPALLOC_RANGE).orElse(LaunchFlag.IPALLOC_RANGE.defaultValue());
     }
 
+    boolean isEmpty() {
+        return file.variables().isEmpty();
+    }
+
     /** Whether the environment file names a password file, which {@link #validate} does not read. */
     private boolean namesPasswordFile() {
         return !file.get(PASSWORD_FILE_VARIABLE).isEmpty();
