@@ -168,6 +168,14 @@ public record GroupTrace(
                 .sum();
     }
 
+    /** How many subscribers are in other networks. No other method counts them. */
+    int isolated() {
+        return nodes.stream()
+                .flatMap(node -> node.members().stream())
+                .mapToInt(each -> each.isolated().orElse(0))
+                .sum();
+    }
+
     /** How many subscribers are known. */
     long subscribers() {
         return joined().stream().filter(each -> each.member().isSubscriber()).count() + omitted();

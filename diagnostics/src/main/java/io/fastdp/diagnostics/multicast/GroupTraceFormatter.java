@@ -114,6 +114,10 @@ public final class GroupTraceFormatter {
                                         ? "has no known subscriber; " + unknown
                                         : "arrives at " + count(subscribers, "subscriber") + "; " + unknown;
                 }
+                + (trace.isolated() == 0
+                        ? ""
+                        : "; --isolate-subnets keeps it from " + count(trace.isolated(), "subscriber")
+                                + " in other networks")
                 + ignoring();
     }
 
@@ -143,7 +147,7 @@ public final class GroupTraceFormatter {
                 .flatMap(Row::toDo)
                 .or(() ->
                         worstFirst().flatMap(each -> row(each).toDo().stream()).findFirst())
-                .or(() -> trace.outcome() == GroupTrace.Outcome.NO_SUBSCRIBER
+                .or(() -> trace.outcome() == GroupTrace.Outcome.NO_SUBSCRIBER && trace.isolated() == 0
                         ? Optional.of(
                                 "check that the receiver joins the group: 'ip maddr' in its container lists its groups")
                         : Optional.empty());

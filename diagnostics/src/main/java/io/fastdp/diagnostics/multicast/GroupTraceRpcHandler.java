@@ -2,6 +2,7 @@ package io.fastdp.diagnostics.multicast;
 
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.ContainerDevice;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
 import io.fastdp.diagnostics.lookup.LocalInterface;
@@ -72,8 +73,11 @@ public record GroupTraceRpcHandler(
 
     record ViewRequest(String group) implements JsonRecord {}
 
-    /** @param mark the probe's mark in hexadecimal */
-    record MembersRequest(String group, String mark, int port) implements JsonRecord {
+    /**
+     * @param mark the probe's mark in hexadecimal
+     * @param network the sender's isolated subnet, or "" if it is in none; empty without {@code --isolate-subnets}
+     */
+    record MembersRequest(String group, String mark, int port, Optional<String> network) implements JsonRecord {
         GroupProbe probe() throws IOException {
             InetAddress address = GroupProbe.groupOf(group);
             if (!mark.matches("[0-9a-f]{1,16}")) {
@@ -85,26 +89,45 @@ public record GroupTraceRpcHandler(
 
     public void registerWith(PeerRpc rpc) {
         rpc.register(VIEW, (requester, request) -> views.apply(GroupProbe.groupOf(request.group())));
-        rpc.register(MEMBERS, (requester, request) -> members(request.probe(), request.port()));
+        rpc.register(MEMBERS, (requester, request) -> members(request.probe(), request.port(), request.network()));
         rpc.refuseOtherSteps(KIND, "trace");
     }
 
-    private NodeMembers members(GroupProbe probe, int port) throws IOException {
+    private NodeMembers members(GroupProbe probe, int port, Optional<String> network) throws IOException {
         List<Joined> joined = new ArrayList<>();
+        List<Joined> isolated = new ArrayList<>();
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             joined.addAll(containers(route, probe.group(), port));
             host(route, probe.group(), port).ifPresent(joined::add);
+            for (Joined each : joined) {
+                if (network.isPresent()
+                        && each.passage().isPresent()
+                        && !networkAt(route, each.passage().get()).equals(network.get())) {
+                    isolated.add(each);
+                }
+            }
         }
+        joined.removeAll(isolated);
         List<Passage> expected =
                 joined.stream().flatMap(each -> each.passage().stream()).toList();
         Set<Passage> seen = capture(probe, expected);
         return NodeMembers.of(
-                !seen.isEmpty(),
-                joined.stream()
-                        .map(each -> each.passage().filter(seen::contains).isPresent()
-                                ? each.member().asDelivered()
-                                : each.member())
-                        .toList());
+                        !seen.isEmpty(),
+                        joined.stream()
+                                .map(each ->
+                                        each.passage().filter(seen::contains).isPresent()
+                                                ? each.member().asDelivered()
+                                                : each.member())
+                                .toList())
+                .withIsolated(isolated.size());
+    }
+
+    private static String networkAt(RouteNetlink route, Passage passage) throws IOException {
+        return route.links()
+                .get(passage.link())
+                .flatMap(IsolatedSubnets::memberBehind)
+                .map(address -> address.network().toString())
+                .orElse("");
     }
 
     private List<Joined> containers(RouteNetlink route, InetAddress group, int port) throws IOException {

@@ -3,9 +3,11 @@ package io.fastdp.diagnostics.multicast;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.base.log.LogMessageFormatter;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.multicast.GroupTrace.Node;
 import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler.MembersRequest;
 import io.fastdp.diagnostics.multicast.GroupTraceRpcHandler.ViewRequest;
+import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.diagnostics.report.RouterReport;
@@ -13,8 +15,10 @@ import io.fastdp.diagnostics.rpc.RpcClient;
 import io.fastdp.diagnostics.rpc.RpcReply;
 import io.fastdp.diagnostics.trace.LocalSource;
 import io.fastdp.diagnostics.trace.Tracer;
+import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.IpAddresses;
+import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.UdpSocket;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -79,9 +83,12 @@ public final class GroupTracer {
     private GroupTrace trace(GroupSender sender, UdpSocket socket, GroupProbe probe, int port) throws IOException {
         String group = InetAddresses.toAddrString(probe.group());
         RouterReport router;
+        IsolatedSubnets subnets;
         GroupView view;
         try {
-            router = ReportReader.parse(agent.get(ReportReader.PATH).body()).router();
+            AgentReport report = ReportReader.parse(agent.get(ReportReader.PATH).body());
+            router = report.router();
+            subnets = report.isolatedSubnets();
             view = agent.peers()
                     .requestOne(GroupTraceRpcHandler.VIEW, new ViewRequest(group), router.name(), READ_TIME)
                     .answerOrThrow();
@@ -89,8 +96,12 @@ public final class GroupTracer {
             return GroupTrace.withoutAgent(
                     probe.group(), port, sender, LogMessageFormatter.singleLine(String.valueOf(e.getMessage())));
         }
+        Optional<String> network = subnets.range()
+                .map(range -> subnets.networkOf(MacAddress.parse(sender.mac()))
+                        .map(Cidr::toString)
+                        .orElse(""));
         CompletableFuture<List<RpcReply<NodeMembers>>> replies =
-                requestMembers(new MembersRequest(group, Long.toHexString(probe.mark()), port));
+                requestMembers(new MembersRequest(group, Long.toHexString(probe.mark()), port, network));
         CountDownLatch done = new CountDownLatch(1);
         var unused = replies.whenComplete((result, failure) -> done.countDown());
         Optional<Errno> error = Optional.empty();

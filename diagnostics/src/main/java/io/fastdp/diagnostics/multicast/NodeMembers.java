@@ -4,6 +4,7 @@ import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One node's part in the trace of a multicast group: its containers that have joined the group, and whether the probe
@@ -11,9 +12,11 @@ import java.util.List;
  *
  * @param arrived whether the probe was seen on the node
  * @param omitted how many more members the node has, none of which fared worse than the listed ones
+ * @param isolated how many subscribers are in another network than the sender; empty if none is
  */
 record NodeMembers(
-        boolean arrived, @JsonMember(required = true) List<Member> members, int omitted) implements JsonRecord {
+        boolean arrived, @JsonMember(required = true) List<Member> members, int omitted, Optional<Integer> isolated)
+        implements JsonRecord {
     /** Keeps the responses of a large cluster small if every container has joined the group. */
     private static final int MAX_LISTED = 20;
 
@@ -49,6 +52,10 @@ record NodeMembers(
                         .thenComparing(Member::isSubscriber))
                 .limit(MAX_LISTED)
                 .toList();
-        return new NodeMembers(arrived, listed, all.size() - listed.size());
+        return new NodeMembers(arrived, listed, all.size() - listed.size(), Optional.empty());
+    }
+
+    NodeMembers withIsolated(int count) {
+        return new NodeMembers(arrived, members, omitted, Optional.of(count).filter(it -> it > 0));
     }
 }
