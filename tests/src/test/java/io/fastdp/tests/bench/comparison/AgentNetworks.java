@@ -33,6 +33,12 @@ final class AgentNetworks {
         return connect(launch(Environment.program(), List.of(one, two), "--no-openvswitch", flags), one, two);
     }
 
+    /** The nodes also have ordinary pods, and so the same rules as those of {@link #kernel}. */
+    static Ends isolatedSubnet(Node one, Node two) {
+        kernel(one, two, "--isolate-subnets");
+        return new Ends(one.pod("member-" + one, "10.32.9.1/24"), two.pod("member-" + two, "10.32.9.2/24"));
+    }
+
     private static Ends connect(List<Agent> agents, Node one, Node two) {
         Ends pods = new Ends(addPod(one), addPod(two));
         agents.forEach(agent -> agent.awaitEstablished("fastdp", 1));

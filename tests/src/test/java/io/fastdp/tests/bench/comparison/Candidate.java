@@ -20,6 +20,7 @@ enum Candidate {
     UNGUARDED("fastdp, VXLAN devices, without the source guard", Style.PRODUCT, Network.UNGUARDED),
     ISOLATED("fastdp, VXLAN devices, pods that a policy selects", Style.PRODUCT, Network.ISOLATED_PODS),
     UNSELECTED("fastdp, VXLAN devices, pods that no policy selects", Style.PRODUCT, Network.UNSELECTED_PODS),
+    SUBNET("fastdp, VXLAN devices, in an isolated subnet", Style.PRODUCT, Network.ISOLATED_SUBNET),
     SLEEVE("fastdp, sleeve", Style.PRODUCT, Network.SLEEVE),
     ENCRYPTED_SLEEVE("fastdp, encrypted sleeve", Style.PRODUCT, Network.ENCRYPTED_SLEEVE),
     TUNNEL("hand-built VXLAN (like flannel vxlan)", Style.OTHER, Network.STATIC_VXLAN),

@@ -13,6 +13,7 @@ enum Network {
     UNGUARDED((one, two) -> AgentNetworks.kernel(one, two, "--source-guard=false")),
     ISOLATED_PODS((one, two) -> PolicyNetworks.isolated(one, two, AgentNetworks.kernel(one, two))),
     UNSELECTED_PODS((one, two) -> PolicyNetworks.unselected(one, two, AgentNetworks.kernel(one, two))),
+    ISOLATED_SUBNET(AgentNetworks::isolatedSubnet),
     DIRECT_ROUTING(AgentNetworks::direct),
     CACHED_TUNNEL((one, two) -> AgentNetworks.kernel(one, two, EBPF)),
     CACHED_DIRECT((one, two) -> AgentNetworks.direct(one, two, EBPF)),

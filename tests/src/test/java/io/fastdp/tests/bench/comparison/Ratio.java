@@ -36,6 +36,7 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
                     Map.of(Measure.UDP, Goal.atLeast(98), Measure.ROUND_TRIP, Goal.atMost(102))),
             new Ratio(Candidate.ISOLATED, Candidate.VXLAN, Map.of()),
             new Ratio(Candidate.UNSELECTED, Candidate.VXLAN, Map.of()),
+            new Ratio(Candidate.SUBNET, Candidate.VXLAN, Map.of(Measure.UDP, Goal.atLeast(93))),
             DIRECT,
             new Ratio(
                     Candidate.EBPF_VXLAN,
