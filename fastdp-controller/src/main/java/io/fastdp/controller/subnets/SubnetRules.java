@@ -32,8 +32,6 @@ import java.util.Set;
  */
 final class SubnetRules {
     private static final NftSet MEMBERS = NftSet.of("members", FieldType.INTERFACE_INDEX);
-    private static final String ENTER = "enter";
-    private static final String LEAVE = "leave";
     private static final String TO_HOST = "to-host";
 
     /** Before br_netfilter, so that conntrack never sees a refused frame. */
@@ -63,6 +61,14 @@ final class SubnetRules {
         fill(table, MEMBERS, Set.copyOf(members.values()));
         List<NftRule> enter = new ArrayList<>();
         List<NftRule> leave = new ArrayList<>();
+        // The node at the other end checks its own port. Members' frames are accepted first, which takes the fewest
+        // steps.
+        enter.add(NftRule.builder()
+                .equal(PacketField.INCOMING_NAME, PEER_PORTS, true)
+                .accept());
+        leave.add(NftRule.builder()
+                .equal(PacketField.OUTGOING_NAME, PEER_PORTS, true)
+                .accept());
         for (Cidr network : members.keySet()) {
             String ports = "ports-" + network.toString().replaceAll("[./]", "-");
             fill(table, NftSet.of(ports, FieldType.INTERFACE_INDEX), members.get(network));
@@ -73,26 +79,14 @@ final class SubnetRules {
                     toGroup(from(network), true).in(ports, true, INCOMING_INDEX).accept());
             leave.add(from(network).in(ports, true, OUTGOING_INDEX).accept());
         }
-        enter.add(NftRule.builder()
-                .equal(PacketField.INCOMING_NAME, PEER_PORTS, false)
-                .drop());
-        leave.add(NftRule.builder()
-                .equal(PacketField.OUTGOING_NAME, PEER_PORTS, false)
-                .drop());
-        return table.chain(NftChain.of(ENTER), enter)
-                .chain(NftChain.of(LEAVE), leave)
-                .chain(NftChain.of(TO_HOST), toHost())
-                .chain(
-                        at(NftHook.PREROUTING),
-                        List.of(
-                                isolated(SOURCE_MAC, range).goTo(ENTER),
-                                onMemberPort(INCOMING_INDEX).drop(),
-                                isolated(DESTINATION_MAC, range).drop()))
-                .chain(
-                        at(NftHook.POSTROUTING),
-                        List.of(
-                                isolated(SOURCE_MAC, range).goTo(LEAVE),
-                                onMemberPort(OUTGOING_INDEX).drop()))
+        enter.add(isolated(SOURCE_MAC, range).drop());
+        enter.add(onMemberPort(INCOMING_INDEX).drop());
+        enter.add(isolated(DESTINATION_MAC, range).drop());
+        leave.add(isolated(SOURCE_MAC, range).drop());
+        leave.add(onMemberPort(OUTGOING_INDEX).drop());
+        return table.chain(NftChain.of(TO_HOST), toHost())
+                .chain(at(NftHook.PREROUTING), enter)
+                .chain(at(NftHook.POSTROUTING), leave)
                 // Frames for the reserved addresses of IEEE 802.1D come here without passing prerouting.
                 .chain(
                         at(NftHook.INPUT),
