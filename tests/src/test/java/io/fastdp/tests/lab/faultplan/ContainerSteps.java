@@ -112,7 +112,12 @@ final class ContainerSteps {
         run.recovery().heal();
         List<Host> hosts = run.cluster().hosts();
         for (String slot : containers.freeSlots()) {
-            insist(slot, hosts.get(FaultCluster.SLOTS.indexOf(slot) % hosts.size()), Optional.empty());
+            Host host = hosts.get(FaultCluster.SLOTS.indexOf(slot) % hosts.size());
+            insist(slot, host, Optional.empty());
+            if (host.isolates(slot)) {
+                // Any other container gives its host a gateway address, which would later count as growth.
+                host.node().fastdp("expose").orFail();
+            }
         }
     }
 
