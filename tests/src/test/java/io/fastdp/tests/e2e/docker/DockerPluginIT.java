@@ -299,7 +299,10 @@ class DockerPluginIT {
 
     @Test
     void doctorNamesTheUsualFaults() {
-        assertThat(two.shell("fastdp doctor").output()).doesNotContain("Docker");
+        // Another test leaves a second network with the same subnet, which the doctor rightly notes.
+        assertThat(two.shell("fastdp doctor").output().lines())
+                .filteredOn(line -> !line.contains("networks lab and weave are one network"))
+                .noneMatch(line -> line.contains("Docker"));
         two.docker("network create --subnet 10.46.0.0/24 clash");
         two.shell(
                         "cp /etc/docker/daemon.json /run/kept; echo {} >/etc/docker/daemon.json; pkill -KILL -x fastdp-docker")
