@@ -18,6 +18,10 @@
     </dependency>
     <dependency>
       <groupId>io.fastdp</groupId>
+      <artifactId>peer-mesh</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.fastdp</groupId>
       <artifactId>ipam</artifactId>
     </dependency>
     <dependency>

@@ -1,6 +1,5 @@
 package io.fastdp.ipam;
 
-import com.google.common.collect.Sets;
 import io.fastdp.ipam.gossip.DepartureNotice;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
@@ -105,7 +104,9 @@ final class DepartedPeers {
 
     /** All peers that are declared gone, here or elsewhere. */
     Set<PeerName> declared() {
-        return Sets.union(gone.keySet(), heardOf).immutableCopy();
+        Set<PeerName> all = new HashSet<>(heardOf);
+        all.addAll(gone.keySet());
+        return Set.copyOf(all);
     }
 
     Set<PeerName> reported() {
