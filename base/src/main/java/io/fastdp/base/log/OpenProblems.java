@@ -3,15 +3,23 @@ package io.fastdp.base.log;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** Failures that were logged and are not resolved yet, for the status pages. Thread-safe. */
 public final class OpenProblems {
     private final Map<String, Problem> byCause = new ConcurrentSkipListMap<>();
     private final Map<String, Long> failures = new ConcurrentSkipListMap<>();
+    private final List<TableOverflow> tables = new CopyOnWriteArrayList<>();
 
     /** Records a problem until its cause is resolved. Replaces an earlier problem with the same cause. */
     public void report(String cause, ProblemCode code, String text) {
         byCause.put(cause, new Problem(code, text).about(cause));
+    }
+
+    /** Reports a table's problem whenever it has one. */
+    public void watch(TableOverflow table) {
+        tables.add(table);
     }
 
     /** Removes the problem of a cause, if there is one. */
@@ -28,8 +36,9 @@ public final class OpenProblems {
         return Map.copyOf(failures);
     }
 
-    /** All open problems, sorted by cause. */
+    /** All open problems, sorted by cause, and then those of full tables. */
     public List<Problem> all() {
-        return List.copyOf(byCause.values());
+        return Stream.concat(byCause.values().stream(), tables.stream().flatMap(table -> table.problem().stream()))
+                .toList();
     }
 }

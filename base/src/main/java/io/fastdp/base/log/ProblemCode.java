@@ -67,6 +67,8 @@ public enum ProblemCode {
     PASSWORD_FILE,
     /** The state file cannot be written. */
     STATE_NOT_SAVED,
+    /** A table has reached its size limit, and refuses entries of other nodes. */
+    TABLE_FULL,
     /** Network policies exist but are not enforced. */
     POLICIES_NOT_ENFORCED,
     /** Network policies are invalid or may be stale. */

@@ -42,6 +42,8 @@ final class AgentCheck implements Check {
             "the source guard refuses the claim; correct or remove that container, or see docs/operate/security.md#the-source-guard",
             ProblemCode.FIXED_RANGE_MISMATCH,
             "give all nodes the same --fixed-range (FIXED_RANGE); until then, a fixed address can be given out twice",
+            ProblemCode.TABLE_FULL,
+            "look for a node with far more addresses than containers, or split the cluster; see docs/operate/scale.md#limits",
             ProblemCode.PODS_REFUSED,
             "such a pod cannot start; `kubectl describe pod` shows the reason in its events",
             ProblemCode.FIXED_ADDRESS_MISSED,
