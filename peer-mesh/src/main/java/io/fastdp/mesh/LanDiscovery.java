@@ -18,11 +18,14 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets peers behind one NAT router find each other. The topology shows only the router's address for both, so each
@@ -50,8 +53,33 @@ final class LanDiscovery {
     private final Map<PeerName, Duration> sentAt = new HashMap<>();
     private final Map<PeerName, InetSocketAddress> announced = new HashMap<>();
     private final Map<PeerName, Duration> lostAt = new HashMap<>();
+    private Map<PeerName, Observation> observations = Map.of();
     private int port;
     private volatile NatView view = NatView.NONE;
+
+    /** The address at which a neighbour sees this peer, and the other peers that it sees there. */
+    private final class Observation {
+        private final PeerDescription witness;
+        private final Optional<InetAddress> seenAt;
+        private @Nullable List<PeerName> others;
+
+        Observation(PeerDescription witness) {
+            this.witness = witness;
+            this.seenAt = witness.connectionTo(config.identity().name()).flatMap(LanDiscovery::host);
+        }
+
+        List<PeerName> others() {
+            if (others == null) {
+                others = witness
+                        .connectionsTo(peer -> !peer.equals(config.identity().name()))
+                        .stream()
+                        .filter(connection -> host(connection).equals(seenAt))
+                        .map(ConnectionSummary::remote)
+                        .toList();
+            }
+            return others;
+        }
+    }
 
     LanDiscovery(
             MeshConfig config,
@@ -93,11 +121,17 @@ final class LanDiscovery {
         Topology topology = peers.topology();
         Set<PeerName> outside = new HashSet<>();
         Map<PeerName, InetAddress> ownAddresses = new HashMap<>();
+        Map<PeerName, Observation> earlier = observations;
+        observations = new LinkedHashMap<>();
         if (topology.peers().size() > links.added().size() + 1) {
+            Map<InetAddress, Optional<InetAddress>> sources = new HashMap<>();
+            Function<InetAddress, Optional<InetAddress>> sourceFor =
+                    address -> sources.computeIfAbsent(address, transport::sourceFor);
             links.added().stream()
                     .filter(MeshLink::mayHideNat)
                     .flatMap(link -> topology.peer(link.remote().name()).stream())
-                    .forEach(witness -> ask(witness, outside, ownAddresses));
+                    .forEach(witness -> observations.put(witness.name(), observation(witness, earlier)));
+            observations.values().forEach(each -> ask(each, sourceFor, outside, ownAddresses));
         }
         view = new NatView(
                 outside, ownAddresses.keySet(), ownAddresses.values().stream().findFirst());
@@ -110,22 +144,32 @@ final class LanDiscovery {
         }
     }
 
+    /** Searching a description takes long in a large mesh, so the result is kept until the description changes. */
+    @SuppressWarnings("ReferenceEquality")
+    private Observation observation(PeerDescription witness, Map<PeerName, Observation> earlier) {
+        Observation known = earlier.get(witness.name());
+        return known != null && known.witness == witness ? known : new Observation(witness);
+    }
+
     /** Adds the witness if it is outside, and this peer's LAN address for each peer that it sees behind our router. */
-    private void ask(PeerDescription witness, Set<PeerName> outside, Map<PeerName, InetAddress> ownAddresses) {
-        PeerName self = config.identity().name();
-        Optional<InetAddress> seenAt = witness.connectionTo(self).flatMap(LanDiscovery::host);
+    private void ask(
+            Observation observation,
+            Function<InetAddress, Optional<InetAddress>> sourceFor,
+            Set<PeerName> outside,
+            Map<PeerName, InetAddress> ownAddresses) {
+        Optional<InetAddress> seenAt = observation.seenAt;
         Optional<InetAddress> own = seenAt.filter(address -> !address.isLoopbackAddress())
-                .flatMap(transport::sourceFor)
+                .flatMap(sourceFor)
                 .filter(source -> !source.equals(seenAt.get()));
         if (own.isEmpty()) {
             return;
         }
-        outside.add(witness.name());
+        outside.add(observation.witness.name());
         InetAddress listening =
                 config.host().filter(host -> !host.isAnyLocalAddress()).orElse(own.get());
-        witness.connectionsTo(peer -> !peer.equals(self) && links.to(peer).isEmpty()).stream()
-                .filter(connection -> host(connection).equals(seenAt))
-                .forEach(connection -> ownAddresses.put(connection.remote(), listening));
+        observation.others().stream()
+                .filter(peer -> links.to(peer).isEmpty())
+                .forEach(peer -> ownAddresses.put(peer, listening));
     }
 
     private static Optional<InetAddress> host(ConnectionSummary connection) {

@@ -17,6 +17,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,6 +39,9 @@ final class MeshStatusBuilder {
     private volatile Posted posted = new Posted(List.of(), List.of());
     private final Map<PeerName, InetAddress> lastAddresses = new ConcurrentHashMap<>();
 
+    /** What was last posted about each connection, of which only the state changes. Confined to the loop. */
+    private IdentityHashMap<MeshLink, ConnectionDetails> described = new IdentityHashMap<>();
+
     private record Posted(List<ConnectionDetails> connections, List<String> targets) {}
 
     MeshStatusBuilder(MeshConfig config, MeshScheduler scheduler) {
@@ -51,8 +55,15 @@ final class MeshStatusBuilder {
         if (lastAddresses.size() > Topology.MOST_PEERS) {
             lastAddresses.clear();
         }
+        IdentityHashMap<MeshLink, ConnectionDetails> before = described;
+        described = new IdentityHashMap<>(before.size());
         for (MeshLink link : links) {
-            connections.add(new ConnectionDetails(live(link), Optional.empty()));
+            ConnectionDetails details = before.get(link);
+            if (details == null || details.status().state() != stateOf(link)) {
+                details = new ConnectionDetails(live(link), Optional.empty());
+            }
+            described.put(link, details);
+            connections.add(details);
             lastAddresses.put(
                     link.remote().name(), link.connection().remoteAddress().getAddress());
         }
@@ -72,13 +83,17 @@ final class MeshStatusBuilder {
         return Map.copyOf(lastAddresses);
     }
 
+    private static MeshStatus.ConnectionState stateOf(MeshLink link) {
+        return link.state() == MeshLink.State.ESTABLISHED
+                ? MeshStatus.ConnectionState.ESTABLISHED
+                : MeshStatus.ConnectionState.PENDING;
+    }
+
     private static MeshStatus.ConnectionStatus live(MeshLink link) {
         return new MeshStatus.ConnectionStatus(
                 Addresses.text(link.connection().remoteAddress()),
                 link.connection().outbound(),
-                link.state() == MeshLink.State.ESTABLISHED
-                        ? MeshStatus.ConnectionState.ESTABLISHED
-                        : MeshStatus.ConnectionState.PENDING,
+                stateOf(link),
                 "",
                 Optional.of(link.remote()),
                 OptionalLong.of(link.connectionUid()));

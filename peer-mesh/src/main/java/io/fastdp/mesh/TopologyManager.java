@@ -253,7 +253,7 @@ final class TopologyManager implements Gossiper {
     }
 
     private void recalculate() {
-        view = new MeshView(self, topology, Routes.of(topology), topology.shortIds(), view.generation() + 1);
+        view = new MeshView(self, topology, routes().next(topology), topology.shortIds(), view.generation() + 1);
         int most = topology.peers().stream()
                 .mapToInt(peer -> peer.connections().size())
                 .max()

@@ -2,7 +2,6 @@ package io.fastdp.mesh.connection;
 
 import io.fastdp.mesh.peer.ConnectionFailure;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -24,7 +22,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which peer addresses to dial, and when. It only keeps the state for that
@@ -39,6 +36,7 @@ public final class ConnectionMaker {
 
     private final Settings settings;
     private final RandomGenerator random;
+    private final LearntAddresses learnt;
     private final Map<String, DirectPeer> direct = new LinkedHashMap<>();
     private final Map<InetSocketAddress, DialTarget> targets = new LinkedHashMap<>();
     /** The targets that only a hint names. */
@@ -52,6 +50,7 @@ public final class ConnectionMaker {
         this.settings = settings;
         this.random = random;
         this.port = settings.port();
+        this.learnt = new LearntAddresses(settings.self());
     }
 
     /**
@@ -293,23 +292,14 @@ public final class ConnectionMaker {
     }
 
     private void addLearnt(Iterable<PeerDescription> known, Snapshot snapshot, Map<InetSocketAddress, Boolean> valid) {
-        // Hundreds of peers name the same host, and parsing takes longest.
-        Map<String, InetAddress> hosts = new HashMap<>();
-        Predicate<PeerName> unconnected = other -> !snapshot.peers().contains(other) && !other.equals(settings.self());
-        for (PeerDescription peer : known) {
-            if (peer.summary().name().equals(settings.self())) {
-                continue;
+        learnt.update(known, snapshot.peers());
+        learnt.forEach(port, (address, established) -> {
+            boolean another = settings.discovery() && valid.size() < LEARNT_TARGETS;
+            if (!snapshot.addresses().contains(address)
+                    && (valid.containsKey(address) || (another && mayReach(address.getAddress(), snapshot)))) {
+                valid.merge(address, established, Boolean::logicalOr);
             }
-            for (ConnectionSummary connection : peer.connectionsTo(unconnected)) {
-                InetSocketAddress address = learntAddress(connection.plain(), hosts);
-                boolean another = settings.discovery() && valid.size() < LEARNT_TARGETS;
-                if (address != null
-                        && !snapshot.addresses().contains(address)
-                        && (valid.containsKey(address) || (another && mayReach(address.getAddress(), snapshot)))) {
-                    valid.merge(address, connection.established(), Boolean::logicalOr);
-                }
-            }
-        }
+        });
     }
 
     private void addHinted(Snapshot snapshot, Map<InetSocketAddress, Boolean> valid) {
@@ -332,14 +322,6 @@ public final class ConnectionMaker {
 
     private boolean mayReach(InetAddress address, Snapshot snapshot) {
         return snapshot.families().contains(address.getClass()) || hasRoute.test(address);
-    }
-
-    private @Nullable InetSocketAddress learntAddress(ConnectionSummary connection, Map<String, InetAddress> hosts) {
-        InetSocketAddress address = Addresses.parse(connection.address(), hosts);
-        if (address == null || connection.outbound()) {
-            return address;
-        }
-        return new InetSocketAddress(address.getAddress(), port);
     }
 
     private Set<InetSocketAddress> directAddresses() {

@@ -5,6 +5,7 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,35 @@ final class ConnectionList extends AbstractList<ConnectionSummary> implements Ra
         }
         copy.pack(count, added);
         return copy;
+    }
+
+    /** The index of the first connection to a peer, or -1. */
+    int find(PeerName peer) {
+        long wanted = peer.value();
+        for (int i = 0; i < namesAndPorts.length; i++) {
+            if (namesAndPorts[i] >>> PORT_BITS == wanted) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /** Passes on the indexes of the connections to remove from {@code before}, and of those to append, to get this list. */
+    void forEachChangeSince(ConnectionList before, IntConsumer removed, IntConsumer added) {
+        int kept = 0;
+        for (int i = 0; i < before.size(); i++) {
+            if (kept < size()
+                    && namesAndPorts[kept] == before.namesAndPorts[i]
+                    && flags[kept] == before.flags[i]
+                    && hosts[kept].equals(before.hosts[i])) {
+                kept++;
+            } else {
+                removed.accept(i);
+            }
+        }
+        for (int i = kept; i < size(); i++) {
+            added.accept(i);
+        }
     }
 
     private void pack(int start, List<ConnectionSummary> connections) {

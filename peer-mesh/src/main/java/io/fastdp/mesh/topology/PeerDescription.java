@@ -3,6 +3,8 @@ package io.fastdp.mesh.topology;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -28,12 +30,36 @@ public record PeerDescription(PeerSummary summary, List<ConnectionSummary> conne
 
     /** The connection that this peer describes to {@code remote}. */
     public Optional<ConnectionSummary> connectionTo(PeerName remote) {
-        return connectionsTo(remote::equals).stream().findFirst();
+        int index = packed().find(remote);
+        return index < 0 ? Optional.empty() : Optional.of(connections.get(index));
     }
 
     /** The connections to the {@code wanted} peers. If they are few, this is much cheaper than filtering all. */
     public List<ConnectionSummary> connectionsTo(Predicate<PeerName> wanted) {
         return packed().replacing(wanted.negate(), List.of());
+    }
+
+    /**
+     * Passes on the connections to the {@code wanted} peers that were removed or added since an earlier description. A
+     * connection that has changed, or that has moved within the list, is both.
+     */
+    @SuppressWarnings("ReferenceEquality") // an unchanged list is shared
+    public void forEachChangeSince(
+            PeerDescription before,
+            Predicate<PeerName> wanted,
+            Consumer<ConnectionSummary> removed,
+            Consumer<ConnectionSummary> added) {
+        if (connections != before.connections) {
+            packed().forEachChangeSince(before.packed(), before.passing(wanted, removed), passing(wanted, added));
+        }
+    }
+
+    private IntConsumer passing(Predicate<PeerName> wanted, Consumer<ConnectionSummary> action) {
+        return index -> {
+            if (wanted.test(packed().remote(index))) {
+                action.accept(connections.get(index));
+            }
+        };
     }
 
     /** How many of the connections are established. */

@@ -32,6 +32,10 @@ final class PeerIndex {
         return names.size();
     }
 
+    boolean hasSameNumbersAs(PeerIndex other) {
+        return Arrays.equals(values, other.values);
+    }
+
     int self() {
         return self;
     }

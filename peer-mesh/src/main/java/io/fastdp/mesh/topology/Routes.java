@@ -14,18 +14,28 @@ import java.util.random.RandomGenerator;
  * every connection that the sending end reports; the methods for these routes have {@code All} in their names.
  */
 public final class Routes {
+    private final Adjacency adjacency;
     private final RoutingView established;
     private final RoutingView all;
 
-    private Routes(RoutingView established, RoutingView all) {
+    private Routes(Adjacency adjacency) {
+        this(adjacency, RoutingView.established(adjacency), RoutingView.all(adjacency));
+    }
+
+    private Routes(Adjacency adjacency, RoutingView established, RoutingView all) {
+        this.adjacency = adjacency;
         this.established = established;
         this.all = all;
     }
 
     /** The routes of {@code topology}'s own peer. */
     public static Routes of(Topology topology) {
-        PeerIndex index = PeerIndex.of(topology);
-        return new Routes(RoutingView.established(index, topology), RoutingView.all(index, topology));
+        return new Routes(new Adjacency(topology, null));
+    }
+
+    /** The same as {@link #of}, but far cheaper if the topology has the same peers and few other descriptions. */
+    public Routes next(Topology topology) {
+        return new Routes(new Adjacency(topology, adjacency));
     }
 
     /**
@@ -34,12 +44,17 @@ public final class Routes {
      * @throws IllegalArgumentException the peer is not in the topology
      */
     public Routes at(PeerName peer) {
-        return new Routes(established.at(peer), all.at(peer));
+        return new Routes(adjacency, established.at(peer), all.at(peer));
     }
 
     /** The other peers with which {@code peer} exchanges no data directly, ascending; none in a full mesh. */
     public List<PeerName> notAdjacentTo(PeerName peer) {
         return established.notAdjacentTo(peer);
+    }
+
+    /** Those of them that this peer {@link #reaches}, which are far fewer while a large mesh forms. */
+    public List<PeerName> reachedButNotAdjacentTo(PeerName peer) {
+        return established.reachedButNotAdjacentTo(peer);
     }
 
     /** The neighbour to which data for {@code destination} goes; empty if it is unreachable or this peer itself. */

@@ -29,6 +29,8 @@ final class RoutingView {
     /** For each peer the neighbour that leads to it, or {@link PeerIndex#ABSENT}; this peer leads to itself. */
     private final int[] firstHops;
 
+    private final BitSet reached;
+
     private final AtomicReferenceArray<@Nullable List<PeerName>> broadcasts;
     private volatile @Nullable NavigableMap<PeerName, PeerName> nextHops;
 
@@ -37,41 +39,21 @@ final class RoutingView {
         this.edges = edges;
         this.oneSided = oneSided;
         this.self = self;
-        this.firstHops = searchUnicast();
+        this.reached = single(self);
+        this.firstHops = searchUnicast(reached);
         this.broadcasts = new AtomicReferenceArray<>(index.size());
     }
 
-    static RoutingView all(PeerIndex index, Topology topology) {
-        return new RoutingView(index, edges(index, topology, false), false, index.self());
+    static RoutingView all(Adjacency adjacency) {
+        return new RoutingView(
+                adjacency.index(), adjacency.all(), false, adjacency.index().self());
     }
 
-    static RoutingView established(PeerIndex index, Topology topology) {
-        BitSet[] described = edges(index, topology, true);
-        BitSet[] mutual = new BitSet[described.length];
-        for (int from = 0; from < described.length; from++) {
-            mutual[from] = new BitSet(described.length);
-            for (int to = described[from].nextSetBit(0); to >= 0; to = described[from].nextSetBit(to + 1)) {
-                mutual[from].set(to, described[to].get(from));
-            }
-        }
-        return new RoutingView(index, mutual, !Arrays.equals(mutual, described), index.self());
-    }
-
-    private static BitSet[] edges(PeerIndex index, Topology topology, boolean establishedOnly) {
-        BitSet[] edges = new BitSet[index.size()];
-        int from = 0;
-        for (PeerDescription peer : topology.peers()) {
-            BitSet reached = new BitSet(index.size());
-            ConnectionList connections = peer.packed();
-            for (int i = 0; i < connections.size(); i++) {
-                int to = index.ofValue(connections.remoteValue(i));
-                if (to != PeerIndex.ABSENT && (!establishedOnly || connections.isEstablished(i))) {
-                    reached.set(to);
-                }
-            }
-            edges[from++] = reached;
-        }
-        return edges;
+    static RoutingView established(Adjacency adjacency) {
+        BitSet[] mutual = adjacency.mutual();
+        boolean oneSided = !Arrays.equals(mutual, adjacency.established());
+        return new RoutingView(
+                adjacency.index(), mutual, oneSided, adjacency.index().self());
     }
 
     /** The routes of another peer over the same edges. */
@@ -117,14 +99,22 @@ final class RoutingView {
     }
 
     List<PeerName> notAdjacentTo(PeerName peer) {
-        BitSet others = new BitSet(index.size());
-        others.set(0, index.size());
+        BitSet all = new BitSet(index.size());
+        all.set(0, index.size());
+        return notAdjacentTo(peer, all);
+    }
+
+    List<PeerName> reachedButNotAdjacentTo(PeerName peer) {
+        return notAdjacentTo(peer, (BitSet) reached.clone());
+    }
+
+    private List<PeerName> notAdjacentTo(PeerName peer, BitSet candidates) {
         int number = index.of(peer);
         if (number != PeerIndex.ABSENT) {
-            others.clear(number);
-            others.andNot(edges[number]);
+            candidates.clear(number);
+            candidates.andNot(edges[number]);
         }
-        return names(others);
+        return names(candidates);
     }
 
     List<PeerName> broadcast(PeerName source) {
@@ -140,12 +130,11 @@ final class RoutingView {
         return known;
     }
 
-    /** Breadth first from this peer; a peer inherits the first hop of the one that discovered it. */
-    private int[] searchUnicast() {
+    /** Breadth first from this peer; a peer inherits the first hop of the one that discovered it. Adds to {@code seen}. */
+    private int[] searchUnicast(BitSet seen) {
         int[] firstHop = new int[index.size()];
         Arrays.fill(firstHop, PeerIndex.ABSENT);
         firstHop[self] = self;
-        BitSet seen = single(self);
         BitSet level = single(self);
         while (!level.isEmpty()) {
             BitSet next = new BitSet(index.size());

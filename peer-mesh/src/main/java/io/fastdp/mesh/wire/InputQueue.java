@@ -8,7 +8,7 @@ import java.util.Arrays;
  * length does not make it allocate memory.
  */
 final class InputQueue {
-    private static final int KEPT_CAPACITY = 16 * 1024;
+    private static final int KEPT_CAPACITY = 1024;
 
     private byte[] octets = new byte[1024];
     private int begin;
