@@ -203,6 +203,16 @@ final class AgentAssembly {
         }
     }
 
+    private EndpointGossip endpointGossip(AdoptedState adopted) {
+        EndpointGossip gossip = new EndpointGossip(
+                self,
+                adopted.claims(),
+                Clock.systemUTC(),
+                claims -> queue.post(new AgentEvent.EndpointsChanged(claims)));
+        problems.watch(gossip.overflow());
+        return gossip;
+    }
+
     private Started assemble(DeviceSetupContext node, BridgeState bridge, Optional<AllocationStore> store)
             throws IOException {
         StateFile file = new StateFile(AgentFile.STATE.path(config.identity().dbPrefix()));
@@ -233,11 +243,7 @@ final class AgentAssembly {
                 problems));
         adopted.ipsec().ifPresent(ipsec -> encryption.watch(programmer, parts));
         OverlaySwitch overlay = overlay(dataPath, sleeve);
-        EndpointGossip gossip = new EndpointGossip(
-                self,
-                adopted.claims(),
-                Clock.systemUTC(),
-                claims -> queue.post(new AgentEvent.EndpointsChanged(claims)));
+        EndpointGossip gossip = endpointGossip(adopted);
         StateWriter writer = parts.add(new StateWriter(file, gossip, clock, problems));
         Mesh mesh = parts.add(mesh(initial.live().self(), overlay));
         GossipChannel channel = mesh.channel(EndpointGossip.CHANNEL, gossip);

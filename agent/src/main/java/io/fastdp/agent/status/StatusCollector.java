@@ -4,11 +4,14 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.base.log.TableOverflow;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.learning.LearnedMacs;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.peer.PeerName;
+import io.fastdp.mesh.topology.Topology;
 import io.fastdp.netlink.MacAddress;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -66,6 +69,13 @@ public record StatusCollector(
                                 "frames from " + source + ", a container on another node, come from"
                                         + " this node's bridge: the MAC address is duplicated, or a local container bridges traffic")
                         .about(source.toString())));
+        if (state.learning().macs().byMac().size() >= LearnedMacs.LIMIT) {
+            problems.add(TableOverflow.problem(
+                    "learnt MAC addresses", LearnedMacs.LIMIT, "frames to further ones are flooded"));
+        }
+        if (router.peers().view().topology().peers().size() >= Topology.MOST_PEERS) {
+            problems.add(TableOverflow.problem("peers", Topology.MOST_PEERS, "further ones cannot join"));
+        }
         return problems;
     }
 

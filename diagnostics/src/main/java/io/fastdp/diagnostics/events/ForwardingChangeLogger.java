@@ -3,10 +3,9 @@ package io.fastdp.diagnostics.events;
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
-import io.fastdp.controller.endpoints.Endpoint;
+import io.fastdp.controller.endpoints.RemoteEndpoints;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
-import io.fastdp.controller.forwarding.PersistentMap;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
@@ -30,7 +29,7 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForwardingChangeLogger.class);
 
-    private PersistentMap<MacAddress, Endpoint> remote = PersistentMap.empty();
+    private RemoteEndpoints remote = RemoteEndpoints.NONE;
     private Map<MacAddress, LocalEndpoint> local = Map.of();
     private Map<PeerName, String> paths = Map.of();
 
@@ -39,7 +38,7 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
         Map<PeerName, String> nextPaths = paths(state);
         logChanges("Frames to", Maps.difference(paths, nextPaths), nextPaths.size(), path -> path);
         paths = nextPaths;
-        PersistentMap<MacAddress, Endpoint> next = state.endpoints().remote();
+        RemoteEndpoints next = state.endpoints().remote();
         Set<MacAddress> changed = next.changedSince(remote);
         logChanges(
                 "Container",

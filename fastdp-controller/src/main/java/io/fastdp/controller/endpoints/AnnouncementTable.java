@@ -1,6 +1,7 @@
 package io.fastdp.controller.endpoints;
 
 import com.google.common.collect.Maps;
+import io.fastdp.base.log.TableOverflow;
 import io.fastdp.mesh.gossip.ComparedGossiper;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
@@ -35,6 +36,7 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
     private final InstantSource clock;
     private final int capacity;
     private final Map<PeerName, Entry<T>> nodes = new HashMap<>();
+    private final TableOverflow overflow;
     private int used;
     private boolean warned;
 
@@ -46,11 +48,17 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
      */
     public record Entry<T>(long version, T content, int size) {}
 
-    protected AnnouncementTable(String channel, PeerName self, InstantSource clock, int capacity) {
+    /** @param limit the capacity with its unit, for the operator */
+    protected AnnouncementTable(String channel, PeerName self, InstantSource clock, int capacity, String limit) {
         this.channel = channel;
         this.self = self;
         this.clock = clock;
         this.capacity = capacity;
+        this.overflow = new TableOverflow(channel + " announcements", limit, clock);
+    }
+
+    public final TableOverflow overflow() {
+        return overflow;
     }
 
     /** Returns a copy of the announcements of all nodes, including this one, and forgets expired ones. */
@@ -90,11 +98,16 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
         }
         int needed = used - entry(node).map(Entry::size).orElse(0) + received.size();
         if (needed > capacity || (nodes.size() >= Topology.MOST_PEERS && !nodes.containsKey(node))) {
-            warnOnce("there is no room for the addresses of " + node + ", so they are not protected");
+            refuse(node);
             return false;
         }
         put(node, received);
         return true;
+    }
+
+    /** Reports that an announcement is too large for the table. */
+    protected final void refuse(PeerName node) {
+        overflow.record("the addresses of " + node + " are not protected");
     }
 
     private void put(PeerName node, Entry<T> next) {

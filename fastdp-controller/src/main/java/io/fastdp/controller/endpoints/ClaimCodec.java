@@ -33,7 +33,10 @@ final class ClaimCodec {
     private static final int MAX_PAYLOAD_SIZE = 4 * 1024 * 1024;
 
     /** An interface with more addresses announces the first ones. */
-    private static final int MAX_ADDRESSES = 255;
+    static final int MAX_ADDRESSES = 255;
+
+    private static final int VERSION_OFFSET = 6;
+    private static final int FLAGS_OFFSET = 14;
 
     private ClaimCodec() {}
 
@@ -60,7 +63,7 @@ final class ClaimCodec {
         return payload;
     }
 
-    private static byte[] encode(EndpointClaim claim) {
+    static byte[] encode(EndpointClaim claim) {
         List<InetAddress> addresses =
                 claim.addresses().stream().limit(MAX_ADDRESSES).toList();
         int size = addresses.stream().mapToInt(a -> 1 + a.getAddress().length).sum();
@@ -102,6 +105,25 @@ final class ClaimCodec {
                     + " octets is truncated or has an address that is neither IPv4 nor IPv6");
         }
         return claims;
+    }
+
+    /** Reads a claim that {@link #encode(EndpointClaim)} has written at this offset. */
+    static EndpointClaim decodeStored(byte[] octets, int offset) {
+        ByteBuffer in = ByteBuffer.wrap(octets).position(offset);
+        try {
+            return decodeOne(PeerName.of(get48(in)), in);
+        } catch (UnknownHostException e) {
+            throw new AssertionError("stored addresses have 4 or 16 octets", e);
+        }
+    }
+
+    /** Reads only the version of such a claim. */
+    static long version(byte[] octets, int offset) {
+        return ByteBuffer.wrap(octets).getLong(offset + VERSION_OFFSET);
+    }
+
+    static boolean isPresent(byte[] octets, int offset) {
+        return (octets[offset + FLAGS_OFFSET] & WITHDRAWN) == 0;
     }
 
     private static EndpointClaim decodeOne(PeerName peer, ByteBuffer in) throws UnknownHostException {

@@ -74,18 +74,16 @@ public record EndpointClaim(
         return addresses.stream().map(InetAddress::getHostAddress).sorted().collect(Collectors.joining(" "));
     }
 
-    /** Whether this claim takes precedence over another peer's claim on the same address. */
-    boolean wins(EndpointClaim other) {
-        int byVersion = Long.compareUnsigned(version, other.version);
-        return byVersion != 0 ? byVersion > 0 : peer.compareTo(other.peer) < 0;
-    }
-
     /** The lowest version of a claim made at this time. */
     static long versionAt(long epochMillis) {
         return epochMillis << COUNTER_BITS;
     }
 
     long epochMillis() {
+        return epochMillis(version);
+    }
+
+    static long epochMillis(long version) {
         return version >>> COUNTER_BITS;
     }
 }

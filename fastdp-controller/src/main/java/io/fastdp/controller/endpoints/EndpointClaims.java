@@ -1,23 +1,33 @@
 package io.fastdp.controller.endpoints;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import com.google.common.primitives.UnsignedLongs;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -27,13 +37,13 @@ import java.util.function.Predicate;
  */
 public final class EndpointClaims {
     /** No claims. */
-    public static final EndpointClaims NONE = new EndpointClaims(Map.of(), 0, 0);
+    public static final EndpointClaims NONE = new EndpointClaims(Map.of(), ClaimIndex.EMPTY, 0, 0);
 
     /** How long a withdrawal is kept, so that an older claim that arrives late does not revive the address. */
     static final Duration WITHDRAWAL_RETENTION = Duration.ofMinutes(10);
 
-    /** The maximum number of claims, withdrawals included. It fits the agent's small heap. */
-    static final int MAX_CLAIMS = 100_000;
+    /** The maximum number of claims. Beside Kubernetes' 150,000 pods, it leaves room for nodes and withdrawals. */
+    static final int MAX_CLAIMS = 300_000;
 
     /** The maximum number of claims of one peer, far more than one node has containers. */
     static final int MAX_CLAIMS_PER_PEER = 32_768;
@@ -41,14 +51,20 @@ public final class EndpointClaims {
     /** How long the claims of a peer outside the mesh are kept, as it may return. */
     static final Duration CLAIM_RETENTION = Duration.ofHours(1);
 
-    /** Never modified, so a new value can share the maps of all unchanged peers. */
-    private final Map<PeerName, Map<MacAddress, EndpointClaim>> byPeer;
+    private static final long ABOUT_PEER = MacAddress.ZERO.toLong();
+
+    /** Never modified, so a new value can share the claims of all unchanged peers. */
+    private final Map<PeerName, PeerClaims> byPeer;
+
+    /** Has all claims but those about peers. */
+    private final ClaimIndex index;
 
     private final int size;
     private final long generation;
 
-    private EndpointClaims(Map<PeerName, Map<MacAddress, EndpointClaim>> byPeer, int size, long generation) {
+    private EndpointClaims(Map<PeerName, PeerClaims> byPeer, ClaimIndex index, int size, long generation) {
         this.byPeer = byPeer;
+        this.index = index;
         this.size = size;
         this.generation = generation;
     }
@@ -58,72 +74,84 @@ public final class EndpointClaims {
      *
      * @param claims all claims
      * @param news the claims that were new
+     * @param refused the peers for some of whose claims there was no room
      */
-    public record Merge(EndpointClaims claims, List<EndpointClaim> news) {
-        /** Copies the list. */
+    public record Merge(EndpointClaims claims, List<EndpointClaim> news, Set<PeerName> refused) {
+        /** Copies the collections. */
         public Merge {
             news = List.copyOf(news);
+            refused = Set.copyOf(refused);
         }
     }
 
     /** Adds received claims, up to limits that bound the memory a hostile peer can take. */
     public Merge merge(Collection<EndpointClaim> received) {
+        return merge(received, MAX_CLAIMS, MAX_CLAIMS_PER_PEER);
+    }
+
+    /** Adds claims that this node has made, for which there is always room. */
+    Merge mergeOwn(Collection<EndpointClaim> made) {
+        return merge(made, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    private Merge merge(Collection<EndpointClaim> received, int limit, int limitPerPeer) {
         List<EndpointClaim> news = new ArrayList<>();
-        Draft draft = new Draft();
+        Set<PeerName> refused = new HashSet<>();
+        Map<PeerName, Map<MacAddress, EndpointClaim>> accepted = new HashMap<>();
+        Multiset<PeerName> added = HashMultiset.create();
         for (EndpointClaim claim : received) {
-            if (draft.add(claim)) {
-                news.add(claim);
-            }
-        }
-        return news.isEmpty() ? new Merge(this, news) : new Merge(draft.finish(), news);
-    }
-
-    /** A changed copy of these claims, with new maps for the changed peers only. */
-    private final class Draft {
-        private final Map<PeerName, Map<MacAddress, EndpointClaim>> all = new HashMap<>(byPeer);
-        private final Set<PeerName> copied = new HashSet<>();
-        private int count = size;
-
-        /** Adds a claim; returns false if it is not new, or there is no room for it. */
-        boolean add(EndpointClaim claim) {
-            Map<MacAddress, EndpointClaim> ofPeer = all.getOrDefault(claim.peer(), Map.of());
-            EndpointClaim known = ofPeer.get(claim.mac());
-            boolean accepted =
-                    known == null ? count < MAX_CLAIMS && ofPeer.size() < MAX_CLAIMS_PER_PEER : claim.supersedes(known);
-            if (accepted) {
-                if (copied.add(claim.peer())) {
-                    ofPeer = new HashMap<>(ofPeer);
-                    all.put(claim.peer(), ofPeer);
+            PeerClaims stored = packed(claim.peer());
+            EndpointClaim known = accepted.getOrDefault(claim.peer(), Map.of()).get(claim.mac());
+            known = known == null ? stored.get(claim.mac()) : known;
+            if (known == null) {
+                if (size + added.size() >= limit || stored.size() + added.count(claim.peer()) >= limitPerPeer) {
+                    refused.add(claim.peer());
+                    continue;
                 }
-                ofPeer.put(claim.mac(), claim);
-                count += known == null ? 1 : 0;
+                added.add(claim.peer());
+            } else if (!claim.supersedes(known)) {
+                continue;
             }
-            return accepted;
+            accepted.computeIfAbsent(claim.peer(), peer -> new HashMap<>()).put(claim.mac(), claim);
+            news.add(claim);
         }
-
-        void remove(PeerName peer, Predicate<EndpointClaim> outdated) {
-            Map<MacAddress, EndpointClaim> ofPeer = all.getOrDefault(peer, Map.of());
-            if (ofPeer.values().stream().noneMatch(outdated)) {
-                return;
-            }
-            Map<MacAddress, EndpointClaim> rest = new HashMap<>(ofPeer);
-            rest.values().removeIf(outdated);
-            count -= ofPeer.size() - rest.size();
-            if (rest.isEmpty()) {
-                all.remove(peer);
-            } else {
-                all.put(peer, rest);
-            }
-        }
-
-        EndpointClaims finish() {
-            return new EndpointClaims(all, count, generation + 1);
-        }
+        Map<PeerName, PeerClaims> changed = new HashMap<>();
+        accepted.forEach((peer, claims) -> changed.put(peer, packed(peer).with(claims.values())));
+        return new Merge(replace(changed), news, refused);
     }
 
-    /** The claims of one peer, which must not be modified. The same object is returned until they change. */
+    /** Returns a copy in which some peers have other claims. */
+    private EndpointClaims replace(Map<PeerName, PeerClaims> changed) {
+        if (changed.isEmpty()) {
+            return this;
+        }
+        Map<PeerName, PeerClaims> all = new HashMap<>(byPeer);
+        ClaimIndex.Editor editor = index.edit();
+        int count = size;
+        for (Map.Entry<PeerName, PeerClaims> each : changed.entrySet()) {
+            PeerName peer = each.getKey();
+            PeerClaims before = packed(peer);
+            PeerClaims after = each.getValue();
+            after.forEachDifference(before, mac -> {
+                if (mac != ABOUT_PEER && before.position(mac) < 0) {
+                    editor.add(mac, peer);
+                } else if (mac != ABOUT_PEER && after.position(mac) < 0) {
+                    editor.remove(mac, peer);
+                }
+            });
+            count += after.size() - before.size();
+            all.compute(peer, (any, old) -> after.isEmpty() ? null : after);
+        }
+        return new EndpointClaims(all, editor.finish(), count, generation + 1);
+    }
+
+    private PeerClaims packed(PeerName peer) {
+        return byPeer.getOrDefault(peer, PeerClaims.NONE);
+    }
+
+    /** The claims of one peer, which cannot be modified. The same object is returned until they change. */
     public Map<MacAddress, EndpointClaim> of(PeerName peer) {
-        return byPeer.getOrDefault(peer, Map.of());
+        return packed(peer);
     }
 
     /**
@@ -137,24 +165,24 @@ public final class EndpointClaims {
      */
     public List<EndpointClaim> claimsToAnnounce(
             PeerName self, Map<MacAddress, ImmutableSet<InetAddress>> wanted, OptionalInt mtu, long epochMillis) {
-        Map<MacAddress, Long> newest = newestVersions(self, wanted.keySet());
         List<EndpointClaim> made = new ArrayList<>();
         Map<MacAddress, ImmutableSet<InetAddress>> present = new LinkedHashMap<>(wanted);
         present.put(MacAddress.ZERO, EndpointClaim.encodeMtu(mtu));
-        present.forEach((mac, addresses) -> {
+        present.forEach((mac, all) -> {
+            ImmutableSet<InetAddress> addresses = ImmutableSet.copyOf(Iterables.limit(all, ClaimCodec.MAX_ADDRESSES));
             EndpointClaim known = of(self).get(mac);
             boolean isCurrent = known != null
                     && known.present()
                     && known.addresses().equals(addresses)
-                    && Long.compareUnsigned(known.version(), newest.getOrDefault(mac, 0L)) >= 0;
+                    && Long.compareUnsigned(known.version(), newestVersion(self, mac)) >= 0;
             if (!isCurrent) {
-                made.add(new EndpointClaim(self, mac, next(newest, mac, epochMillis), true, addresses));
+                made.add(new EndpointClaim(self, mac, nextVersion(self, mac, epochMillis), true, addresses));
             }
         });
         for (EndpointClaim claim : of(self).values()) {
             if (claim.present() && !present.containsKey(claim.mac())) {
                 made.add(new EndpointClaim(
-                        self, claim.mac(), next(newest, claim.mac(), epochMillis), false, ImmutableSet.of()));
+                        self, claim.mac(), nextVersion(self, claim.mac(), epochMillis), false, ImmutableSet.of()));
             }
         }
         return made;
@@ -162,35 +190,35 @@ public final class EndpointClaims {
 
     /** The withdrawals with which this peer leaves the network permanently. */
     public List<EndpointClaim> withdrawAll(PeerName self, long epochMillis) {
-        Map<MacAddress, Long> newest = newestVersions(self, Set.of());
         List<EndpointClaim> made = new ArrayList<>();
         for (EndpointClaim claim : of(self).values()) {
             if (claim.present()) {
                 made.add(new EndpointClaim(
-                        self, claim.mac(), next(newest, claim.mac(), epochMillis), false, ImmutableSet.of()));
+                        self, claim.mac(), nextVersion(self, claim.mac(), epochMillis), false, ImmutableSet.of()));
             }
         }
         return made;
     }
 
     /**
-     * The newest known version for these addresses and those that we have claimed, which a new claim must exceed.
-     * Claims about other peers as a whole do not compete.
+     * The newest known version on an address, which a new claim must exceed; 0 if there is none. Claims about other peers
+     * as a whole do not compete.
      */
-    private Map<MacAddress, Long> newestVersions(PeerName self, Set<MacAddress> macs) {
-        Map<MacAddress, Long> newest = new HashMap<>();
-        forEachClaimOn(Sets.union(macs, of(self).keySet()).immutableCopy(), claim -> {
-            if (claim.peer().equals(self) || !claim.isAboutPeer()) {
-                newest.merge(claim.mac(), claim.version(), (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
-            }
-        });
+    private long newestVersion(PeerName self, MacAddress mac) {
+        long newest = 0;
+        for (PeerName peer : mac.isZero() ? List.of(self) : index.claimants(mac.toLong())) {
+            int position = packed(peer).position(mac.toLong());
+            newest = position < 0
+                    ? newest
+                    : UnsignedLongs.max(newest, packed(peer).version(position));
+        }
         return newest;
     }
 
-    private static long next(Map<MacAddress, Long> newest, MacAddress mac, long epochMillis) {
+    private long nextVersion(PeerName self, MacAddress mac, long epochMillis) {
         long byClock = EndpointClaim.versionAt(epochMillis);
-        Long known = newest.get(mac);
-        return known == null || Long.compareUnsigned(byClock, known) > 0 ? byClock : known + 1;
+        long known = newestVersion(self, mac);
+        return Long.compareUnsigned(byClock, known) > 0 ? byClock : known + 1;
     }
 
     /**
@@ -205,58 +233,96 @@ public final class EndpointClaims {
 
     /** Removes expired withdrawals, and expired claims of peers that have left the mesh. */
     EndpointClaims without(Predicate<PeerName> unknown, long epochMillis) {
-        Draft draft = new Draft();
-        for (PeerName peer : byPeer.keySet()) {
+        Map<PeerName, PeerClaims> changed = new HashMap<>();
+        byPeer.forEach((peer, claims) -> {
             boolean away = unknown.test(peer);
-            draft.remove(peer, claim -> {
-                long age = epochMillis - claim.epochMillis();
+            PeerClaims rest = claims.without(position -> {
+                long age = epochMillis - EndpointClaim.epochMillis(claims.version(position));
                 return age > WITHDRAWAL_RETENTION.toMillis()
-                        && (!claim.present() || (away && age > CLAIM_RETENTION.toMillis()));
+                        && (!claims.isPresent(position) || (away && age > CLAIM_RETENTION.toMillis()));
             });
-        }
-        return draft.count == size ? this : draft.finish();
-    }
-
-    /** The locations of these addresses, by the newest claim on each. Unclaimed addresses are left out. */
-    public ImmutableMap<MacAddress, Endpoint> endpoints(Set<MacAddress> macs) {
-        Map<MacAddress, EndpointClaim> winners = new HashMap<>();
-        forEachClaimOn(macs, claim -> {
-            if (claim.present() && !claim.isAboutPeer()) {
-                winners.merge(claim.mac(), claim, (a, b) -> a.wins(b) ? a : b);
+            if (rest.size() < claims.size()) {
+                changed.put(peer, rest);
             }
         });
+        return replace(changed);
+    }
+
+    /** The locations of these addresses. Unclaimed addresses are left out. */
+    public ImmutableMap<MacAddress, Endpoint> endpoints(Set<MacAddress> macs) {
         ImmutableMap.Builder<MacAddress, Endpoint> endpoints = ImmutableMap.builder();
-        winners.forEach((mac, claim) -> endpoints.put(mac, new Endpoint(mac, claim.peer(), claim.addresses())));
+        macs.forEach(mac -> locate(mac).ifPresent(peer -> endpoints.put(mac, endpoint(mac, peer))));
         return endpoints.buildOrThrow();
+    }
+
+    /** The peer with the newest claim on an address that is not withdrawn. Of equal versions, the lower name wins. */
+    Optional<PeerName> locate(MacAddress mac) {
+        PeerName winner = null;
+        long newest = 0;
+        for (PeerName peer : index.claimants(mac.toLong())) {
+            PeerClaims claims = packed(peer);
+            int position = claims.position(mac.toLong());
+            int order = Long.compareUnsigned(claims.version(position), newest);
+            if (claims.isPresent(position)
+                    && (winner == null || order > 0 || (order == 0 && peer.compareTo(winner) < 0))) {
+                winner = peer;
+                newest = claims.version(position);
+            }
+        }
+        return Optional.ofNullable(winner);
+    }
+
+    /** The endpoint at the peer that {@link #locate} has found. */
+    Endpoint endpoint(MacAddress mac, PeerName peer) {
+        return new Endpoint(mac, peer, requireNonNull(of(peer).get(mac)).addresses());
+    }
+
+    /** The addresses on which any peer has made a claim or withdrawn one. */
+    Iterator<MacAddress> addresses() {
+        return index.addresses();
     }
 
     /** The addresses on which a peer has made a claim or withdrawn one. */
     public Set<MacAddress> addressesOf(PeerName peer) {
-        return Collections.unmodifiableSet(of(peer).keySet());
+        return of(peer).keySet();
     }
 
     /** Whether a peer claims that an address is on its bridge. */
     public boolean isClaimedBy(PeerName peer, MacAddress mac) {
-        EndpointClaim claim = of(peer).get(mac);
-        return claim != null && claim.present();
+        int position = packed(peer).position(mac.toLong());
+        return position >= 0 && packed(peer).isPresent(position);
     }
 
     /**
      * The claims that {@code before} lacks. If this value was derived from {@code before}, only the claims of changed
      * peers are compared.
      */
-    @SuppressWarnings("ReferenceEquality") // the maps of unchanged peers are shared
     public List<EndpointClaim> newSince(EndpointClaims before) {
         List<EndpointClaim> news = new ArrayList<>();
-        byPeer.forEach((peer, ofPeer) -> {
-            Map<MacAddress, EndpointClaim> earlier = before.of(peer);
-            if (ofPeer != earlier) {
-                ofPeer.values().stream()
-                        .filter(claim -> !claim.equals(earlier.get(claim.mac())))
-                        .forEach(news::add);
-            }
-        });
+        forEachDifference(
+                before, (peer, mac) -> Optional.ofNullable(of(peer).get(mac)).ifPresent(news::add));
         return news;
+    }
+
+    /** Returns a new set of the addresses on which a claim was added, replaced or removed since {@code before}. */
+    Set<MacAddress> changedSince(EndpointClaims before) {
+        Set<MacAddress> changed = new HashSet<>();
+        forEachDifference(before, (peer, mac) -> changed.add(mac));
+        return changed;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the claims of unchanged peers are shared
+    private void forEachDifference(EndpointClaims before, BiConsumer<PeerName, MacAddress> action) {
+        if (this == before) {
+            return;
+        }
+        for (PeerName peer : Sets.union(byPeer.keySet(), before.byPeer.keySet())) {
+            PeerClaims now = packed(peer);
+            PeerClaims earlier = before.packed(peer);
+            if (now != earlier) {
+                now.forEachDifference(earlier, mac -> action.accept(peer, MacAddress.of(mac)));
+            }
+        }
     }
 
     /** The peers that send claims. */
@@ -283,23 +349,12 @@ public final class EndpointClaims {
     private Set<PeerName> aboutPeers(boolean present) {
         ImmutableSet.Builder<PeerName> peers = ImmutableSet.builder();
         byPeer.forEach((peer, ofPeer) -> {
-            EndpointClaim claim = ofPeer.get(MacAddress.ZERO);
-            if (claim != null && claim.present() == present) {
+            int position = ofPeer.position(ABOUT_PEER);
+            if (position >= 0 && ofPeer.isPresent(position) == present) {
                 peers.add(peer);
             }
         });
         return peers.build();
-    }
-
-    private void forEachClaimOn(Set<MacAddress> macs, Consumer<EndpointClaim> use) {
-        for (Map<MacAddress, EndpointClaim> ofPeer : byPeer.values()) {
-            for (MacAddress mac : macs.size() < ofPeer.size() ? macs : ofPeer.keySet()) {
-                EndpointClaim claim = ofPeer.get(mac);
-                if (claim != null && macs.contains(mac)) {
-                    use.accept(claim);
-                }
-            }
-        }
     }
 
     /** How many claims there are, withdrawals included. */
@@ -308,10 +363,31 @@ public final class EndpointClaims {
     }
 
     /** All claims, in no order. */
-    public Collection<EndpointClaim> all() {
-        List<EndpointClaim> all = new ArrayList<>(size);
-        byPeer.values().forEach(ofPeer -> all.addAll(ofPeer.values()));
-        return Collections.unmodifiableList(all);
+    public List<EndpointClaim> all() {
+        return ofPeers(byPeer.keySet());
+    }
+
+    /** The claims of these peers. The list creates each claim when it is read, because there may be 300,000. */
+    List<EndpointClaim> ofPeers(Set<PeerName> peers) {
+        List<PeerClaims> parts =
+                peers.stream().filter(byPeer::containsKey).map(this::packed).toList();
+        int[] starts = new int[parts.size() + 1];
+        for (int i = 0; i < parts.size(); i++) {
+            starts[i + 1] = starts[i] + parts.get(i).size();
+        }
+        return new AbstractList<>() {
+            @Override
+            public EndpointClaim get(int index) {
+                int found = Arrays.binarySearch(starts, Objects.checkIndex(index, size()));
+                int part = found >= 0 ? found : -found - 2;
+                return parts.get(part).claim(index - starts[part]);
+            }
+
+            @Override
+            public int size() {
+                return starts[parts.size()];
+            }
+        };
     }
 
     /** Increases with every change, so a value has a higher generation than those it was derived from. */

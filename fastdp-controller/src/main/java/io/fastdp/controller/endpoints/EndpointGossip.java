@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import io.fastdp.base.log.TableOverflow;
 import io.fastdp.mesh.gossip.ComparedGossiper;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.gossip.GossipData;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +56,7 @@ public final class EndpointGossip implements ComparedGossiper {
     private final AtomicReference<Optional<LocalState>> local = new AtomicReference<>(Optional.empty());
     private final AtomicReference<OptionalInt> mtu;
     private final AtomicLong malformed = new AtomicLong();
+    private final TableOverflow overflow;
 
     /** The last digest of each peer's claims. Confined to the mesh loop. */
     private Map<PeerName, Digest> digests = Map.of();
@@ -77,11 +80,19 @@ public final class EndpointGossip implements ComparedGossiper {
         this.mtu = new AtomicReference<>(known.mtu(self));
         this.clock = clock;
         this.listener = listener;
+        this.overflow = new TableOverflow(
+                "endpoints",
+                EndpointClaims.MAX_CLAIMS + " in all and " + EndpointClaims.MAX_CLAIMS_PER_PEER + " per node",
+                clock);
     }
 
     /** The current claims. */
     public EndpointClaims claims() {
         return requireNonNull(claims.get());
+    }
+
+    public TableOverflow overflow() {
+        return overflow;
     }
 
     /** The number of received payloads that could not be decoded. */
@@ -117,7 +128,7 @@ public final class EndpointGossip implements ComparedGossiper {
         local.set(Optional.empty());
         List<EndpointClaim> made = claims().withdrawAll(self, clock.millis());
         if (!made.isEmpty()) {
-            mergeAndNotify(made);
+            mergeAndNotify(known -> known.mergeOwn(made));
             channel.broadcast(new ClaimBatch(made));
         }
     }
@@ -147,8 +158,8 @@ public final class EndpointGossip implements ComparedGossiper {
 
     @Override
     public Optional<GossipData> complete() {
-        Collection<EndpointClaim> all = claims().all();
-        return all.isEmpty() ? Optional.empty() : Optional.of(new ClaimBatch(List.copyOf(all)));
+        List<EndpointClaim> all = claims().all();
+        return all.isEmpty() ? Optional.empty() : Optional.of(new ClaimBatch(all));
     }
 
     @Override
@@ -176,9 +187,7 @@ public final class EndpointGossip implements ComparedGossiper {
 
     @Override
     public Optional<GossipData> parts(Set<PeerName> owners) {
-        EndpointClaims now = claims();
-        return Optional.of(new ClaimBatch(
-                owners.stream().flatMap(peer -> now.of(peer).values().stream()).toList()));
+        return Optional.of(new ClaimBatch(claims().ofPeers(owners)));
     }
 
     /**
@@ -197,10 +206,11 @@ public final class EndpointGossip implements ComparedGossiper {
         }
         long now = clock.millis();
         EndpointClaims known = claims();
-        List<EndpointClaim> news = new ArrayList<>(mergeAndNotify(received.stream()
+        List<EndpointClaim> current = received.stream()
                 .filter(claim -> claim.epochMillis() <= now + MAX_CLOCK_SKEW.toMillis()
                         && !known.isExpiredWithdrawal(claim, now))
-                .toList()));
+                .toList();
+        List<EndpointClaim> news = new ArrayList<>(mergeAndNotify(stored -> stored.merge(current)));
         if (news.stream().anyMatch(claim -> claim.peer().equals(self))) {
             news.addAll(reassert());
         }
@@ -216,17 +226,20 @@ public final class EndpointGossip implements ComparedGossiper {
         List<EndpointClaim> made =
                 claims().claimsToAnnounce(self, wanted.get().endpoints(), requireNonNull(mtu.get()), clock.millis());
         if (!made.isEmpty()) {
-            mergeAndNotify(made);
+            mergeAndNotify(known -> known.mergeOwn(made));
             wanted.get().channel().broadcast(new ClaimBatch(made));
         }
         return made;
     }
 
-    private List<EndpointClaim> mergeAndNotify(Collection<EndpointClaim> received) {
+    private List<EndpointClaim> mergeAndNotify(Function<EndpointClaims, EndpointClaims.Merge> change) {
         while (true) {
             EndpointClaims known = claims();
-            EndpointClaims.Merge merge = known.merge(received);
+            EndpointClaims.Merge merge = change.apply(known);
             if (claims.compareAndSet(known, merge.claims())) {
+                merge.refused()
+                        .forEach(peer ->
+                                overflow.record("some containers of " + peer + " are unreachable from this node"));
                 if (!merge.news().isEmpty()) {
                     listener.accept(merge.claims());
                 }

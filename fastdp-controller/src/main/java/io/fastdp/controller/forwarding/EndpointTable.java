@@ -3,9 +3,8 @@ package io.fastdp.controller.forwarding;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
-import io.fastdp.controller.endpoints.Endpoint;
-import io.fastdp.controller.endpoints.EndpointClaim;
 import io.fastdp.controller.endpoints.EndpointClaims;
+import io.fastdp.controller.endpoints.RemoteEndpoints;
 import io.fastdp.controller.forwarding.LocalEndpoint.Origin;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
@@ -16,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The location of every known endpoint (a MAC address with its IP addresses): on the local bridge or at another peer.
@@ -34,7 +31,7 @@ import java.util.stream.Stream;
  */
 public record EndpointTable(
         EndpointClaims claims,
-        PersistentMap<MacAddress, Endpoint> remote,
+        RemoteEndpoints remote,
         ImmutableSet<PeerName> announcing,
         ImmutableSet<PeerName> departed,
         ImmutableMap<MacAddress, LocalEndpoint> local,
@@ -43,24 +40,16 @@ public record EndpointTable(
     /** No endpoints. */
     public static final EndpointTable EMPTY = new EndpointTable(
             EndpointClaims.NONE,
-            PersistentMap.empty(),
+            RemoteEndpoints.NONE,
             ImmutableSet.of(),
             ImmutableSet.of(),
             ImmutableMap.of(),
             ImmutableSet.of());
 
-    /** Locates again only the addresses on which claims have changed. */
     EndpointTable withRemote(EndpointClaims next, PeerName self) {
-        Set<MacAddress> changed = Stream.concat(next.newSince(claims).stream(), claims.newSince(next).stream())
-                .map(EndpointClaim::mac)
-                .collect(Collectors.toSet());
-        Map<MacAddress, Endpoint> located = next.endpoints(changed);
         return new EndpointTable(
                 next,
-                remote.with(
-                        changed,
-                        mac -> Optional.ofNullable(located.get(mac))
-                                .filter(at -> !at.peer().equals(self))),
+                remote.with(next, self),
                 ImmutableSet.copyOf(next.announcing()),
                 ImmutableSet.copyOf(next.departed()),
                 local,
@@ -69,10 +58,7 @@ public record EndpointTable(
 
     /** The remote endpoints of one peer. */
     public Set<MacAddress> remoteAt(PeerName peer) {
-        return Sets.filter(claims.addressesOf(peer), mac -> {
-            Endpoint endpoint = remote.get(mac);
-            return endpoint != null && endpoint.peer().equals(peer);
-        });
+        return Sets.filter(claims.addressesOf(peer), mac -> remote.peerOf(mac).equals(Optional.of(peer)));
     }
 
     /** Whether any peer, this one included, claims an address. */

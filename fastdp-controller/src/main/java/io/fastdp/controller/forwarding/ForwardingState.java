@@ -1,6 +1,5 @@
 package io.fastdp.controller.forwarding;
 
-import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.forwarding.learning.LearnedState;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
@@ -86,9 +85,7 @@ public record ForwardingState(
 
     /** The peer of a MAC address, as announced or as learnt. */
     Optional<PeerName> peerOf(MacAddress mac) {
-        return Optional.ofNullable(endpoints.remote().get(mac))
-                .map(Endpoint::peer)
-                .or(() -> learning.macs().locationOf(mac));
+        return endpoints.remote().peerOf(mac).or(() -> learning.macs().locationOf(mac));
     }
 
     /** The mesh and the held peers combined. States with the same mesh and held peers share one object. */

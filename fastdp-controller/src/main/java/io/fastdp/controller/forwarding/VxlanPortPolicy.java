@@ -26,12 +26,12 @@ final class VxlanPortPolicy {
     /** A connection was prepared, and needs the vport of its UDP port. */
     static Transition prepared(ForwardingState state, NeighbourConnection neighbour, Duration now) {
         int udpPort = neighbour.link().udpPort();
-        Set<Integer> taken =
-                Sets.union(state.ports().vxlan().keySet(), state.links().udpPorts(now));
         ForwardingState next = state.withLinks(state.links().with(neighbour));
         if (neighbour.excluded().isPresent() || state.ports().vxlan().containsKey(udpPort)) {
             return Transition.to(next);
         }
+        Set<Integer> taken =
+                Sets.union(state.ports().vxlan().keySet(), state.links().udpPorts(now));
         if (taken.size() >= LIMIT && !taken.contains(udpPort)) {
             FallbackReason full = new FallbackReason(
                     FallbackReason.Kind.NO_DATAPATH, "this node has VXLAN vports for " + LIMIT + " UDP ports already");

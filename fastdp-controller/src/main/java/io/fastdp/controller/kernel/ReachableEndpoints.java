@@ -65,10 +65,12 @@ public record ReachableEndpoints(
         return new ReachableEndpoints(table, peers, lost, learned, ports, bridge);
     }
 
-    List<BridgeEndpoint> all() {
-        return among(Sets.union(
-                Sets.union(table.remote().keySet(), learned.keySet()),
-                table.local().keySet()));
+    /** Creates each endpoint when it is read, because a list of all would enlarge the heap. */
+    Iterable<BridgeEndpoint> all() {
+        return () -> stream(Sets.union(
+                        Sets.union(table.remote().keySet(), learned.keySet()),
+                        table.local().keySet()))
+                .iterator();
     }
 
     /** The addresses whose endpoint may have come, changed or gone. */
@@ -89,6 +91,10 @@ public record ReachableEndpoints(
     }
 
     List<BridgeEndpoint> among(Set<MacAddress> macs) {
+        return stream(macs).toList();
+    }
+
+    private Stream<BridgeEndpoint> stream(Set<MacAddress> macs) {
         Stream<BridgeEndpoint> here = table.local().entrySet().stream()
                 .filter(entry ->
                         macs.contains(entry.getKey()) && !entry.getKey().equals(bridge))
@@ -96,7 +102,7 @@ public record ReachableEndpoints(
                 .map(entry ->
                         BridgeEndpoint.ofLocal(entry.getKey(), entry.getValue().addresses()))
                 .map(BridgeEndpoint::floating);
-        return Stream.concat(remoteAmong(macs), here).toList();
+        return Stream.concat(remoteAmong(macs), here);
     }
 
     private Stream<BridgeEndpoint> remoteAmong(Set<MacAddress> macs) {

@@ -16,15 +16,15 @@ import io.fastdp.controller.forwarding.path.HeartbeatFrame;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.PathMtuDiscovery;
 import io.fastdp.controller.forwarding.path.SleeveState;
-import io.fastdp.controller.forwarding.plan.SleevePlanner;
+import io.fastdp.controller.forwarding.plan.IncrementalSleevePlanner;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.mtu.PathMtuLookup;
 import io.fastdp.controller.mtu.PodMtu;
 import io.fastdp.controller.overlay.OverlaySwitch;
-import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
+import io.fastdp.sleeve.forwarder.SleevePlan;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -65,8 +65,7 @@ public final class EffectRunner implements AgentLoop.Output {
     private final EventSink events;
     private final ImmutableMap<Class<?>, Consumer<Effect>> handlers = SealedCases.of(Effect.class, handlers());
     private Optional<ShortId> shortId = Optional.empty();
-    private Optional<ForwardingState> previous = Optional.empty();
-    private ImmutableSet<PeerName> draining = ImmutableSet.of();
+    private final IncrementalSleevePlanner sleevePlanner = new IncrementalSleevePlanner();
     private boolean alone = true;
 
     /**
@@ -113,14 +112,21 @@ public final class EffectRunner implements AgentLoop.Output {
             }
             shortId = Optional.of(current);
         }
-        previous = Optional.of(state);
         observers.accept(state);
     }
 
     private void forward(ForwardingState state, SleeveForwarder thread) {
-        previous.ifPresent(before -> draining = SleevePlanner.draining(draining, before, state));
-        previous.flatMap(before -> SleevePlanner.amendments(before, state))
-                .ifPresentOrElse(thread::amend, () -> thread.forward(SleevePlanner.plan(state, draining)));
+        sleevePlanner.update(state, new IncrementalSleevePlanner.Table() {
+            @Override
+            public void replace(SleevePlan plan) {
+                thread.forward(plan);
+            }
+
+            @Override
+            public void change(Optional<SleevePlan> paths, Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
+                paths.ifPresentOrElse(plan -> thread.amend(plan, endpoints), () -> thread.amend(endpoints));
+            }
+        });
     }
 
     @Override

@@ -1,24 +1,25 @@
 package io.fastdp.controller.loop;
 
-import io.fastdp.controller.endpoints.Endpoint;
+import io.fastdp.controller.endpoints.RemoteEndpoints;
 import io.fastdp.controller.forwarding.ForwardingState;
-import io.fastdp.controller.forwarding.PersistentMap;
+import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /** Counts MAC addresses that moved from one peer to another. The agent loop feeds it; any thread may read it. */
 public final class EndpointMoveCounter implements Consumer<ForwardingState> {
     private final AtomicLong moves = new AtomicLong();
-    private PersistentMap<MacAddress, Endpoint> before = PersistentMap.empty();
+    private RemoteEndpoints before = RemoteEndpoints.NONE;
 
     @Override
     public void accept(ForwardingState state) {
-        PersistentMap<MacAddress, Endpoint> now = state.endpoints().remote();
+        RemoteEndpoints now = state.endpoints().remote();
         for (MacAddress mac : now.changedSince(before)) {
-            Endpoint was = before.get(mac);
-            Endpoint is = now.get(mac);
-            if (was != null && is != null && !was.peer().equals(is.peer())) {
+            Optional<PeerName> was = before.peerOf(mac);
+            Optional<PeerName> is = now.peerOf(mac);
+            if (was.isPresent() && is.isPresent() && !was.equals(is)) {
                 moves.incrementAndGet();
             }
         }

@@ -1,5 +1,6 @@
 package io.fastdp.controller.neighbour;
 
+import io.fastdp.base.collect.PackedKeyMap;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.MacAddress;
@@ -13,7 +14,6 @@ import io.fastdp.netlink.route.RouteNetlink;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,7 +130,7 @@ public final class BridgeNeighbours {
      * @throws NetlinkException if the kernel refused some; the others were changed, and the next call reads the tables
      * again
      */
-    public int converge(Collection<BridgeEndpoint> desired) throws NetlinkException {
+    public int converge(Iterable<BridgeEndpoint> desired) throws NetlinkException {
         NeighbourTable wanted = NeighbourTable.of(desired);
         int changed = send(wanted.from(known()));
         actual = wanted;
@@ -231,10 +231,10 @@ public final class BridgeNeighbours {
     }
 
     private NeighbourTable read() throws NetlinkException {
-        Map<InetAddress, MacAddress> neighbours = new HashMap<>();
+        Map<InetAddress, MacAddress> neighbours = PackedKeyMap.ofAddresses();
         route.neighbours()
                 .forEach(bridge, entry -> ownMac(entry).ifPresent(mac -> neighbours.put(entry.address(), mac)));
-        Map<MacAddress, LinkIndex> remote = new HashMap<>();
+        Map<MacAddress, LinkIndex> remote = NeighbourTable.newPorts();
         route.fdb().forEach(bridge, entry -> ownPort(entry).ifPresent(port -> remote.put(entry.mac(), port)));
         return new NeighbourTable(neighbours, remote, Set.of());
     }

@@ -1,10 +1,9 @@
 package io.fastdp.controller.neighbour;
 
+import io.fastdp.base.collect.PackedKeyMap;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.LinkIndex;
 import java.net.InetAddress;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +27,9 @@ record NeighbourTable(
      * ARP finds the owner, because after a failover one of the claims is that of a dead node. A held peer never wins,
      * because its address may have been allocated again.
      */
-    static NeighbourTable of(Collection<BridgeEndpoint> endpoints) {
-        Map<InetAddress, MacAddress> neighbours = new HashMap<>(2 * endpoints.size());
-        Map<MacAddress, LinkIndex> remote = new HashMap<>(2 * endpoints.size());
+    static NeighbourTable of(Iterable<BridgeEndpoint> endpoints) {
+        Map<InetAddress, MacAddress> neighbours = PackedKeyMap.ofAddresses();
+        Map<MacAddress, LinkIndex> remote = newPorts();
         Set<InetAddress> contested = new HashSet<>();
         for (BridgeEndpoint endpoint : endpoints) {
             if (endpoint.location() != BridgeEndpoint.Location.LOCAL) {
@@ -55,6 +54,10 @@ record NeighbourTable(
             }
         }
         return new NeighbourTable(neighbours, remote, contested);
+    }
+
+    static Map<MacAddress, LinkIndex> newPorts() {
+        return PackedKeyMap.ofNumbers(MacAddress.class, MacAddress::toLong, MacAddress::of);
     }
 
     /** Whether these entries can be replaced without checking all endpoints: no other one claims their addresses. */

@@ -87,9 +87,9 @@ public record SavedState(
                 .with(claims.all());
     }
 
-    /** Returns a copy with these claims. They are converted to text lazily, because there may be 100 000. */
-    public SavedState with(Collection<EndpointClaim> others) {
-        return withEntries(Lists.transform(List.copyOf(others), SavedState::claimEntry));
+    /** Returns a copy with these claims. They are converted to text lazily, because there may be 300,000. */
+    public SavedState with(List<EndpointClaim> others) {
+        return withEntries(Lists.transform(others, SavedState::claimEntry));
     }
 
     SavedState withEntries(List<ClaimEntry> others) {

@@ -9,16 +9,20 @@ import static io.fastdp.controller.endpoints.TestClaims.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.PersistentMap;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class EndpointClaimsTest {
@@ -292,13 +296,52 @@ class EndpointClaimsTest {
     void theNumberOfAllClaimsIsLimited() {
         List<EndpointClaim> told = new ArrayList<>();
         for (int i = 0; i < EndpointClaims.MAX_CLAIMS + 3; i++) {
-            told.add(present(1 + i % 7, 1 + i, 1));
+            told.add(present(1 + i % 17, 1 + i, 1));
         }
 
         EndpointClaims full = EndpointClaims.NONE.merge(told).claims();
 
         assertThat(full.all()).hasSize(EndpointClaims.MAX_CLAIMS);
         assertThat(full.merge(told).news()).isEmpty();
+        assertThat(full.merge(told).refused()).hasSize(3);
+        assertThat(full.mergeOwn(List.of(present(99, 1, 1))).news()).hasSize(1);
+    }
+
+    @Test
+    void remoteEndpointsAgreeWithAModelWhileClaimsComeAndExpire() {
+        for (int seed = 0; seed < RUNS / 10; seed++) {
+            Random random = new Random(seed);
+            EndpointClaims claims = EndpointClaims.NONE;
+            RemoteEndpoints remote = RemoteEndpoints.NONE;
+            for (int step = 0; step < 10; step++) {
+                RemoteEndpoints before = remote;
+                claims = random.nextInt(4) == 0
+                        ? claims.without(
+                                peer -> peer.value() % 2 == 0,
+                                Duration.ofDays(1).toMillis())
+                        : claims.merge(TestClaims.random(random, 4)).claims();
+
+                remote = remote.with(claims, peer(1));
+
+                Map<MacAddress, Endpoint> expected = newestElsewhere(claims);
+                assertThat(new HashMap<>(remote)).as("seed %d", seed).isEqualTo(expected);
+                assertThat(remote.size()).as("seed %d", seed).isEqualTo(expected.size());
+                Set<MacAddress> changed = new HashSet<>();
+                PersistentMap.addChanged(before, expected, changed);
+                assertThat(remote.changedSince(before)).as("seed %d", seed).isEqualTo(changed);
+            }
+        }
+    }
+
+    private static Map<MacAddress, Endpoint> newestElsewhere(EndpointClaims claims) {
+        Map<MacAddress, Endpoint> newest = new HashMap<>();
+        claims.all().stream()
+                .filter(claim -> claim.present() && !claim.isAboutPeer())
+                .sorted(Comparator.comparing(EndpointClaim::version, Long::compareUnsigned)
+                        .thenComparing(EndpointClaim::peer, Comparator.reverseOrder()))
+                .forEach(claim -> newest.put(claim.mac(), new Endpoint(claim.mac(), claim.peer(), claim.addresses())));
+        newest.values().removeIf(endpoint -> endpoint.peer().equals(peer(1)));
+        return newest;
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class EndpointGossipTest {
@@ -83,6 +84,18 @@ class EndpointGossipTest {
 
         assertThat(channel.sent).isEmpty();
         assertThat(restarted.claims().mtu(peer(1))).hasValue(1350);
+    }
+
+    @Test
+    void claimsBeyondTheLimitAreReportedAsAProblem() {
+        gossip.onGossip(payload(IntStream.rangeClosed(1, EndpointClaims.MAX_CLAIMS_PER_PEER)
+                .mapToObj(mac -> present(2, mac, AT_NOW))
+                .toArray(EndpointClaim[]::new)));
+        assertThat(gossip.overflow().problem()).isEmpty();
+
+        gossip.onGossip(payload(present(2, 99_999, AT_NOW)));
+
+        assertThat(gossip.overflow().problem().orElseThrow().text()).contains("is full", peer(2).toString());
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.fastdp.controller.forwarding.path.NextHop;
 import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.forwarding.plan.FlowPlan;
 import io.fastdp.controller.forwarding.plan.FlowPlanner;
+import io.fastdp.controller.forwarding.plan.IncrementalSleevePlanner;
 import io.fastdp.controller.forwarding.plan.MatchBits;
 import io.fastdp.controller.forwarding.plan.SleevePlanner;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
@@ -58,7 +59,10 @@ class RandomWalkTest {
         private final long seed;
         private final Random random;
         private final ForwardingFixture scene = ForwardingFixture.of(1);
+        private final IncrementalSleevePlanner sleevePlanner = new IncrementalSleevePlanner();
+        private final AmendedSleevePlan amended = new AmendedSleevePlan();
         private Optional<ForwardingState> planned = Optional.empty();
+        private ImmutableSet<PeerName> draining = ImmutableSet.of();
         private final boolean direct;
         private final List<Long> handles = new ArrayList<>();
         private final List<String> history = new ArrayList<>();
@@ -394,7 +398,7 @@ class RandomWalkTest {
         /** Each address is reached either by the kernel or by the sleeve thread, and both plans agree. */
         private void checkOneWay(ForwardingState state, FlowPlan plan) {
             SleevePlan sleeve = SleevePlanner.plan(state);
-            checkAmendments(state, sleeve);
+            checkAmendments(state);
             Set<MacAddress> bySleeve = plan.flows().entrySet().stream()
                     .filter(flow -> flow.getValue().purpose() == FlowPlan.Purpose.TO_ENDPOINT)
                     .filter(flow ->
@@ -410,20 +414,10 @@ class RandomWalkTest {
         }
 
         /** Amending the previous plan for sleeve gives the plan that is made from scratch. */
-        private void checkAmendments(ForwardingState state, SleevePlan sleeve) {
-            planned.ifPresent(before -> SleevePlanner.amendments(before, state).ifPresent(changed -> {
-                SleevePlan old = SleevePlanner.plan(before);
-                Map<MacAddress, SleevePlan.Hop> amended = new HashMap<>(old.endpoints());
-                changed.forEach((mac, hop) -> amended.compute(mac, (key, was) -> hop.orElse(null)));
-                assertThat(sleeve)
-                        .isEqualTo(new SleevePlan(
-                                old.self(),
-                                old.local(),
-                                ImmutableMap.copyOf(amended),
-                                old.ownBroadcast(),
-                                old.peers(),
-                                old.shortIds()));
-            }));
+        private void checkAmendments(ForwardingState state) {
+            planned.ifPresent(before -> draining = SleevePlanner.draining(draining, before, state));
+            sleevePlanner.update(state, amended);
+            assertThat(amended.plan()).isEqualTo(SleevePlanner.plan(state, draining));
             planned = Optional.of(state);
         }
 

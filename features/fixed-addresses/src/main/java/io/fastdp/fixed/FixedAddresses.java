@@ -99,6 +99,7 @@ public final class FixedAddresses implements Closeable {
         this.uses = new ClusterAddressUses(range);
         this.view = new ClusterAddressUses.View(new FixedStatus(range, List.of(), Optional.empty()), Map.of(), false);
         this.gossip = new AddressUseGossip(node.mesh().view().self(), InstantSource.system(), this::changed);
+        node.problems().watch(gossip.overflow());
         this.channel = node.mesh().channel(AddressUseGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
     }

@@ -131,6 +131,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         SavedOwners saved = store.load();
         this.owners = new Owners(saved.bootId().equals(bootId) ? saved.ports() : List.of());
         this.gossip = new OwnerGossip(self, saved.gossip(), InstantSource.system(), this::queueRefresh);
+        problems.watch(gossip.overflow());
         this.enforcer = configured == State.ON ? Optional.of(new KernelEnforcer(kernel, problems)) : Optional.empty();
         this.reporter = new ClaimReporter(problems, runtimeNames);
         this.inventory = new PortInventory(RouteNetlink.open(kernel), linuxBridge, owners, InstantSource.system());

@@ -1,6 +1,7 @@
 package io.fastdp.sleeve.forwarder;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Sets;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
@@ -18,16 +19,11 @@ final class ForwardingTable {
     private static final long NO_CONNECTION = 0;
 
     private final SleevePlan plan;
-    private final LongTable<Hop> places;
+    private final MacTable places;
     private final LongTable<Reach> peers;
     private final LongTable<Hop> shortIds;
 
-    /** Whether {@link #places} differs from the plan's endpoints. */
-    private final boolean amended;
-
-    private ForwardingTable(
-            SleevePlan plan, LongTable<Hop> places, LongTable<Reach> peers, LongTable<Hop> shortIds, boolean amended) {
-        this.amended = amended;
+    private ForwardingTable(SleevePlan plan, MacTable places, LongTable<Reach> peers, LongTable<Hop> shortIds) {
         this.plan = plan;
         this.places = places;
         this.peers = peers;
@@ -35,40 +31,34 @@ final class ForwardingTable {
     }
 
     static ForwardingTable of(SleevePlan plan) {
-        return new ForwardingTable(plan, places(plan), peers(plan), shortIds(plan), false);
+        MacTable.Editor places = MacTable.EMPTY.edit();
+        plan.endpoints().forEach((mac, hop) -> places.set(mac.toLong(), hop));
+        return of(plan, places);
     }
 
-    /** The table of a newer plan; unchanged parts are shared. */
-    ForwardingTable next(SleevePlan next) {
-        if (!amended && next.equals(plan)) {
-            return this;
-        }
-        boolean samePlaces = !amended
-                && next.local().equals(plan.local())
-                && next.endpoints().equals(plan.endpoints());
-        boolean samePeers = next.peers().equals(plan.peers());
-        return new ForwardingTable(
-                next, samePlaces ? places : places(next), samePeers ? peers : peers(next), shortIds(next), false);
+    private static ForwardingTable of(SleevePlan plan, MacTable.Editor places) {
+        Hop here = new Hop(plan.self(), NO_CONNECTION);
+        plan.local().forEach(mac -> places.set(mac.toLong(), here));
+        return new ForwardingTable(plan, places.finish(), peers(plan), shortIds(plan));
     }
 
     /** The table with other routes for some remote MAC addresses; an empty one removes the address. */
     ForwardingTable amend(Map<MacAddress, Optional<Hop>> endpoints) {
-        LongTable<Hop> next = places.copy(endpoints.size());
+        MacTable.Editor next = places.edit();
         endpoints.forEach((mac, hop) -> {
             if (!plan.local().contains(mac)) {
-                hop.ifPresentOrElse(it -> next.put(mac.toLong(), it), () -> next.remove(mac.toLong()));
+                next.set(mac.toLong(), hop.orElse(null));
             }
         });
-        return new ForwardingTable(plan, next, peers, shortIds, true);
+        return new ForwardingTable(plan, next.finish(), peers, shortIds);
     }
 
-    private static LongTable<Hop> places(SleevePlan plan) {
-        LongTable<Hop> places =
-                new LongTable<>(plan.endpoints().size() + plan.local().size());
-        plan.endpoints().forEach((mac, hop) -> places.put(mac.toLong(), hop));
-        Hop here = new Hop(plan.self(), NO_CONNECTION);
-        plan.local().forEach(mac -> places.put(mac.toLong(), here));
-        return places;
+    /** The same together with a newer plan, whose own endpoints are ignored. */
+    ForwardingTable amend(SleevePlan paths, Map<MacAddress, Optional<Hop>> endpoints) {
+        MacTable.Editor next = places.edit();
+        Sets.difference(plan.local(), paths.local()).forEach(mac -> next.set(mac.toLong(), null));
+        endpoints.forEach((mac, hop) -> next.set(mac.toLong(), hop.orElse(null)));
+        return of(paths, next);
     }
 
     private static LongTable<Reach> peers(SleevePlan plan) {

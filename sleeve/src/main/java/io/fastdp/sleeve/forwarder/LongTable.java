@@ -32,6 +32,11 @@ final class LongTable<V> {
         values[place] = value;
     }
 
+    /** Whether another key needs a {@link #copy}. */
+    boolean isFull() {
+        return 2 * (size + 1) >= keys.length;
+    }
+
     /** A copy that is not shared yet, with room for this many more keys. */
     @SuppressWarnings("unchecked") // Only put stores.
     LongTable<V> copy(int more) {

@@ -110,6 +110,14 @@ public final class SleeveForwarder implements SleeveConnections, AutoCloseable {
     }
 
     /**
+     * Replaces all of the plan but its endpoints, and amends those, in one step. The endpoints of {@code paths} are
+     * ignored. An address that stops being local has no route unless {@code endpoints} gives it one.
+     */
+    public void amend(SleevePlan paths, Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
+        inbox.amend(paths, endpoints);
+    }
+
+    /**
      * Replaces the multicast filter, which removes copies of the frames that this node floods or relays. It applies
      * only to untagged IPv4 and IPv6 packets. Until the first call, every neighbour is sent all frames.
      *

@@ -86,11 +86,15 @@ final class SleeveInbox {
     }
 
     synchronized void forward(SleevePlan plan) {
-        table = table.next(plan);
+        table = ForwardingTable.of(plan);
     }
 
     synchronized void amend(Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
         table = table.amend(endpoints);
+    }
+
+    synchronized void amend(SleevePlan paths, Map<MacAddress, Optional<SleevePlan.Hop>> endpoints) {
+        table = table.amend(paths, endpoints);
     }
 
     synchronized void filterGroups(Map<PeerName, ImmutableSet<MacAddress>> wanted, LongPredicate filterable) {

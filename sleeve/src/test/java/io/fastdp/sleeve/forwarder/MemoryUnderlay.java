@@ -129,7 +129,7 @@ final class MemoryUnderlay {
         }
 
         private void begin() {
-            state.begin(state.table().next(plan), now);
+            state.begin(ForwardingTable.of(plan), now);
         }
 
         private void prepare(long connection, Node remote, UdpAddress to, Optional<SessionKey> key, boolean dialler) {

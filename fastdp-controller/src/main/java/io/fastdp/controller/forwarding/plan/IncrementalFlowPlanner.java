@@ -79,7 +79,7 @@ public final class IncrementalFlowPlanner {
                 mac -> endpoints
                         .to(mac)
                         .filter(match -> !ofPaths.containsKey(match))
-                        .map(match -> state.endpoints().remote().get(mac))
-                        .map(endpoint -> towards.get(endpoint.peer())));
+                        .flatMap(match -> state.endpoints().remote().peerOf(mac))
+                        .map(towards::get));
     }
 }

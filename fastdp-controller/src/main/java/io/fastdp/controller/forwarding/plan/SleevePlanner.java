@@ -14,7 +14,6 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.sleeve.forwarder.SleevePlan;
 import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
 import io.fastdp.sleeve.forwarder.SleevePlan.Reach;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -62,28 +61,7 @@ public final class SleevePlanner {
 
     /** The same with the endpoints behind the {@link #draining} neighbours. */
     public static SleevePlan plan(ForwardingState state, Set<PeerName> draining) {
-        return state.links().mayUseSleeve() ? full(state, draining) : SleevePlan.empty(state.self());
-    }
-
-    /**
-     * How the plan's endpoints differ from those of an earlier state, at the cost of the changed ones alone.
-     *
-     * @return absent if the states differ in more than remote endpoints, so that a whole plan is needed
-     */
-    public static Optional<Map<MacAddress, Optional<Hop>>> amendments(ForwardingState before, ForwardingState state) {
-        if (!state.hasPathsOf(before)) {
-            return Optional.empty();
-        }
-        ActionBuilder builder = new ActionBuilder(state);
-        Map<MacAddress, Optional<Hop>> changed = new HashMap<>();
-        for (MacAddress mac : state.endpoints().changedSince(before.endpoints(), Set.of())) {
-            changed.put(
-                    mac,
-                    Optional.ofNullable(state.endpoints().remote().get(mac))
-                            .flatMap(endpoint -> hop(endpoint.peer(), builder))
-                            .or(() -> state.learning().macs().locationOf(mac).flatMap(peer -> hop(peer, builder))));
-        }
-        return Optional.of(changed);
+        return plan(state, endpoints(state, hops(state, draining)));
     }
 
     private static Optional<Hop> hop(PeerName peer, ActionBuilder builder) {
@@ -92,13 +70,16 @@ public final class SleevePlanner {
         return connection.isPresent() ? Optional.of(new Hop(peer, connection.getAsLong())) : Optional.empty();
     }
 
-    private static SleevePlan full(ForwardingState state, Set<PeerName> draining) {
+    static SleevePlan plan(ForwardingState state, ImmutableMap<MacAddress, Hop> endpoints) {
+        if (!state.links().mayUseSleeve()) {
+            return SleevePlan.empty(state.self());
+        }
         ActionBuilder builder = new ActionBuilder(state);
         RoutingTable routes = builder.routingTable();
         return new SleevePlan(
                 state.self(),
                 state.endpoints().local().keySet(),
-                endpoints(state, builder, draining),
+                endpoints,
                 builder.sleeveHops(routes.ownBroadcastTo()),
                 ImmutableMap.copyOf(Maps.transformValues(routes.peers(), peer -> reach(peer, builder))),
                 state.ports().hasDatapath() ? shortIds(state.self(), routes) : ImmutableMap.of());
@@ -124,8 +105,12 @@ public final class SleevePlanner {
                 : OptionalLong.empty();
     }
 
-    private static ImmutableMap<MacAddress, Hop> endpoints(
-            ForwardingState state, ActionBuilder builder, Set<PeerName> draining) {
+    /** The hop to each peer whose endpoints sleeve has. */
+    static Map<PeerName, Hop> hops(ForwardingState state, Set<PeerName> draining) {
+        if (!state.links().mayUseSleeve()) {
+            return Map.of();
+        }
+        ActionBuilder builder = new ActionBuilder(state);
         Map<PeerName, Hop> behind = new LinkedHashMap<>();
         builder.routingTable().peers().forEach((peer, entry) -> {
             if (draining.contains(entry.nextHop())) {
@@ -135,9 +120,10 @@ public final class SleevePlanner {
             }
             hop(peer, builder).ifPresent(hop -> behind.put(peer, hop));
         });
-        if (behind.isEmpty()) {
-            return ImmutableMap.of();
-        }
+        return behind;
+    }
+
+    private static ImmutableMap<MacAddress, Hop> endpoints(ForwardingState state, Map<PeerName, Hop> behind) {
         Map<MacAddress, Hop> endpoints = new LinkedHashMap<>();
         state.learning().macs().byMac().forEach((mac, entry) -> add(mac, behind.get(entry.location()), endpoints));
         behind.forEach((peer, hop) -> state.endpoints().remoteAt(peer).forEach(mac -> endpoints.put(mac, hop)));

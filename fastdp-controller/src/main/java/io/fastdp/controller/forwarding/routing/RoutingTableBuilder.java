@@ -85,7 +85,7 @@ public final class RoutingTableBuilder {
             return relays.build();
         }
         for (PeerName source : peers) {
-            for (PeerName destination : routes.notAdjacentTo(source)) {
+            for (PeerName destination : routes.reachedButNotAdjacentTo(source)) {
                 if (peers.contains(destination)) {
                     hopBefore(self, source, destination)
                             .ifPresent(from -> routes.unicast(destination)

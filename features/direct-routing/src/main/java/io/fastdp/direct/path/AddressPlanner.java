@@ -2,7 +2,6 @@ package io.fastdp.direct.path;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.endpoints.EndpointClaim;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.direct.path.Probe.Digests;
@@ -15,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -130,12 +130,10 @@ public final class AddressPlanner {
     private ImmutableMap<InetAddress, MacAddress> receivers(
             PathId path, Announcement announced, Announcement confirmed) {
         return ImmutableMap.copyOf(Maps.filterEntries(announced.addresses(), each -> {
-            Endpoint location = endpoints.remote().get(each.getValue());
             return IpVersion.of(each.getKey()) == IpVersion.of(path.ipv6())
                     && confirmed.addresses().entrySet().contains(each)
                     && !isBridge(path.peer(), each.getValue())
-                    && location != null
-                    && location.peer().equals(path.peer());
+                    && endpoints.remote().peerOf(each.getValue()).equals(Optional.of(path.peer()));
         }));
     }
 

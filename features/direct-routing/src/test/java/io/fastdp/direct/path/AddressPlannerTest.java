@@ -19,9 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,15 +61,9 @@ class AddressPlannerTest {
 
         void learn(Node other) {
             EndpointClaims claims = table.claims().merge(other.made).claims();
-            Set<MacAddress> macs = claims.addressesOf(other.name);
-            var located = claims.endpoints(macs);
             table = new EndpointTable(
                     claims,
-                    table.remote()
-                            .with(
-                                    macs,
-                                    mac -> Optional.ofNullable(located.get(mac))
-                                            .filter(at -> !at.peer().equals(name))),
+                    table.remote().with(claims, name),
                     table.announcing(),
                     table.departed(),
                     table.local(),

@@ -36,7 +36,7 @@ public final class AddressUseGossip extends AnnouncementTable<Announcement> {
 
     /** Starts without announcements. The action runs on the mesh loop after one has arrived, and must not block. */
     public AddressUseGossip(PeerName self, InstantSource clock, Runnable onChange) {
-        super(CHANNEL, self, clock, MAX_BYTES);
+        super(CHANNEL, self, clock, MAX_BYTES, MAX_BYTES + " bytes");
         this.onChange = onChange;
     }
 

@@ -24,8 +24,8 @@ public final class OwnerGossip extends AnnouncementTable<RankedAddresses> {
     /** Name of the channel. */
     public static final String CHANNEL = "fastdp-owners";
 
-    /** The maximum number of addresses of all nodes. They take 7 MiB. */
-    private static final int MAX_ADDRESSES = 300_000;
+    /** The maximum number of addresses of all nodes. Each of Kubernetes' 150,000 pods has three, which take 72 bytes. */
+    private static final int MAX_ADDRESSES = 600_000;
 
     /** A connection that cannot send loses the oldest updates beyond this number. */
     private static final int MAX_QUEUED = Topology.MOST_PEERS;
@@ -41,7 +41,12 @@ public final class OwnerGossip extends AnnouncementTable<RankedAddresses> {
      * @param onChange runs on the mesh loop after an update has arrived; must not block
      */
     public OwnerGossip(PeerName self, List<byte[]> saved, InstantSource clock, Runnable onChange) {
-        super(CHANNEL, self, clock, MAX_ADDRESSES);
+        super(
+                CHANNEL,
+                self,
+                clock,
+                MAX_ADDRESSES,
+                MAX_ADDRESSES + " addresses in all and " + OwnerCodec.MAX_ADDRESSES + " per node");
         this.onChange = onChange;
         saved.forEach(payload -> decode(payload).forEach(this::merge));
     }
@@ -119,7 +124,7 @@ public final class OwnerGossip extends AnnouncementTable<RankedAddresses> {
         }
         RankedAddresses next = base.content().with(update.ranks());
         if (next.size() > OwnerCodec.MAX_ADDRESSES) {
-            warnOnce(update.node() + " has too many addresses, so they are not guarded: " + next.size());
+            refuse(update.node());
             return false;
         }
         return accept(update.node(), new Entry<>(update.version(), next, next.size()));

@@ -1,10 +1,11 @@
 package io.fastdp.guard.owner;
 
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Sets;
+import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
@@ -31,8 +32,18 @@ public record ClusterAddresses(ImmutableMap<PeerName, RankedAddresses> byNode) {
 
     /** Passes on each address whose rank at a node has changed, with its new rank there. */
     public void forEachChangeSince(ClusterAddresses before, BiConsumer<Address, Long> action) {
-        for (PeerName node : Sets.union(byNode.keySet(), before.byNode.keySet())) {
-            at(node).changesSince(before.at(node)).forEach(action);
+        int common = 0;
+        for (Map.Entry<PeerName, RankedAddresses> each : byNode.entrySet()) {
+            RankedAddresses earlier = before.byNode.get(each.getKey());
+            common += earlier == null ? 0 : 1;
+            each.getValue()
+                    .changesSince(Objects.requireNonNullElse(earlier, RankedAddresses.EMPTY))
+                    .forEach(action);
+        }
+        if (common < before.byNode.size()) {
+            Maps.filterKeys(before.byNode, node -> !byNode.containsKey(node))
+                    .forEach((node, gone) ->
+                            RankedAddresses.EMPTY.changesSince(gone).forEach(action));
         }
     }
 
@@ -46,9 +57,5 @@ public record ClusterAddresses(ImmutableMap<PeerName, RankedAddresses> byNode) {
             }
         }
         return found;
-    }
-
-    private RankedAddresses at(PeerName node) {
-        return Objects.requireNonNullElse(byNode.get(node), RankedAddresses.EMPTY);
     }
 }
