@@ -77,13 +77,15 @@ final class NodePolicyCompiler {
         return member.pod().node().equals(settings.node());
     }
 
-    Plan compile(PolicyObjectCache cluster, NodeInputs now) {
-        return new Run(cluster, now).plan();
+    /** @param pods those that run on this node, are attached to it, or have one of its own addresses */
+    Plan compile(PolicyObjectCache cluster, Collection<ActivePod> pods, NodeInputs now) {
+        return new Run(cluster, pods, now).plan();
     }
 
     /** One compilation. */
     private final class Run {
         private final PolicyObjectCache cluster;
+        private final Collection<ActivePod> pods;
         private final NodeInputs now;
         private final List<ActivePod> local;
         private final Set<IpVersion> families;
@@ -94,10 +96,11 @@ final class NodePolicyCompiler {
         /** By the name of the map. */
         private final Map<String, SortedMap<FieldValue, NftVerdict>> verdicts = new HashMap<>();
 
-        private Run(PolicyObjectCache cluster, NodeInputs now) {
+        private Run(PolicyObjectCache cluster, Collection<ActivePod> pods, NodeInputs now) {
+            this.pods = pods;
             this.cluster = cluster;
             this.now = now;
-            this.local = cluster.activePods().stream()
+            this.local = pods.stream()
                     .filter(member -> isLocal(member)
                             || !cluster.attachments(member.pod().name()).isEmpty())
                     .toList();
@@ -218,7 +221,7 @@ final class NodePolicyCompiler {
             if (all.isEmpty()) {
                 return all;
             }
-            List<Range> elsewhere = cluster.activePods().stream()
+            List<Range> elsewhere = pods.stream()
                     .filter(member -> !isLocal(member))
                     .flatMap(member -> member.addresses().stream())
                     .filter(address -> IpVersion.of(address) == family)

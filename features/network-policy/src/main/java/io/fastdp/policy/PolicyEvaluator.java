@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Decides whether network policies allow a connection, and why, directly from the cluster's objects. It does not use
@@ -113,9 +114,9 @@ public final class PolicyEvaluator {
         return scope.nodeAt(address);
     }
 
-    /** All pods, sorted by name. Active pods have only the addresses that they own. */
-    public List<Pod> pods() {
-        return cluster.pods();
+    /** The pods that match, sorted by name. Active pods have only the addresses that they own. */
+    public List<Pod> pods(Predicate<Pod> wanted) {
+        return cluster.pods(wanted);
     }
 
     /** The policies that isolate a pod in one direction. */

@@ -1,6 +1,7 @@
 package io.fastdp.policy;
 
 import com.google.common.collect.Sets;
+import io.fastdp.base.collect.PackedKeyMap;
 import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +34,9 @@ final class PolicyObjectCache {
     /** A pod before and after a change. A side is null if the pod does not exist or owns no addresses. */
     record PodChange(@Nullable ActivePod before, @Nullable ActivePod after) {}
 
-    private final Map<String, Namespace> namespaces = new HashMap<>();
+    /** All pods of a namespace share its value, which is never empty. */
+    private final Map<String, Optional<Namespace>> namespaces = new HashMap<>();
+
     private final Map<NamespacedName, Pod> pods = new HashMap<>();
     private final Map<String, Map<NamespacedName, NetworkPolicy>> policies = new HashMap<>();
     /** Sorted copies for readers. The same list is returned until a policy changes. */
@@ -45,7 +49,7 @@ final class PolicyObjectCache {
     private final Map<Integer, AttachedContainer> withFloating = new HashMap<>();
 
     /** The active pods that list each address, with the one that got it last at the end. */
-    private final Map<InetAddress, List<NamespacedName>> claims = new HashMap<>();
+    private final Map<InetAddress, List<NamespacedName>> claims = PackedKeyMap.ofAddresses();
 
     private final Map<NamespacedName, ActivePod> activePods = new HashMap<>();
     /** The uids of the pods that have each fixed address, according to their nodes. */
@@ -54,10 +58,11 @@ final class PolicyObjectCache {
     private final Map<NamespacedName, String> gone = new HashMap<>();
 
     /** Pods whose owned addresses must be recomputed. */
-    private final Set<NamespacedName> dirty = new LinkedHashSet<>();
+    private Set<NamespacedName> dirty = new LinkedHashSet<>();
 
     void put(Namespace namespace) {
-        if (!namespace.equals(namespaces.put(namespace.name(), namespace))) {
+        if (!Optional.of(namespace).equals(namespaces.get(namespace.name()))) {
+            namespaces.put(namespace.name(), Optional.of(namespace));
             markNamespaceDirty(namespace.name());
         }
     }
@@ -104,8 +109,9 @@ final class PolicyObjectCache {
             return;
         }
         gone.remove(pod.name());
-        Pod before = pods.put(pod.name(), pod);
+        Pod before = pods.get(pod.name());
         if (!pod.equals(before)) {
+            pods.put(pod.name(), pod);
             claim(pod.name(), before, pod);
         }
     }
@@ -253,7 +259,7 @@ final class PolicyObjectCache {
             }
             changes.add(new PodChange(before, after));
         }
-        dirty.clear();
+        dirty = new LinkedHashSet<>(); // A cleared set would keep the size that the first list has given it.
         return changes;
     }
 
@@ -279,7 +285,7 @@ final class PolicyObjectCache {
         List<InetAddress> addresses = List.copyOf(own);
         return new ActivePod(
                 pod,
-                Optional.ofNullable(namespaces.get(name.namespace())),
+                namespaces.getOrDefault(name.namespace(), Optional.empty()),
                 addresses.equals(pod.addresses()) ? pod.addresses() : addresses);
     }
 
@@ -305,16 +311,24 @@ final class PolicyObjectCache {
                 .filter(member -> member.addresses().contains(address));
     }
 
-    /** All known pods, sorted by name. Active pods have only the addresses that they own. */
-    List<Pod> pods() {
+    /** The known pods that match, sorted by name. Active pods have only the addresses that they own. */
+    List<Pod> pods(Predicate<Pod> wanted) {
         return pods.values().stream()
+                .map(this::withOwnedAddresses)
+                .filter(wanted)
                 .sorted(Comparator.comparing(Pod::name))
-                .map(pod -> {
-                    ActivePod member = activePods.get(pod.name());
-                    List<InetAddress> own = member == null ? List.of() : member.addresses();
-                    return pod.active() ? pod.with(own) : pod;
-                })
                 .toList();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // A pod that owns all its addresses shares their list.
+    private Pod withOwnedAddresses(Pod pod) {
+        ActivePod member = activePods.get(pod.name());
+        List<InetAddress> own = member == null ? List.of() : member.addresses();
+        return pod.active() && own != pod.addresses() ? pod.with(own) : pod;
+    }
+
+    Optional<ActivePod> activePod(NamespacedName name) {
+        return Optional.ofNullable(activePods.get(name));
     }
 
     Collection<ActivePod> activePods() {

@@ -4,6 +4,7 @@ import io.fastdp.base.json.JsonField;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.kubernetes.objects.ObjectMeta;
 import io.fastdp.kubernetes.objects.PodObject;
+import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.NodePolicyCompiler.NodeInputs;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -84,9 +86,12 @@ public final class PolicyState {
     private List<Range> network = List.of();
     private List<NodeSourceAddress> sources = List.of();
     /** Pod changes since the last compilation. */
-    private final List<PodChange> changes = new ArrayList<>();
+    private List<PodChange> changes = new ArrayList<>();
     /** Whether the plan must be compiled again for another reason than a change of pods. */
     private boolean outdated = true;
+
+    /** The pods of this node, and those that have one of its {@link #own} addresses. */
+    private final Map<NamespacedName, ActivePod> relevant = new HashMap<>();
 
     private Set<NamespacedName> refused = Set.of();
     private @Nullable Plan plan;
@@ -163,6 +168,9 @@ public final class PolicyState {
      */
     public void own(Collection<Range> addresses) {
         own = List.copyOf(addresses);
+        settle();
+        relevant.clear();
+        cluster.activePods().forEach(this::noteRelevance);
         outdated = true;
     }
 
@@ -211,12 +219,13 @@ public final class PolicyState {
         refused = Set.copyOf(without);
         podSets.update(changes);
         if (outdated || plan == null) {
-            plan = compiler.compile(cluster, new NodeInputs(isComplete(), refused, own, network, validSources()));
+            plan = compiler.compile(
+                    cluster, podsOfPlan(), new NodeInputs(isComplete(), refused, own, network, validSources()));
             podSets.keep(plan.podSets(), cluster.activePods());
             outdated = false;
         }
         Set<InetAddress> released = released();
-        changes.clear();
+        changes = new ArrayList<>();
         List<Table> tables = new ArrayList<>();
         tables.add(table(plan, podSets.specs(plan.families())));
         plan.guard().ifPresent(tables::add);
@@ -229,21 +238,45 @@ public final class PolicyState {
     }
 
     private void settle() {
-        changes.addAll(cluster.collectChanges());
+        for (PodChange change : cluster.collectChanges()) {
+            changes.add(change);
+            Optional.ofNullable(change.before())
+                    .ifPresent(before -> relevant.remove(before.pod().name()));
+            Optional.ofNullable(change.after()).ifPresent(this::noteRelevance);
+        }
+    }
+
+    private void noteRelevance(ActivePod member) {
+        if (isRelevant(member)) {
+            relevant.put(member.pod().name(), member);
+        }
+    }
+
+    private boolean isRelevant(ActivePod member) {
+        return compiler.isLocal(member)
+                || member.addresses().stream()
+                        .map(FieldValue::address)
+                        .anyMatch(address -> own.stream().anyMatch(range -> range.contains(address)));
+    }
+
+    /** The pods on which the plan depends. The others are only elements of sets. */
+    private Collection<ActivePod> podsOfPlan() {
+        Map<NamespacedName, ActivePod> all = new HashMap<>(relevant);
+        for (AttachedContainer each : cluster.attachments()) {
+            each.pod()
+                    .flatMap(cluster::activePod)
+                    .ifPresent(member -> all.put(member.pod().name(), member));
+        }
+        return all.values();
     }
 
     private boolean concernsPlan(PodChange change) {
         return concernsPlan(change.before()) || concernsPlan(change.after());
     }
 
-    /**
-     * Whether the plan depends on a pod: on those of this node, and on all if {@link #own} addresses are set, since
-     * other pods may have some of them.
-     */
     private boolean concernsPlan(@Nullable ActivePod member) {
         return member != null
-                && (!own.isEmpty()
-                        || compiler.isLocal(member)
+                && (isRelevant(member)
                         || !cluster.attachments(member.pod().name()).isEmpty());
     }
 

@@ -31,18 +31,14 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
         if (address.isPresent()) {
             return at(address.get(), evaluator);
         }
-        List<Pod> found = evaluator.pods().stream()
-                .filter(pod -> isNamed(pod.name(), text))
-                .toList();
+        List<Pod> found = evaluator.pods(pod -> isNamed(pod.name(), text));
         if (found.size() > 1) {
             throw new InvalidQueryException("several pods are named " + text + ": " + names(found));
         }
         if (found.isEmpty()) {
-            List<Pod> similar = evaluator.pods().stream()
-                    .filter(pod -> !text.isEmpty()
-                            && (pod.name().toString().startsWith(text)
-                                    || pod.name().name().startsWith(text)))
-                    .toList();
+            List<Pod> similar = evaluator.pods(pod -> !text.isEmpty()
+                    && (pod.name().toString().startsWith(text)
+                            || pod.name().name().startsWith(text)));
             throw new InvalidQueryException("no pod is named \"" + text + "\""
                     + (similar.isEmpty()
                             ? ": 'kubectl get pods -A' lists them, and anything else must be given by its address"
@@ -61,8 +57,7 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
     /** The end with an address, whether it is a pod or not. */
     static ConnectionEndpoint at(InetAddress address, PolicyEvaluator evaluator) {
         return new ConnectionEndpoint(
-                evaluator.pods().stream()
-                        .filter(pod -> pod.active() && pod.addresses().contains(address))
+                evaluator.pods(pod -> pod.active() && pod.addresses().contains(address)).stream()
                         .findFirst(),
                 List.of(address));
     }

@@ -29,10 +29,8 @@ final class PodIsolationReport {
         status.problems().forEach(page::line);
         List<Isolation> pods = new ArrayList<>();
         List<Pod> open = new ArrayList<>();
-        for (Pod pod : evaluator.pods()) {
-            if (!pod.active()
-                    || !pod.node().equals(evaluator.node())
-                    || pod.addresses().isEmpty()) {
+        for (Pod pod : evaluator.pods(each -> each.node().equals(evaluator.node()))) {
+            if (!pod.active() || pod.addresses().isEmpty()) {
                 continue;
             }
             List<String> ingress = names(evaluator, pod, PolicyType.INGRESS);

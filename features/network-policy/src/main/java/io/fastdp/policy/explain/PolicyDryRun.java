@@ -60,8 +60,8 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
         Set<String> namespaces =
                 policies.stream().map(policy -> policy.name().namespace()).collect(Collectors.toSet());
         Set<InetAddress> addresses = new HashSet<>();
-        evaluator.pods().stream()
-                .filter(pod -> pod.active() && namespaces.contains(pod.name().namespace()))
+        evaluator
+                .pods(pod -> pod.active() && namespaces.contains(pod.name().namespace()))
                 .forEach(pod -> addresses.addAll(pod.addresses()));
         return addresses;
     }
@@ -88,8 +88,7 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
             Optional<Side> blocked = blocked(each.getKey(), now, then);
             if (blocked.isPresent()) {
                 if (names.isEmpty()) {
-                    now.pods().stream()
-                            .filter(Pod::active)
+                    now.pods(Pod::active)
                             .forEach(pod -> pod.addresses().forEach(address -> names.put(address, pod.name())));
                 }
                 AttemptedConnection flow = each.getKey().flow();

@@ -1,5 +1,8 @@
 package io.fastdp.policy.model;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
+import io.fastdp.base.collect.PackedAddresses;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +28,15 @@ public record Pod(
         boolean active,
         boolean terminating,
         List<Port> ports) {
+    /** Every agent keeps every pod of the cluster, and the pods of a workload have equal labels and ports. */
+    private static final Interner<Map<String, String>> LABELS = Interners.newWeakInterner();
+
+    private static final Interner<List<Port>> PORTS = Interners.newWeakInterner();
+
     public Pod {
-        labels = Map.copyOf(labels);
-        addresses = List.copyOf(addresses);
-        ports = List.copyOf(ports);
+        labels = LABELS.intern(Map.copyOf(labels));
+        addresses = PackedAddresses.copyOf(addresses);
+        ports = PORTS.intern(List.copyOf(ports));
     }
 
     /** The same pod with other addresses. */

@@ -19,6 +19,13 @@ public final class Ranges {
         public static Range of(IpPrefix network) {
             return new Range(FieldValue.address(network.network()), FieldValue.address(network.last()));
         }
+
+        /** Whether this range of addresses contains an address, which may be of either IP version. */
+        public boolean contains(FieldValue address) {
+            return first.ipVersion() == address.ipVersion()
+                    && first.compareTo(address) <= 0
+                    && address.compareTo(last) <= 0;
+        }
     }
 
     private Ranges() {}

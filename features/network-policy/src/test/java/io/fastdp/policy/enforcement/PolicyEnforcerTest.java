@@ -247,7 +247,7 @@ class PolicyEnforcerTest {
         listed(Kind.POD, Kind.NAMESPACE);
 
         assertThat(enforcer.evaluator().isComplete()).isTrue();
-        assertThat(enforcer.evaluator().pods()).hasSize(1);
+        assertThat(enforcer.evaluator().pods(any -> true)).hasSize(1);
         assertThat(host.events).doesNotContain("tables written");
         assertThat(status().summary()).isEqualTo("the cluster has none");
     }

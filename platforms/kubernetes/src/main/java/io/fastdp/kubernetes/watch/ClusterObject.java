@@ -16,7 +16,7 @@ public record ClusterObject(ObjectName name, String uid, String version, Map<Str
     public static ClusterObject of(JsonField object) {
         ObjectMeta metadata = ObjectMeta.of(object);
         return new ClusterObject(
-                new ObjectName(metadata.namespace(), metadata.name()),
+                new ObjectName(metadata.namespace().intern(), metadata.name()),
                 metadata.uid(),
                 metadata.resourceVersion(),
                 object.isObject() ? object.members() : Map.of());

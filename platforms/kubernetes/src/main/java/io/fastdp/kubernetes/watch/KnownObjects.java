@@ -1,5 +1,6 @@
 package io.fastdp.kubernetes.watch;
 
+import com.google.common.hash.Hashing;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -19,8 +20,24 @@ final class KnownObjects {
     private final Map<ObjectName, Known> known = new HashMap<>();
     private int list;
 
-    /** @param list number of the last list that contained it, or that had begun when it was reported */
-    private record Known(String uid, String version, int list) {}
+    /**
+     * An object's uid and version are only compared, so hashes of 64 bits stand for them. That saves 120 bytes per pod.
+     *
+     * @param list number of the last list that contained it, or that had begun when it was reported
+     */
+    private record Known(long uid, long version, int list) {
+        boolean hasUid(String other) {
+            return uid == hash(other);
+        }
+
+        boolean hasVersion(String other) {
+            return version == hash(other);
+        }
+    }
+
+    private static long hash(String text) {
+        return Hashing.murmur3_128().hashUnencodedChars(text).asLong();
+    }
 
     KnownObjects(WatchListener listener) {
         this.listener = listener;
@@ -46,14 +63,14 @@ final class KnownObjects {
     /** Records an existing object, and reports it if it is new or changed. */
     void put(ClusterObject object) {
         Known before = known.get(object.name());
-        if (before != null && !before.uid().equals(object.uid())) {
-            delete(object.name(), before.uid());
+        if (before != null && !before.hasUid(object.uid())) {
+            delete(object.name());
             before = null;
         }
-        known.put(object.name(), new Known(object.uid(), object.version(), list));
+        known.put(object.name(), new Known(hash(object.uid()), hash(object.version()), list));
         if (before == null) {
             notifyListener(to -> to.added(object));
-        } else if (!before.version().equals(object.version())) {
+        } else if (!before.hasVersion(object.version())) {
             notifyListener(to -> to.changed(object));
         }
     }
@@ -61,10 +78,14 @@ final class KnownObjects {
     /** Reports a deletion, unless it concerns an earlier object of that name. */
     void delete(ObjectName name, String uid) {
         Known before = known.get(name);
-        if (before != null && before.uid().equals(uid)) {
-            known.remove(name);
-            notifyListener(to -> to.deleted(name));
+        if (before != null && before.hasUid(uid)) {
+            delete(name);
         }
+    }
+
+    private void delete(ObjectName name) {
+        known.remove(name);
+        notifyListener(to -> to.deleted(name));
     }
 
     /**
@@ -73,8 +94,8 @@ final class KnownObjects {
      */
     void keep(ClusterObject partial) {
         Known before = known.get(partial.name());
-        if (before != null && !partial.uid().isEmpty() && !before.uid().equals(partial.uid())) {
-            delete(partial.name(), before.uid());
+        if (before != null && !partial.uid().isEmpty() && !before.hasUid(partial.uid())) {
+            delete(partial.name());
         } else if (before != null) {
             known.put(partial.name(), new Known(before.uid(), before.version(), list));
         }
@@ -83,9 +104,7 @@ final class KnownObjects {
     /** Whether exactly this state of the object is known. */
     boolean has(ClusterObject object) {
         Known present = known.get(object.name());
-        return present != null
-                && present.uid().equals(object.uid())
-                && present.version().equals(object.version());
+        return present != null && present.hasUid(object.uid()) && present.hasVersion(object.version());
     }
 
     /** Calls the listener. */
