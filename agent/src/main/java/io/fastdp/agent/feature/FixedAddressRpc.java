@@ -4,7 +4,10 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.diagnostics.rpc.RpcKind;
+import io.fastdp.diagnostics.rpc.RpcResult.Detail;
+import io.fastdp.diagnostics.rpc.RpcResult.Outcome;
 import io.fastdp.fixed.FixedAddresses;
+import io.fastdp.fixed.GrantTransport;
 import io.fastdp.fixed.pod.Grant;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.peer.PeerName;
@@ -21,7 +24,7 @@ import java.util.stream.Collectors;
 /** Connects {@link FixedAddresses} to the other nodes' agents. */
 final class FixedAddressRpc {
     static final RpcKind<Request, Response> KIND =
-            RpcKind.of("confirm-fixed-address", RpcKind.Access.MEMBERS, Request.class, Response.class);
+            RpcKind.of("confirm-fixed-address", RpcKind.Access.MEMBERS_IN_BURSTS, Request.class, Response.class);
 
     private FixedAddressRpc() {}
 
@@ -51,7 +54,9 @@ final class FixedAddressRpc {
                 return CompletableFuture.completedFuture(
                         result.answerOrThrow(KIND).claimant());
             } catch (IOException e) {
-                return CompletableFuture.failedFuture(e);
+                boolean isAlive = result.outcome() == Outcome.REFUSED
+                        || (result.outcome() == Outcome.LATE && result.detail() != Detail.UNACKNOWLEDGED);
+                return CompletableFuture.failedFuture(isAlive ? new GrantTransport.BusyException(e) : e);
             }
         });
     }

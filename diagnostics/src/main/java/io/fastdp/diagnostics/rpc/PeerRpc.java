@@ -228,6 +228,7 @@ public final class PeerRpc implements AutoCloseable {
      */
     private final class Receiver implements UnicastGossiper {
         private final RateLimit limit = new RateLimit(BURST, REFILL, now());
+        private final RateLimit burstLimit = new RateLimit(RpcDispatcher.MAX_BURST, Duration.ofMillis(1), now());
 
         @Override
         public void onUnicast(PeerName source, byte[] payload) {
@@ -246,11 +247,13 @@ public final class PeerRpc implements AutoCloseable {
         }
 
         private void onRequest(PeerName requester, RpcMessage message) throws MalformedMessageException {
-            if (!limit.acquire(now()).isZero()) {
+            RpcMessage.Request request = message.content().asLenient(RpcMessage.Request.class);
+            if (!(dispatcher.comesInBursts(request) ? burstLimit : limit)
+                    .acquire(now())
+                    .isZero()) {
                 LOG.debug("Ignored a request from {}: rate limit exceeded", requester);
                 return;
             }
-            RpcMessage.Request request = message.content().asLenient(RpcMessage.Request.class);
             long requestId = message.requestId();
             channel.unicast(
                     requester,

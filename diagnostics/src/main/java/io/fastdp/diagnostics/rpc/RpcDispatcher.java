@@ -24,12 +24,17 @@ import org.slf4j.LoggerFactory;
 final class RpcDispatcher implements AutoCloseable {
     private static final int THREADS = 4;
     private static final int MAX_QUEUED = 32;
+
+    /** How many requests with the access {@link Access#MEMBERS_IN_BURSTS} may arrive at once. */
+    static final int MAX_BURST = 1000;
+
     private static final Logger LOG = LoggerFactory.getLogger(RpcDispatcher.class);
 
     private final PeerName self;
     private final boolean hasPassword;
     private final Map<Key, Registered> kinds = new ConcurrentHashMap<>();
     private final ExecutorService threads;
+    private final ExecutorService burstThreads = Threads.pool("fastdp-confirm", THREADS, MAX_BURST);
 
     private record Key(String kind, String step) {}
 
@@ -57,7 +62,8 @@ final class RpcDispatcher implements AutoCloseable {
             JsonField step = request.arguments().get("step");
             RpcHandler<JsonField, JsonRecord> handler =
                     find(requester, request.kind(), step.isString() ? step.string() : "");
-            Future<?> work = threads.submit(() -> work(handler, requester, request.arguments(), response));
+            ExecutorService pool = comesInBursts(request) ? burstThreads : threads;
+            Future<?> work = pool.submit(() -> work(handler, requester, request.arguments(), response));
             Duration timeout = PeerRpc.bounded(Duration.ofMillis(request.within()));
             return response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .whenComplete((done, failure) -> work.cancel(true));
@@ -67,6 +73,11 @@ final class RpcDispatcher implements AutoCloseable {
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    boolean comesInBursts(RpcMessage.Request request) {
+        Registered registered = kinds.get(new Key(request.kind(), ""));
+        return registered != null && registered.access() == Access.MEMBERS_IN_BURSTS;
     }
 
     private RpcHandler<JsonField, JsonRecord> find(PeerName requester, String kind, String step) throws IOException {
@@ -100,5 +111,6 @@ final class RpcDispatcher implements AutoCloseable {
     @Override
     public void close() {
         threads.shutdownNow();
+        burstThreads.shutdownNow();
     }
 }

@@ -26,6 +26,8 @@ public record RpcKind<Q extends JsonRecord, R extends JsonRecord>(
     public enum Access {
         /** Any member of the mesh. For requests that capture no packets and have at most small, temporary side effects. */
         MEMBERS,
+        /** Any member, for requests that pods wait for. They come in bursts, so they have a rate limit and a queue of their own. */
+        MEMBERS_IN_BURSTS,
         /** This node, and other members only if the mesh has a password. */
         WITH_PASSWORD
     }

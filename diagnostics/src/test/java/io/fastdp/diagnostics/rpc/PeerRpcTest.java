@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,6 +131,25 @@ class PeerRpcTest {
         assertThat(answer.reason()).isEmpty();
         assertThat(answer.json()).isEqualTo("{\"text\":\"00:00:00:00:00:01 said hello\"}");
         assertThat(answer.peer().nickName()).isEqualTo("host3");
+    }
+
+    @Test
+    void burstThatPodsWaitForIsNeitherDroppedNorInTheWayOfOtherRequests() {
+        CountDownLatch proceed = new CountDownLatch(1);
+        asked.register(kind("confirm", Access.MEMBERS_IN_BURSTS), (from, request) -> {
+            proceed.await();
+            return request;
+        });
+
+        List<CompletableFuture<RpcResult>> burst = Stream.generate(
+                        () -> asker.request(PeerName.of(3), "confirm", TEXT, LONG))
+                .limit(200)
+                .toList();
+        RpcResult other = asker.request(PeerName.of(3), "echo", TEXT, LONG).join();
+        proceed.countDown();
+
+        assertThat(other.outcome()).isEqualTo(Outcome.ANSWERED);
+        assertThat(burst).allMatch(each -> each.join().outcome() == Outcome.ANSWERED);
     }
 
     @Test

@@ -20,11 +20,13 @@ import org.slf4j.LoggerFactory;
  * holder's labels to the address, and refuses explicit claims of it. Thread-safe; never blocks.
  *
  * @param nodes the nicknames of the reachable nodes with a fixed range, including this one
- * @param timeout how long a node is retried. After that it counts as dead, and a dead node must not block an address
+ * @param timeout how long a silent node is retried. After that it counts as dead, and a dead node must not block an
+ *     address. A node that is only busy gets {@value #BUSY_FACTOR} times as long
  */
 record GrantConfirmations(GrantTransport transport, Supplier<Map<PeerName, String>> nodes, Duration timeout) {
     private static final Logger LOG = LoggerFactory.getLogger(GrantConfirmations.class);
 
+    private static final int BUSY_FACTOR = 10;
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
     private static final Executor AFTER_PAUSE =
             CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, Runnable::run);
@@ -47,7 +49,8 @@ record GrantConfirmations(GrantTransport transport, Supplier<Map<PeerName, Strin
 
     private CompletionStage<Optional<String>> retry(PeerName node, Grant grant, Stopwatch waited, Throwable failure) {
         String nickName = nodes.get().get(node);
-        if (nickName != null && waited.elapsed().compareTo(timeout) < 0) {
+        boolean isBusy = Futures.cause(failure) instanceof GrantTransport.BusyException;
+        if (nickName != null && waited.elapsed().compareTo(timeout.multipliedBy(isBusy ? BUSY_FACTOR : 1)) < 0) {
             return ask(node, grant, waited);
         }
         if (nickName != null) {

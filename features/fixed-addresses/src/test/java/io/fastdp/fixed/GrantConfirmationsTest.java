@@ -73,6 +73,21 @@ class GrantConfirmationsTest {
     }
 
     @Test
+    void busyNodeIsAwaitedBeyondTheTimeout() {
+        AtomicInteger attempts = new AtomicInteger();
+        IOException busy = new GrantTransport.BusyException(new IOException("too many requests"));
+
+        // Six pauses between the attempts take longer than the timeout.
+        CompletableFuture<Optional<String>> all = await(
+                Duration.ofSeconds(1),
+                () -> attempts.incrementAndGet() <= 6
+                        ? CompletableFuture.failedFuture(busy)
+                        : CompletableFuture.completedFuture(Optional.of("vm")));
+
+        assertThat(all).succeedsWithin(LONG).isEqualTo(Optional.of("vm"));
+    }
+
+    @Test
     void silentNodeDoesNotBlockTheAddress() {
         assertThat(await(Duration.ofMillis(300), GrantConfirmationsTest::lost))
                 .succeedsWithin(LONG)
