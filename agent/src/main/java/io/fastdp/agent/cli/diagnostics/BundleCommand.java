@@ -16,11 +16,13 @@ import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundlePart;
 import io.fastdp.diagnostics.bundle.HostBundleParts;
 import io.fastdp.diagnostics.bundle.SupportBundle;
 import io.fastdp.diagnostics.events.EventFile;
+import io.fastdp.diagnostics.report.ReportReader;
 import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.ByteArrayOutputStream;
@@ -49,13 +51,15 @@ public final class BundleCommand {
     private static final Map<String, String> PAGES = Map.of(
             "status.txt", "/status",
             "connections.txt", "/status/connections",
-            "peers.txt", "/status/peers",
             "targets.txt", "/status/targets",
             "ipam.txt", "/status/ipam",
             "addresses.txt", "/ip",
-            "report.json", "/report",
             "metrics.txt", "/metrics",
             "policies.txt", "/policy?all=true");
+
+    /** The tables list every pair of nodes, and take about 3 MB at this size. */
+    private static final int MAX_NODES_WITH_TABLES = 100;
+
     /** The maximum number of characters of events in a bundle. Older events are omitted. */
     private static final int MAX_EVENT_CHARS = 6_000_000;
 
@@ -158,13 +162,40 @@ public final class BundleCommand {
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(page ->
                         parts.add(new BundlePart("agent/" + page.getKey(), timeout -> page(page.getValue(), timeout))));
+        parts.add(new BundlePart("agent/peers.txt", timeout -> {
+            requireSmallCluster(timeout);
+            return page("/status/peers", timeout);
+        }));
+        parts.add(new BundlePart(
+                "agent/report.json",
+                timeout -> page(isLargeCluster(timeout) ? ReportReader.PATH : "/report", timeout)));
         parts.add(new BundlePart("findings.txt", timeout -> findings(options.option(Option.DB_PREFIX))));
         parts.add(new BundlePart("events.txt", timeout -> events(options.option(Option.DB_PREFIX))));
         parts.addAll(HostBundleParts.service(cniFolder));
         parts.add(new BundlePart("kernel/datapath.txt", timeout -> datapath("show")));
-        parts.add(new BundlePart("kernel/flows.txt", timeout -> datapath("flow", "dump")));
+        parts.add(new BundlePart("kernel/flows.txt", timeout -> {
+            requireSmallCluster(timeout.dividedBy(2));
+            return datapath("flow", "dump");
+        }));
         parts.addAll(HostBundleParts.kernel());
         return parts;
+    }
+
+    /** If the agent does not answer, the size is unknown, and the bundle tries to get everything. */
+    private boolean isLargeCluster(Duration timeout) {
+        try {
+            JsonField report = JsonField.parse(page(ReportReader.PATH, timeout).getBytes(UTF_8));
+            return report.get("Router").get("UnicastRoutes").listOrEmpty().size() > MAX_NODES_WITH_TABLES;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void requireSmallCluster(Duration timeout) throws IOException {
+        if (isLargeCluster(timeout)) {
+            throw new IOException("omitted, like the tables of agent/report.json, because the network has more than "
+                    + MAX_NODES_WITH_TABLES + " nodes");
+        }
     }
 
     private String page(String path, Duration timeout) throws IOException {

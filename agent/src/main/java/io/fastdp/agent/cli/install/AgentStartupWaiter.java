@@ -63,7 +63,7 @@ final class AgentStartupWaiter {
 
     private boolean allocatorLacksRing() {
         try {
-            AgentReport report = ReportReader.parse(page("/report").orElse("{}"));
+            AgentReport report = ReportReader.parse(page(ReportReader.PATH).orElse("{}"));
             return report.ipam().filter(ipam -> ipam.entries().isEmpty()).isPresent();
         } catch (IOException e) {
             return false; // The agent is ready, so a missing hint must not fail the installation.

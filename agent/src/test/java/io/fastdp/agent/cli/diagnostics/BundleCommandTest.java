@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
@@ -47,6 +48,18 @@ class BundleCommandTest {
                 .doesNotContain(PASSWORD)
                 .doesNotContain(TOKEN)
                 .doesNotContain(CERTIFICATE);
+    }
+
+    @Test
+    void tablesOfALargeClusterAreOmittedAndNamed() throws Exception {
+        String routes = String.join(",", Collections.nCopies(101, "{\"Dest\": \"a\", \"Via\": \"b\"}"));
+        agent.on("GET /report?tables=false", 200, "{\"Router\": {\"UnicastRoutes\": [" + routes + "]}}")
+                .on("GET /report", 200, "every pair of peers")
+                .on("GET /status/peers", 200, "every pair of peers");
+
+        assertThat(bundle(folder, Map.of()))
+                .contains("UnicastRoutes", "peers.txt is missing: omitted", "more than 100 nodes")
+                .doesNotContain("every pair of peers");
     }
 
     @Test

@@ -63,7 +63,7 @@ class AgentStartupWaiterTest {
         String report = """
                 {"Router":{"Name":"n","NickName":"","Port":6783,"Connections":null,"UnicastRoutes":[],"MACs":null}%s}
                 """.formatted(entries.isEmpty() ? "" : ipam);
-        agent.on("GET /report", 200, report).on("GET /status/ipam", 200, "first line\nsecond line\n");
+        agent.on("GET /report?tables=false", 200, report).on("GET /status/ipam", 200, "first line\nsecond line\n");
 
         startup().report(ServiceConfig.INITIAL, agent.console().out());
 
