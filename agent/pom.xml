@@ -238,6 +238,7 @@
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <useBaseVersion>true</useBaseVersion>
+              <excludeGroupIds>org.bouncycastle</excludeGroupIds>
             </configuration>
           </execution>
           <execution>
@@ -252,6 +253,45 @@
               <includeScope>runtime</includeScope>
               <includes>jni/x86_64-Linux/*.so,jni/aarch64-Linux/*.so,META-INF/native/*.so</includes>
               <outputDirectory>${project.build.directory}/native</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Cuts Bouncy Castle down to the classes that the agent can reach. The index and the signatures of the whole jar
+             would take 12 MiB of an agent's memory. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/lib/bcprov-jdk18on-${bouncycastle.version}.jar</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
+              <minimizeJar>true</minimizeJar>
+              <artifactSet>
+                <includes>
+                  <include>org.bouncycastle:*</include>
+                </includes>
+              </artifactSet>
+              <filters>
+                <filter>
+                  <artifact>io.fastdp:agent</artifact>
+                  <excludes>
+                    <exclude>**</exclude>
+                  </excludes>
+                </filter>
+                <filter>
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludes>
+                    <exclude>%regex[META-INF/(?!LICENSE).*]</exclude>
+                    <exclude>%regex[org/.*(?&lt;![.]class)]</exclude>
+                  </excludes>
+                </filter>
+              </filters>
             </configuration>
           </execution>
         </executions>

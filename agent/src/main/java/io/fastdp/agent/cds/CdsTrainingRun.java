@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 
 /**
  * The build's training run for class data sharing (CDS), which shortens the agent's start. It connects two agents on
- * simulated kernels and then restarts them, so that the JVM loads every class that is needed up to an established
+ * simulated kernels and then restarts them, once with a password, so that the JVM loads every class that is needed up to an established
  * connection. {@code scripts/build} runs it; the machine's network is not changed.
  *
  * <p>A class that only a real start needs is missing from the archive and loads more slowly. {@code
@@ -124,15 +124,19 @@ public final class CdsTrainingRun {
             stop();
             launch(); // with what they saved and what the kernels kept
             openSleeve();
-            return knowEachOther && awaitEstablished() && allocateAddresses();
+            boolean restarted = knowEachOther && awaitEstablished() && allocateAddresses();
+            stop();
+            // The simulated kernels have no IPsec, so only the mesh is encrypted.
+            launch("--password=only for this training run", "--trusted-subnets=127.0.0.0/8");
+            return restarted && awaitConnections("established unencrypted fastdp");
         } finally {
             stop();
         }
     }
 
-    private void launch() {
+    private void launch(String... more) {
         for (int i = 0; i < nodes.size(); i++) {
-            launch(i);
+            launch(i, more);
         }
     }
 
@@ -159,7 +163,7 @@ public final class CdsTrainingRun {
         }
     }
 
-    private void launch(int index) {
+    private void launch(int index, String... more) {
         Node node = nodes.get(index);
         String name = MacAddress.of(index + 1L).toString();
         List<String> flags = new ArrayList<>(List.of(
@@ -178,6 +182,7 @@ public final class CdsTrainingRun {
                 "--host-rules=off",
                 "--ipalloc-range=10.32.0.0/12",
                 "--log-level=info"));
+        flags.addAll(List.of(more));
         nodes.forEach(other -> flags.add("127.0.0.1:" + other.meshPort()));
         PrintStream nowhere = new PrintStream(java.io.OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         var unused = new LaunchCommand(Map.of(), nowhere, System.err, config -> {
@@ -192,6 +197,10 @@ public final class CdsTrainingRun {
     }
 
     private boolean awaitEstablished() throws IOException {
+        return awaitConnections("established fastdp");
+    }
+
+    private boolean awaitConnections(String state) throws IOException {
         SimulatedNode first = nodes.get(0).kernel();
         SimulatedNode second = nodes.get(1).kernel();
         long deadline = System.nanoTime() + TIMEOUT_NANOS;
@@ -202,7 +211,7 @@ public final class CdsTrainingRun {
             LockSupport.parkNanos(PAUSE_NANOS);
             established = true;
             for (Node node : nodes) {
-                established &= page(node, "GET", "/status/connections").contains("established fastdp");
+                established &= page(node, "GET", "/status/connections").contains(state);
             }
         }
         for (Node node : nodes) {

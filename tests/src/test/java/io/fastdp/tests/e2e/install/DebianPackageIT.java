@@ -45,6 +45,10 @@ class DebianPackageIT {
             assertThat(node.run(PROGRAM + "/bootstrap-node", "--help").orFail().output())
                     .startsWith("usage: ");
             assertIsTheManual(MANUAL);
+            // The build only warns if it cannot cut this library.
+            assertThat(node.run("sh", "-c", "find /opt/fastdp/lib -name 'bcprov*' -size -1000k")
+                            .output())
+                    .contains("bcprov");
             assertThat(completions(node))
                     .contains("launch", "forget", "verify", "capture", "bundle", "version")
                     .doesNotContain("list");
