@@ -10,10 +10,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -281,6 +284,28 @@ public final class Agent {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The resident memory that is no page of a file, and that the kernel therefore cannot reclaim. */
+    public double anonymousMebibytes() throws IOException {
+        return number(Files.readAllLines(Path.of("/proc", String.valueOf(pid()), "status")), "RssAnon:") / 1024.0;
+    }
+
+    /** How often each of the agent's threads has gone to sleep, by thread id. */
+    public Map<String, Long> sleeps() throws IOException {
+        Map<String, Long> all = new HashMap<>();
+        try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid()), "task"))) {
+            for (Path thread : threads.toList()) {
+                try {
+                    all.put(
+                            thread.getFileName().toString(),
+                            number(Files.readAllLines(thread.resolve("status")), "voluntary_ctxt_switches:"));
+                } catch (NoSuchFileException e) {
+                    // The thread has just ended.
+                }
+            }
+        }
+        return all;
     }
 
     /** Returns the live heap in MiB after a full garbage collection. */

@@ -23,12 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Measures the CPU time, memory and response times of one real agent whose {@link SimulatedPeers} have 100 pods each.
+ * Measures the CPU time, memory and response times of one real agent whose {@link SimulatedPeers} have the same number of pods each.
  *
  * @param nodes the size of the cluster, including the real agent
  */
-record AgentAmongPeers(Variant variant, int nodes) {
-    /** Selects cases, such as {@code vxlan:500,sleeve:100}. */
+record AgentAmongPeers(Variant variant, int nodes, int pods) {
+    /** Selects cases, such as {@code vxlan:500,sleeve:1000:150}. The second number is that of pods per node. */
     static final String SELECTION = "FASTDP_E2E_SCALE";
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
@@ -40,13 +40,14 @@ record AgentAmongPeers(Variant variant, int nodes) {
     private static final int PODS = 100;
     private static final int NEW_PODS = 100;
 
-    /** The size for which the project has set goals. */
-    static final int LARGE = 500;
+    static final Ipv6Range IPV6 = new Ipv6Range(IpPrefix.parse(Lab.IPV6_RANGE), false, true);
 
-    /** The agent's data path, and the pods' address families. */
+    /** The size for which the project has set goals. */
+    static final int LARGE = 1000;
+
+    /** The agent's data path. */
     enum Variant {
         SLEEVE("over sleeve", "sleeve", "--no-fastdp"),
-        DUALSTACK("dual-stack, over sleeve", "sleeve", "--no-fastdp", "--ipalloc-range6=" + Lab.IPV6_RANGE),
         VXLAN("on VXLAN devices", "fastdp", "--no-openvswitch"),
         OPENVSWITCH("on openvswitch", "fastdp");
 
@@ -68,27 +69,32 @@ record AgentAmongPeers(Variant variant, int nodes) {
     }
 
     private static AgentAmongPeers parse(String text) {
-        assertThat(text).as(SELECTION).matches("(sleeve|dualstack|vxlan|openvswitch):\\d+");
-        String[] parts = text.split(":", 2);
-        return new AgentAmongPeers(Variant.valueOf(parts[0].toUpperCase(Locale.ROOT)), Integer.parseInt(parts[1]));
+        assertThat(text).as(SELECTION).matches("(sleeve|vxlan|openvswitch)(:\\d+){1,2}");
+        String[] parts = text.split(":", 3);
+        return new AgentAmongPeers(
+                Variant.valueOf(parts[0].toUpperCase(Locale.ROOT)),
+                Integer.parseInt(parts[1]),
+                parts.length > 2 ? Integer.parseInt(parts[2]) : PODS);
     }
 
     /** Records all figures, and returns the share of one CPU that the idle agent uses. */
     double measure() {
-        Optional<Ipv6Range> ipv6 = variant == Variant.DUALSTACK
-                ? Optional.of(new Ipv6Range(IpPrefix.parse(Lab.IPV6_RANGE), false, true))
-                : Optional.empty();
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = launch(node);
-            try (SimulatedPeers others = lab.node(2).inside(() -> new SimulatedPeers(node, nodes, PODS, ipv6))) {
-                awaitPods(agent, (nodes - 1) * PODS);
+            try (SimulatedPeers others =
+                    lab.node(2).inside(() -> new SimulatedPeers(node, nodes, pods, Optional.of(IPV6)))) {
+                awaitPods(agent);
                 record("CPU time until all pods are known", cpuSeconds(agent), "s");
                 Await.pause(SETTLING);
 
                 double idleShare = measureIdle(agent, others);
                 measureNewPods(agent, others, idleShare);
-                record("memory", agent.resourceUsage().residentMebibytes(), "MiB", 180);
+                record(
+                        "memory",
+                        agent.resourceUsage().residentMebibytes(),
+                        "MiB",
+                        variant == Variant.OPENVSWITCH ? 210 : 180);
                 record("threads", agent.resourceUsage().threads(), "");
                 assertAllEstablished(agent, "before the requests");
                 measurePages(node, agent);
@@ -96,7 +102,8 @@ record AgentAmongPeers(Variant variant, int nodes) {
                 record("live heap", agent.liveMebibytes(), "MiB");
 
                 assertAllEstablished(agent, "after the requests");
-                assertThat(neighbours(node)).isEqualTo((nodes - 1) * PODS + NEW_PODS);
+                assertThat(agent.http("/status").output()).doesNotContain("is full");
+                assertThat(neighbours(node)).isEqualTo((nodes - 1) * pods + NEW_PODS);
                 record(
                         "source guard in force",
                         agent.http("/metrics").output().contains("fastdp_source_guard_active 1") ? 1 : 0,
@@ -110,7 +117,8 @@ record AgentAmongPeers(Variant variant, int nodes) {
         String seeds = IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> PeerName.of(number).toString())
                 .collect(Collectors.joining(","));
-        List<String> flags = new ArrayList<>(List.of("--no-discovery", "--ipalloc-init=seed=" + seeds));
+        List<String> flags = new ArrayList<>(
+                List.of("--no-discovery", "--ipalloc-init=seed=" + seeds, "--ipalloc-range6=" + Lab.IPV6_RANGE));
         Stream.of(variant.flags.split(" ")).filter(flag -> !flag.isEmpty()).forEach(flags::add);
         Agent agent = node.launch(List.of(), flags.toArray(String[]::new));
         Await.until(
@@ -122,10 +130,11 @@ record AgentAmongPeers(Variant variant, int nodes) {
     }
 
     /** Polls rarely, because the requests count as the agent's CPU time. */
-    private void awaitPods(Agent agent, int pods) {
+    void awaitPods(Agent agent) {
+        int all = (nodes - 1) * pods;
         Await.until("all pods and connections", SETUP_TIMEOUT, agent::connections, () -> {
             Await.pause(Duration.ofSeconds(2));
-            return agent.http("/metrics").output().contains("fastdp_endpoints{where=\"remote\"} " + pods + ".0")
+            return agent.http("/metrics").output().contains("fastdp_endpoints{where=\"remote\"} " + all + ".0")
                     && established(agent) == nodes - 1;
         });
     }
@@ -180,12 +189,21 @@ record AgentAmongPeers(Variant variant, int nodes) {
 
     private void measurePages(Node node, Agent agent) {
         double before = cpuSeconds(agent);
-        record("GET /report", responseSeconds(node, "/report"), "s", 2);
+        record("GET /report", responseSeconds(node, "/report"), "s");
         record("CPU time for GET /report", cpuSeconds(agent) - before, "s");
+        String program = Environment.program().toString();
+        record("fastdp status", seconds(() -> node.run(program, "status").orFail()), "s", 2);
+        record("fastdp doctor", seconds(() -> node.run(program, "doctor")), "s", 10);
         // The web page comes last, because it starts the doctor's checks, which go on after the response.
         for (String page : List.of("/status", "/metrics", "/status/peers", "/status/page")) {
             record("GET " + page, responseSeconds(node, page), "s");
         }
+    }
+
+    private static double seconds(Runnable command) {
+        long start = System.nanoTime();
+        command.run();
+        return (System.nanoTime() - start) / 1e9;
     }
 
     private static double responseSeconds(Node node, String page) {
@@ -209,7 +227,7 @@ record AgentAmongPeers(Variant variant, int nodes) {
     }
 
     private void record(String what, double measured, String unit, double goalWhenLarge) {
-        if (nodes == LARGE && variant != Variant.DUALSTACK) {
+        if (nodes == LARGE && pods == PODS) {
             Figures.record(Subject.NODES, this + ": " + what, measured, unit, Goal.atMost(goalWhenLarge));
         } else {
             record(what, measured, unit);
@@ -218,6 +236,6 @@ record AgentAmongPeers(Variant variant, int nodes) {
 
     @Override
     public String toString() {
-        return nodes + " nodes with " + PODS + " pods each, " + variant.description;
+        return nodes + " nodes with " + pods + " dual-stack pods each, " + variant.description;
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OpenvswitchScaleBench {
 
     static Stream<AgentAmongPeers> clusters() {
-        return AgentAmongPeers.selected("openvswitch:10,openvswitch:500")
+        return AgentAmongPeers.selected("openvswitch:10,openvswitch:1000")
                 .filter(cluster -> cluster.variant() == Variant.OPENVSWITCH);
     }
 
@@ -24,7 +24,7 @@ class OpenvswitchScaleBench {
     void oneAgentAmongSimulatedPeers(AgentAmongPeers cluster) {
         Environment.requireKernel();
         double openvswitch = cluster.measure();
-        double devices = new AgentAmongPeers(Variant.VXLAN, cluster.nodes()).measure();
+        double devices = new AgentAmongPeers(Variant.VXLAN, cluster.nodes(), cluster.pods()).measure();
 
         String what = cluster + ": CPU use when idle, relative to VXLAN devices";
         if (cluster.nodes() == AgentAmongPeers.LARGE) {

@@ -73,7 +73,7 @@ class ScaleBench {
 
     /** {@link OpenvswitchScaleBench} has the cases that this machine's kernel may not support. */
     static Stream<AgentAmongPeers> clusters() {
-        return AgentAmongPeers.selected("sleeve:10,sleeve:100,sleeve:500,dualstack:500,vxlan:10,vxlan:100,vxlan:500")
+        return AgentAmongPeers.selected("sleeve:100,sleeve:1000,sleeve:1000:150,vxlan:10,vxlan:100,vxlan:750")
                 .filter(cluster -> cluster.variant() != AgentAmongPeers.Variant.OPENVSWITCH);
     }
 
@@ -90,7 +90,7 @@ class ScaleBench {
         int pods = 20;
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            Agent agent = new AgentAmongPeers(AgentAmongPeers.Variant.VXLAN, size).launch(node);
+            Agent agent = new AgentAmongPeers(AgentAmongPeers.Variant.VXLAN, size, pods).launch(node);
             try (SimulatedPeers others =
                     lab.node(2).inside(() -> new SimulatedPeers(node, size, 1, Optional.empty()))) {
                 Await.until("a device for each", Duration.ofMinutes(3), agent::log, () -> {

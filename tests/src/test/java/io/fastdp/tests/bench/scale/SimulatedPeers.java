@@ -75,6 +75,9 @@ final class SimulatedPeers implements AutoCloseable {
     /** As fast as an agent accepts connections. */
     private static final Duration APART = Duration.ofMillis(50);
 
+    /** How many peers are in their first handshake at a time. */
+    private static final int HANDSHAKES = 12;
+
     private static final Duration REDIAL = Duration.ofSeconds(10);
 
     /** How far a peer's clock may be ahead of the agent's, or behind it. The default is a poor result for NTP. */
@@ -105,6 +108,9 @@ final class SimulatedPeers implements AutoCloseable {
     private final ByteBuffer vxlanPacket = ByteBuffer.allocateDirect(1 << 16);
     private final RandomGenerator random = new SplittableRandom(1);
     private final Map<Long, Peer> peers = new ConcurrentHashMap<>();
+
+    /** The number of the last peer that has begun to dial. Confined to the loop. */
+    private long dialled = 1;
 
     /** The agent's reports that counted no heartbeat. A real peer would probe the path after each of them. */
     final Share emptyReports = new Share();
@@ -140,13 +146,21 @@ final class SimulatedPeers implements AutoCloseable {
         for (int number = 2; number <= size; number++) {
             Peer peer = new Peer(number, pods);
             peers.put((long) number, peer);
-            loop.schedule(APART.multipliedBy(number), peer::dial);
+        }
+        for (int handshake = 1; handshake <= HANDSHAKES; handshake++) {
+            loop.schedule(APART.multipliedBy(handshake), this::dialNext);
         }
         socket.setReceiveBufferSize(1 << 22);
         vxlan.socket().setReceiveBufferSize(1 << 23);
         vxlan.configureBlocking(false).register(vxlanSelector, SelectionKey.OP_READ);
         Threads.start("simulated-sleeve", this::answerProbes);
         Threads.start("simulated-vxlan", this::answerHeartbeats);
+    }
+
+    private void dialNext() {
+        if (dialled < size) {
+            peers.get(++dialled).dial();
+        }
     }
 
     private static int shortIdOf(Node node) {
@@ -299,6 +313,9 @@ final class SimulatedPeers implements AutoCloseable {
 
         @Override
         public void onIntroduced(PeerConnection introduced, Introduced agentSays) {
+            if (sleeve == null) {
+                dialNext();
+            }
             Features theirs = agentSays.features();
             if (theirs.overlays().orElse("").contains("fastdp")) {
                 fast = theirs.peer().shortId();
