@@ -9,6 +9,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -40,6 +42,9 @@ public final class NetlinkSocket implements Closeable {
     private static final int BATCH_BYTES = 128 * 1024;
 
     private static final int ATTEMPTS = 8;
+
+    /** The pauses before further attempts of a dump, which outlast a burst of changes such as many new links. */
+    private static final List<Integer> DUMP_BACKOFF_MILLIS = List.of(0, 0, 0, 0, 10, 20, 40, 80, 160, 320, 640, 1280);
 
     private final NetlinkTransport transport;
     private final ReplyStream stream;
@@ -105,8 +110,8 @@ public final class NetlinkSocket implements Closeable {
     }
 
     /**
-     * Dumps all objects of a kind. The dump is retried if the kernel marks it inconsistent, if it was lost, or if it
-     * collided with an abandoned one.
+     * Dumps all objects of a kind. The dump is retried with backoff, for about 2.5 s, if the kernel marks it
+     * inconsistent, if it was lost, or if it collided with an abandoned one.
      *
      * @param request the DUMP flags are added here
      * @throws NetlinkException the kernel's refusal; ETIMEDOUT if it stopped sending; EAGAIN if the objects changed
@@ -114,18 +119,18 @@ public final class NetlinkSocket implements Closeable {
      */
     public List<NetlinkMessage> dump(String operation, NetlinkMessage request) throws NetlinkException {
         NetlinkMessage asked = forDump(request);
-        return locked(operation, () -> {
-            for (int attempt = 1; ; attempt++) {
-                List<NetlinkMessage> objects = new ArrayList<>();
-                @Nullable NetlinkException flaw = new DumpAttempt(stream, operation, objects::add).run(asked);
-                if (flaw == null) {
-                    return objects;
-                }
-                if (attempt == ATTEMPTS) {
-                    throw flaw;
-                }
+        for (int retries = 0; ; retries++) {
+            List<NetlinkMessage> objects = new ArrayList<>();
+            Optional<NetlinkException> flaw = locked(
+                    operation, () -> Optional.ofNullable(new DumpAttempt(stream, operation, objects::add).run(asked)));
+            if (flaw.isEmpty()) {
+                return objects;
             }
-        });
+            if (retries == DUMP_BACKOFF_MILLIS.size() || Thread.currentThread().isInterrupted()) {
+                throw flaw.get();
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(DUMP_BACKOFF_MILLIS.get(retries)));
+        }
     }
 
     /**

@@ -206,6 +206,14 @@ class NetlinkSocketTest {
     }
 
     @Test
+    void dumpOutlastsABurstOfChanges() throws NetlinkException {
+        kernel.numbers.add(1);
+        kernel.interruptDumps(9);
+
+        assertThat(socket.dump("list numbers", CountingKernel.get())).hasSize(1);
+    }
+
+    @Test
     void dumpThatIsAlwaysInconsistentFails() {
         kernel.interruptDumps(1000);
 
