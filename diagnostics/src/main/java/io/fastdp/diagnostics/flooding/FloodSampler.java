@@ -52,7 +52,10 @@ public final class FloodSampler {
         try (RouteNetlink route = RouteNetlink.open(kernel)) {
             List<Link> links = route.links().list();
             Map<LinkIndex, Edge> edges = new HashMap<>();
-            links.forEach(link -> edge(link.name(), bridge).ifPresent(edge -> edges.put(link.index(), edge)));
+            // The frames of a tunnel without a bridge arrive on its shared port as well.
+            links.stream()
+                    .filter(link -> !DeviceNames.isTunnel(link) || link.master().isPresent())
+                    .forEach(link -> edge(link.name(), bridge).ifPresent(edge -> edges.put(link.index(), edge)));
             SocketFilter.Writer program = new SocketFilter.Writer().drop();
             int drop = program.here();
             program.acceptOn(edges.keySet()).requireBit(0, GROUP_BIT, drop);

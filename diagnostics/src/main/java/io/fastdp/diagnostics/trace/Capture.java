@@ -214,7 +214,8 @@ public final class Capture implements Closeable {
             return "the bridge itself: packets that the host routes, sends or receives";
         }
         if (DeviceNames.isTunnel(device)) {
-            return "to one other node over VXLAN, before encapsulation";
+            return (DeviceNames.isSharedTunnel(device) ? "to several other nodes" : "to one other node")
+                    + " over VXLAN, before encapsulation";
         }
         return switch (device) {
             case DeviceNames.ROUTER_PORT -> "from the bridge to other nodes";

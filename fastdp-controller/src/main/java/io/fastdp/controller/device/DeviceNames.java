@@ -174,6 +174,12 @@ public final class DeviceNames {
         return name.startsWith(TUNNEL_PREFIX);
     }
 
+    /** Whether a name is that of a VXLAN device that sends to several peers. Both halves of its id are the same. */
+    public static boolean isSharedTunnel(String name) {
+        int half = TUNNEL_PREFIX.length() + 3;
+        return isTunnel(name) && name.length() == half + 3 && name.regionMatches(TUNNEL_PREFIX.length(), name, half, 3);
+    }
+
     /** Whether a device is called like a VXLAN vport. */
     public static boolean isVxlan(String name) {
         return name.startsWith(VXLAN_PREFIX);

@@ -51,7 +51,10 @@ public interface DataPathReconciler {
     /** Updates counters and open problems after a plan or an audit. */
     default void report(ProgrammerCounters counters, OpenProblems problems) {}
 
-    /** The peers that have a bridge port of their own. All others are behind the router port. */
+    /** Prepares the {@link #peerPorts} for these endpoints, before the bridge's forwarding entries point to them. */
+    default void reach(ReachableEndpoints endpoints) throws NetlinkException {}
+
+    /** The bridge ports of the peers that are not behind the router port. */
     default Map<PeerName, LinkIndex> peerPorts() {
         return Map.of();
     }

@@ -321,6 +321,7 @@ public final class KernelProgrammer implements AutoCloseable {
     private void followPeerPorts() throws NetlinkException {
         tables.report(counters, problems);
         wantedEndpoints = wantedEndpoints.behind(tables.peerPorts());
+        watched("shared ports", () -> tables.reach(wantedEndpoints));
         try {
             convergeNeighbours();
         } finally {

@@ -75,7 +75,13 @@ public record ReachableEndpoints(
 
     /** The addresses whose endpoint may have come, changed or gone. */
     Set<MacAddress> changedSince(ReachableEndpoints before) {
+        return changedSince(before, Set.of());
+    }
+
+    /** The addresses whose endpoint may have come, changed or gone, and all addresses of the peers that have moved. */
+    public Set<MacAddress> changedSince(ReachableEndpoints before, Set<PeerName> moved) {
         Set<PeerName> otherwise = new HashSet<>(Sets.symmetricDifference(peers, before.peers));
+        otherwise.addAll(moved);
         Sets.symmetricDifference(tunnels.entrySet(), before.tunnels.entrySet())
                 .forEach(port -> otherwise.add(port.getKey()));
         otherwise.addAll(Sets.symmetricDifference(lost, before.lost));
@@ -109,9 +115,17 @@ public record ReachableEndpoints(
         Set<InetAddress> own = lost.isEmpty() ? Set.of() : ownAddresses();
         return macs.stream()
                 .flatMap(mac -> endpoint(mac).stream())
-                .filter(endpoint ->
-                        peers.contains(endpoint.peer()) && !table.local().containsKey(endpoint.mac()))
+                .filter(this::isReachable)
                 .map(endpoint -> onBridge(endpoint, own));
+    }
+
+    /** The reachable peer that has an address. */
+    public Optional<PeerName> peerOf(MacAddress mac) {
+        return endpoint(mac).filter(this::isReachable).map(Endpoint::peer);
+    }
+
+    private boolean isReachable(Endpoint endpoint) {
+        return peers.contains(endpoint.peer()) && !table.local().containsKey(endpoint.mac());
     }
 
     /** A lost peer's claim on an address of this node is stale, and its entry would hide the local owner. */

@@ -44,6 +44,7 @@ public final class Redirects {
     private static final int MIRRED_LINK = 24;
     private static final int TCA_EGRESS_REDIR = 1;
     private static final int TCA_EGRESS_MIRROR = 2;
+    private static final int TCA_INGRESS_REDIR = 3;
     private static final int TC_ACT_UNSPEC = -1;
     private static final int TC_ACT_STOLEN = 4;
 
@@ -110,6 +111,15 @@ public final class Redirects {
         add(link, redirect, write(filter(link, INGRESS, priority), redirect, ZERO_ADDRESSES));
     }
 
+    /**
+     * Like {@link #add}, but the other link receives the frames instead of sending them. {@link #of} lists the filter
+     * like any that redirects all frames.
+     */
+    public void addToIngress(LinkIndex link, int priority, LinkIndex to) throws NetlinkException {
+        List<Key> all = List.of(new Key(0, 0, 0));
+        add(link, new Redirect(to, false), write(filter(link, INGRESS, priority), TCA_INGRESS_REDIR, to, all));
+    }
+
     /** Like {@link #add}, but redirects the frames that a link sends from one source MAC address. */
     public void addOutgoing(LinkIndex link, int priority, MacAddress source, LinkIndex to) throws NetlinkException {
         Redirect redirect = new Redirect(to, false);
@@ -153,7 +163,10 @@ public final class Redirects {
     }
 
     private static AttributeWriter write(AttributeWriter filter, Redirect redirect, List<Key> keys) {
-        boolean copies = redirect.copiesGroups();
+        return write(filter, redirect.copiesGroups() ? TCA_EGRESS_MIRROR : TCA_EGRESS_REDIR, redirect.to(), keys);
+    }
+
+    private static AttributeWriter write(AttributeWriter filter, int what, LinkIndex to, List<Key> keys) {
         // struct tc_u32_sel, followed by its keys
         AttributeWriter selector = new AttributeWriter()
                 .putU8(TC_U32_TERMINAL)
@@ -170,11 +183,11 @@ public final class Redirects {
         ByteBuffer mirred = new AttributeWriter()
                 .putU32(0)
                 .putU32(0)
-                .putU32(copies ? TC_ACT_UNSPEC : TC_ACT_STOLEN)
+                .putU32(what == TCA_EGRESS_MIRROR ? TC_ACT_UNSPEC : TC_ACT_STOLEN)
                 .putU32(0)
                 .putU32(0)
-                .putU32(copies ? TCA_EGRESS_MIRROR : TCA_EGRESS_REDIR)
-                .putU32(redirect.to().value())
+                .putU32(what)
+                .putU32(to.value())
                 .toByteBuffer();
         Consumer<AttributeWriter> action = first ->
                 first.string(TCA_KIND, "mirred").nestFlagged(TCA_OPTIONS, it -> it.bytes(TCA_MIRRED_PARMS, mirred));

@@ -21,7 +21,6 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 
@@ -134,23 +133,34 @@ final class VxlanCodec {
                 : 0;
     }
 
-    /** Encodes the device's all-zeros forwarding entry, which applies to all frames. */
+    /** Encodes the device's all-zeros forwarding entry, which applies to all frames without an entry of their own. */
     static AttributeWriter write(LinkIndex device, Remote remote) {
-        return NeighbourCodec.header(AF_BRIDGE, device, FdbEntry.LOCAL | FdbEntry.STATIC, NTF_SELF)
-                .mac(NDA_LLADDR, MacAddress.ZERO)
-                .ip(NDA_DST, remote.address())
-                .u32(NDA_VNI, remote.vni());
+        return write(new VxlanEntry(device, MacAddress.ZERO, remote));
+    }
+
+    static AttributeWriter write(VxlanEntry entry) {
+        return NeighbourCodec.header(AF_BRIDGE, entry.device(), FdbEntry.LOCAL | FdbEntry.STATIC, NTF_SELF)
+                .mac(NDA_LLADDR, entry.mac())
+                .ip(NDA_DST, entry.remote().address())
+                .u32(NDA_VNI, entry.remote().vni());
     }
 
     /** Empty for all other forwarding entries. */
     static Optional<Map.Entry<LinkIndex, Remote>> readRemote(ByteBuffer payload) {
+        return readEntry(payload)
+                .filter(entry -> entry.mac().isZero())
+                .map(entry -> Map.entry(entry.device(), entry.remote()));
+    }
+
+    /** Empty for the bridge's entries. */
+    static Optional<VxlanEntry> readEntry(ByteBuffer payload) {
         FixedHeader fixed = new FixedHeader(payload, NDMSG, "ndmsg");
-        boolean forAll = false;
+        MacAddress mac = null;
         int vni = Remote.OWN_VNI;
         InetAddress remote = null;
         for (AttributeReader all = fixed.attributes(); all.next(); ) {
             switch (all.type()) {
-                case NDA_LLADDR -> forAll = Arrays.equals(all.bytes(), new byte[6]);
+                case NDA_LLADDR -> mac = all.length() == MacAddress.BYTES ? all.mac() : null;
                 case NDA_DST -> remote = all.ip();
                 case NDA_VNI -> vni = all.u32();
                 default -> {
@@ -158,8 +168,8 @@ final class VxlanCodec {
                 }
             }
         }
-        return forAll && remote != null
-                ? Optional.of(Map.entry(fixed.index(4), new Remote(remote, vni)))
+        return mac != null && remote != null
+                ? Optional.of(new VxlanEntry(fixed.index(4), mac, new Remote(remote, vni)))
                 : Optional.empty();
     }
 }

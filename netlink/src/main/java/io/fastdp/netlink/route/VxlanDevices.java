@@ -3,6 +3,7 @@ package io.fastdp.netlink.route;
 import static io.fastdp.netlink.MessageFlags.NLM_F_APPEND;
 import static io.fastdp.netlink.MessageFlags.NLM_F_CREATE;
 import static io.fastdp.netlink.MessageFlags.NLM_F_EXCL;
+import static io.fastdp.netlink.MessageFlags.NLM_F_REPLACE;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_DELNEIGH;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETLINK;
 import static io.fastdp.netlink.route.Rtnetlink.RTM_GETNEIGH;
@@ -11,9 +12,11 @@ import static io.fastdp.netlink.route.Rtnetlink.RTM_NEWNEIGH;
 
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.TableSocket;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
 import java.net.InetAddress;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,8 +26,8 @@ import java.util.Set;
 
 /**
  * Creates and lists VXLAN devices, and manages their remotes (the remote tunnel endpoints). Each device receives one
- * VNI, and sends a copy of every frame to each of its remotes, unless it is an {@link ExternalVxlanDevice}.
- * Thread-safe; see {@link RouteNetlink}.
+ * VNI, and sends a copy of every frame without a {@link VxlanEntry} to each of its remotes, unless it is an
+ * {@link ExternalVxlanDevice}. Thread-safe; see {@link RouteNetlink}.
  */
 public final class VxlanDevices {
     private final TableSocket socket;
@@ -108,5 +111,41 @@ public final class VxlanDevices {
                 RTM_DELNEIGH,
                 0,
                 VxlanCodec.write(device, remote));
+    }
+
+    /** The entries for single MAC addresses of a device that is a port of this bridge. */
+    public List<VxlanEntry> entries(LinkIndex bridge, LinkIndex device) throws NetlinkException {
+        var query = new TableSocket.Query<>(
+                "list VXLAN entries of link " + device, RTM_GETNEIGH, RTM_NEWNEIGH, VxlanCodec::readEntry);
+        return socket.dump(query, NeighbourCodec.listFdb(bridge, device)).stream()
+                .filter(entry -> entry.device().equals(device) && !entry.mac().isZero())
+                .toList();
+    }
+
+    /**
+     * Adds entries for unicast addresses, or replaces their remotes. All are tried.
+     *
+     * @throws NetlinkException the first failure, if any; the others are suppressed exceptions of it
+     */
+    public void putAll(Collection<VxlanEntry> entries) throws NetlinkException {
+        socket.batch(
+                "set " + entries.size() + " VXLAN entries",
+                requests(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_REPLACE, entries));
+    }
+
+    /** Deletes entries; absent ones do not matter. */
+    public void deleteAll(Collection<VxlanEntry> entries) throws NetlinkException {
+        socket.batch(
+                "delete " + entries.size() + " VXLAN entries",
+                requests(RTM_DELNEIGH, 0, entries),
+                Errno.ENOENT,
+                Errno.ENODEV);
+    }
+
+    private static List<NetlinkMessage> requests(int type, int flags, Collection<VxlanEntry> entries) {
+        return entries.stream()
+                .map(entry -> NetlinkMessage.request(
+                        type, flags, VxlanCodec.write(entry).toByteBuffer()))
+                .toList();
     }
 }

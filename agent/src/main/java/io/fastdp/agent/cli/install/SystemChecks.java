@@ -84,7 +84,7 @@ final class SystemChecks {
                         "the kernel module " + module + " is missing, so the agent uses "
                                 + (module.equals("vxlan")
                                         ? "sleeve, which is slower"
-                                        : "VXLAN devices, which support up to 750 nodes and no weave-npc"),
+                                        : "VXLAN devices, which do not support weave-npc"),
                         LinuxDistribution.of(host.root()).installKernelModules()));
     }
 

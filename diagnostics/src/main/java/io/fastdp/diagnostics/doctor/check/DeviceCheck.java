@@ -70,12 +70,19 @@ public final class DeviceCheck implements Check {
             findings.add(
                     changed(DeviceNames.ROUTER_PORT + " is missing, so containers cannot reach other nodes", readings));
         }
+        // The device of a peer that shares a port belongs to no bridge.
+        boolean sharesPorts =
+                readings.devices().links().stream().map(Link::name).anyMatch(DeviceNames::isSharedTunnel);
         for (Link link : DeviceNames.inUse(readings.devices().links())) {
             boolean port = (linux && link.name().equals(DeviceNames.ROUTER_PORT)) || DeviceNames.isContainerPort(link);
             String consequence = DeviceNames.isContainerPort(link)
                     ? "one container has no connectivity"
                     : DeviceNames.isTunnel(link)
-                            ? "the traffic of one remote node is lost"
+                            ? "the traffic of "
+                                    + (DeviceNames.isSharedTunnel(link.name())
+                                            ? "several remote nodes"
+                                            : "one remote node")
+                                    + " is lost"
                             : DeviceNames.isJoin(link) || DeviceNames.isJoined(link)
                                     ? "the containers on an attached bridge are cut off from the network"
                                     : "containers cannot reach other nodes";
@@ -93,7 +100,8 @@ public final class DeviceCheck implements Check {
                         "master",
                         bridge.name()));
             }
-            if (DeviceNames.isTunnel(link) && link.master().isEmpty()) {
+            boolean needsBridge = sharesPorts ? DeviceNames.isSharedTunnel(link.name()) : DeviceNames.isTunnel(link);
+            if (needsBridge && link.master().isEmpty()) {
                 findings.add(changed(link.name() + " is not attached to a bridge: " + consequence, readings));
             } else if (!link.isUp()) {
                 findings.add(down(link, consequence, readings));

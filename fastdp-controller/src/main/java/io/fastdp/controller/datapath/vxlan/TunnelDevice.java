@@ -6,6 +6,8 @@ import io.fastdp.controller.device.VethPair;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Role;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Tunnel;
 import io.fastdp.controller.forwarding.routing.TunnelId;
+import io.fastdp.netlink.Errno;
+import io.fastdp.netlink.NetlinkCalls;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.BridgePort;
 import io.fastdp.netlink.route.BridgePortOption;
@@ -16,10 +18,12 @@ import io.fastdp.netlink.route.VxlanDevice;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
 import java.io.IOException;
 import java.net.Inet6Address;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,11 +41,14 @@ final class TunnelDevice {
 
     private static final int MTU_OVER_IPV6 = MTU - 20;
 
+    /** The redirect to a shared port takes all frames, so it has this priority or the next, after all other filters. */
+    private static final int TO_SHARED_PORT = 0xc000;
+
     private final RouteNetlink route;
     private final TunnelId id;
     private final VxlanDevice found;
     private final Set<Remote> remotes;
-    private final Map<Integer, Redirect> redirects;
+    private final NavigableMap<Integer, Redirect> redirects;
     private Optional<LinkIndex> master;
     private Map<BridgePortOption, Boolean> options;
     private int mtu;
@@ -103,34 +110,91 @@ final class TunnelDevice {
         return found.local().equals(wanted.local()) && found.udpPort() == wanted.udpPort();
     }
 
+    boolean isPortOf(LinkIndex bridge) {
+        return master.equals(Optional.of(bridge));
+    }
+
+    /** The {@linkplain PortAssignment shared port} to which the device redirects its frames. */
+    Optional<LinkIndex> sharedPort() {
+        return Optional.ofNullable(redirects.ceilingEntry(TO_SHARED_PORT))
+                .map(each -> each.getValue().to());
+    }
+
+    /** Where frames to the source of a tunnel are sent. */
+    static Optional<Remote> remote(TunnelId id, Tunnel tunnel) {
+        return tunnel.remote()
+                .map(address -> new Remote(address, (int) id.reverse().value()));
+    }
+
     /**
      * Applies everything in the plan except redirects and {@link #stopSending}. The device is set up last, so that no
      * frame passes before the port has its options.
      */
     void converge(Tunnel wanted, LinkIndex bridge) throws NetlinkException {
-        if (!master.equals(Optional.of(bridge))) {
+        join(bridge);
+        Optional<Remote> remote = remote(id, wanted);
+        if (remote.isPresent()) {
+            sendTo(Set.of(remote.get()));
+        }
+        // Learning moves even static forwarding entries to this port, so the port must be able to send first.
+        converge(options(wanted));
+        deleteRedirects(redirects.tailMap(TO_SHARED_PORT).keySet());
+        setUp(true);
+    }
+
+    /**
+     * Makes the device a shared port.
+     *
+     * @param like the plan of any of its peers, which determines the port's options
+     */
+    void convergeAsSharedPort(Tunnel like, Set<Remote> peers, LinkIndex bridge) throws NetlinkException {
+        join(bridge);
+        sendTo(peers);
+        converge(options(like));
+        setUp(true);
+    }
+
+    /** Lets the device only receive, and hand its frames to a shared port. The new redirect precedes the old one's removal. */
+    void deliverThrough(LinkIndex port) throws NetlinkException {
+        raiseMtu();
+        Redirect wanted = new Redirect(port, false);
+        Map<Integer, Redirect> present = redirects.tailMap(TO_SHARED_PORT);
+        deleteRedirects(present.keySet().stream().skip(1).toList());
+        if (!present.containsValue(wanted)) {
+            Map<Integer, Redirect> old = Map.copyOf(present);
+            int priority = old.containsKey(TO_SHARED_PORT) ? TO_SHARED_PORT + 1 : TO_SHARED_PORT;
+            route.redirects().addToIngress(index(), priority, port);
+            redirects.put(priority, wanted);
+            deleteRedirects(old.keySet());
+            for (Redirect left : old.values()) {
+                // What the old port has learnt from this peer would keep its frames on that port.
+                NetlinkCalls.attempt(() -> route.links().forgetLearnt(left.to()), Errno.ENODEV, Errno.EINVAL);
+            }
+        }
+        setUp(true);
+    }
+
+    private void join(LinkIndex bridge) throws NetlinkException {
+        if (!isPortOf(bridge)) {
             setUp(false);
             route.links().setMaster(index(), bridge);
             master = Optional.of(bridge);
             options = Map.of();
         }
+        raiseMtu();
+    }
+
+    private void raiseMtu() throws NetlinkException {
         int largest = found.local() instanceof Inet6Address ? MTU_OVER_IPV6 : MTU;
         if (mtu != largest) {
             route.links().setMtu(index(), largest);
             mtu = largest;
         }
-        if (wanted.remote().isPresent()) {
-            converge(wanted.remote()
-                    .map(address -> new Remote(address, (int) id.reverse().value())));
-        }
-        // Learning moves even static forwarding entries to this port, so the port must be able to send first.
-        converge(options(wanted));
-        setUp(true);
     }
 
     /** Deletes the remotes. This is a step of its own, because the bridge's forwarding entries must move first. */
     void stopSending() throws NetlinkException {
-        converge(Optional.empty());
+        sendTo(Set.of());
     }
 
     private static Map<BridgePortOption, Boolean> options(Tunnel wanted) {
@@ -163,14 +227,16 @@ final class TunnelDevice {
         }
     }
 
-    /** Adds the new remote before deleting the old one, so that no frame is lost. */
-    private void converge(Optional<Remote> wanted) throws NetlinkException {
-        if (wanted.isPresent() && !remotes.contains(wanted.get())) {
-            route.vxlan().add(index(), wanted.get());
-            remotes.add(wanted.get());
+    /** Adds the new remotes before deleting the old ones, so that no frame is lost. */
+    void sendTo(Set<Remote> wanted) throws NetlinkException {
+        for (Remote each : wanted) {
+            if (!remotes.contains(each)) {
+                route.vxlan().add(index(), each);
+                remotes.add(each);
+            }
         }
         for (Remote old : List.copyOf(remotes)) {
-            if (!wanted.equals(Optional.of(old))) {
+            if (!wanted.contains(old)) {
                 route.vxlan()
                         .delete(index(), old.vni() == Remote.OWN_VNI ? new Remote(old.address(), found.vni()) : old);
                 remotes.remove(old);
@@ -188,16 +254,16 @@ final class TunnelDevice {
     }
 
     /**
-     * Replaces the device's tc redirects.
+     * Replaces the device's tc redirects, except that to a shared port.
      *
      * @param heartbeats the redirect that takes only heartbeats; it may be among the wanted ones
      */
     void redirect(Set<Redirect> wanted, Redirect heartbeats) throws NetlinkException {
         Set<Redirect> missing = new HashSet<>(wanted);
-        for (Map.Entry<Integer, Redirect> each : Map.copyOf(redirects).entrySet()) {
+        for (Map.Entry<Integer, Redirect> each :
+                Map.copyOf(redirects.headMap(TO_SHARED_PORT)).entrySet()) {
             if (!missing.remove(each.getValue())) {
-                route.redirects().delete(index(), each.getKey());
-                redirects.remove(each.getKey());
+                deleteRedirects(Set.of(each.getKey()));
             }
         }
         int priority = 1;
@@ -211,6 +277,13 @@ final class TunnelDevice {
                 route.redirects().add(index(), priority, each);
             }
             redirects.put(priority, each);
+        }
+    }
+
+    private void deleteRedirects(Collection<Integer> priorities) throws NetlinkException {
+        for (int priority : List.copyOf(priorities)) {
+            route.redirects().delete(index(), priority);
+            redirects.remove(priority);
         }
     }
 }

@@ -2,8 +2,10 @@ package io.fastdp.controller.datapath.vxlan;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
+import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
@@ -19,6 +21,7 @@ import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.ProgrammerCounters;
 import io.fastdp.controller.kernel.ProgrammerCounters.Count;
+import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.Errno;
@@ -56,11 +59,8 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 final class VxlanDeviceReconciler implements DataPathReconciler {
-    /**
-     * A bridge has 1023 ports, and containers need some. Further peers are reached over sleeve, and further pairs are
-     * not relayed.
-     */
-    static final int MAX_DEVICES = 750;
+    /** The devices for relayed frames are ports of one bridge, which can have 1023. Further pairs are not relayed. */
+    static final int MAX_RELAYS = 750;
 
     private static final int NEARLY_FULL = 700;
 
@@ -78,6 +78,8 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     private final PeerPorts ports;
     private final TunnelReader reader;
     private final TunnelSender sender;
+    private final PortAssignment assignment;
+    private final SharedPortEntries entries;
     private final Map<TunnelId, TunnelDevice> devices = new HashMap<>();
 
     /** Sends a device's heartbeats through the agent's veth pair, at whose other end the reader receives them. */
@@ -102,6 +104,9 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     /** The planned devices that carry frames. */
     private Map<TunnelId, Tunnel> working = Map.of();
 
+    /** The shared port of each planned device that is no bridge port itself. */
+    private Map<TunnelId, TunnelId> shared = Map.of();
+
     /** The bridge of relays, once a pass has needed it. */
     private Optional<LinkIndex> relays = Optional.empty();
 
@@ -119,6 +124,8 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         this.ports = ports;
         this.reader = reader;
         this.sender = sender;
+        this.assignment = new PortAssignment(route, bridge.bridge());
+        this.entries = new SharedPortEntries(route, bridge.bridge());
         this.heartbeats = new Redirect(bridge.capture(), false);
     }
 
@@ -137,6 +144,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     @Override
     public void endAdoption() throws NetlinkException {
         adopted.clear();
+        entries.reread();
         removeUnwanted();
     }
 
@@ -201,8 +209,18 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         List<String> failures = new ArrayList<>();
         Map<TunnelId, Tunnel> wanted = withinLimit();
         relays = Optional.empty();
+        shared = assignment.assign(Maps.filterValues(wanted, each -> each.is(Role.DELIVERS)), devices);
+        Set<TunnelId> sharedPorts = convergeSharedPorts(failures);
         wanted.forEach((id, tunnel) -> attempt(id, failures, () -> {
-            device(id, tunnel).converge(tunnel, tunnel.is(Role.DELIVERS) ? bridge.bridge() : relays());
+            TunnelId port = shared.get(id);
+            if (port == null) {
+                device(id, tunnel).converge(tunnel, tunnel.is(Role.DELIVERS) ? bridge.bridge() : relays());
+            } else if (sharedPorts.contains(port)) {
+                device(id, tunnel)
+                        .deliverThrough(requireNonNull(devices.get(port)).index());
+            } else {
+                return;
+            }
             done.put(id, tunnel);
         }));
         working = done;
@@ -211,29 +229,54 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         publish();
     }
 
-    /** Limits the plan to {@link #MAX_DEVICES} devices for peers and as many for relays, preferring existing devices. */
+    /** Returns the shared ports that work. Each goes on sending to the adopted peers that no plan has contained yet. */
+    private Set<TunnelId> convergeSharedPorts(List<String> failures) {
+        Map<TunnelId, Tunnel> like = new HashMap<>();
+        SetMultimap<TunnelId, Remote> remotes = HashMultimap.create();
+        shared.forEach((id, port) -> {
+            Tunnel tunnel = requireNonNull(current.tunnels().get(id));
+            like.put(port, tunnel);
+            TunnelDevice.remote(id, tunnel).ifPresent(remote -> remotes.put(port, remote));
+        });
+        sharedPorts().forEach((port, device) -> remotes.putAll(port, Sets.filter(device.remotes(), this::isAdopted)));
+        Set<TunnelId> done = new HashSet<>();
+        like.forEach((port, tunnel) -> attempt(port, failures, () -> {
+            device(port, tunnel).convergeAsSharedPort(tunnel, remotes.get(port), bridge.bridge());
+            done.add(port);
+        }));
+        sharedPorts().forEach((port, device) -> attempt(port, failures, () -> device.sendTo(remotes.get(port))));
+        return done;
+    }
+
+    private Map<TunnelId, TunnelDevice> sharedPorts() {
+        return Maps.filterKeys(devices, TunnelId::isLoop);
+    }
+
+    private boolean isAdopted(Remote remote) {
+        return adopted.contains(TunnelId.of(remote.vni()).reverse());
+    }
+
+    /** Limits the plan to {@link #MAX_RELAYS} devices for relays, preferring existing devices. */
     private Map<TunnelId, Tunnel> withinLimit() {
-        Map<TunnelId, Tunnel> within = new LinkedHashMap<>();
-        for (boolean delivers : new boolean[] {true, false}) {
-            current.tunnels().entrySet().stream()
-                    .filter(each -> each.getValue().is(Role.DELIVERS) == delivers)
-                    .sorted(Comparator.comparing(each -> !devices.containsKey(each.getKey())))
-                    .limit(MAX_DEVICES)
-                    .forEach(each -> within.put(each.getKey(), each.getValue()));
-        }
+        Map<TunnelId, Tunnel> within =
+                new LinkedHashMap<>(Maps.filterValues(current.tunnels(), each -> each.is(Role.DELIVERS)));
+        current.tunnels().entrySet().stream()
+                .filter(each -> !each.getValue().is(Role.DELIVERS))
+                .sorted(Comparator.comparing(each -> !devices.containsKey(each.getKey())))
+                .limit(MAX_RELAYS)
+                .forEach(each -> within.put(each.getKey(), each.getValue()));
         return within;
     }
 
     private Optional<String> limit(int made) {
-        long peers = current.tunnels().values().stream()
-                .filter(each -> each.is(Role.DELIVERS))
+        long needed = current.tunnels().values().stream()
+                .filter(each -> !each.is(Role.DELIVERS))
                 .count();
-        long most = Math.max(peers, current.tunnels().size() - peers);
         String without =
                 made < current.tunnels().size() ? "; " + (current.tunnels().size() - made) + " are missing" : "";
-        return most < NEARLY_FULL
+        return needed < NEARLY_FULL
                 ? Optional.empty()
-                : Optional.of(most + " VXLAN devices are needed, and the limit per bridge is " + MAX_DEVICES + without
+                : Optional.of(needed + " VXLAN devices are needed to relay, and the limit is " + MAX_RELAYS + without
                         + ": use openvswitch on this node");
     }
 
@@ -321,9 +364,12 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         Map<LinkIndex, Boolean> all = new HashMap<>();
         Map<LinkIndex, Tunnel> read = new HashMap<>();
         Set<LinkIndex> redirecting = new HashSet<>();
+        Set<TunnelId> broadcasting = Maps.filterValues(working, each -> each.is(Role.BROADCASTS)).keySet().stream()
+                .map(this::portOf)
+                .collect(Collectors.toSet());
         devices.forEach((id, device) -> {
             Tunnel tunnel = working.get(id);
-            all.put(device.index(), tunnel != null && tunnel.is(Role.BROADCASTS));
+            all.put(device.index(), broadcasting.contains(id));
             if (tunnel != null) {
                 read.put(device.index(), tunnel);
             }
@@ -335,12 +381,36 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         reader.read(read, redirecting);
     }
 
+    /** The device that sends the frames of a planned one. */
+    private TunnelId portOf(TunnelId id) {
+        return shared.getOrDefault(id, id);
+    }
+
+    @Override
+    public void reach(ReachableEndpoints endpoints) throws NetlinkException {
+        Map<PeerName, SharedPortEntries.Target> targets = new HashMap<>();
+        shared.forEach((id, port) -> {
+            Tunnel tunnel = working.get(id);
+            TunnelDevice device = devices.get(port);
+            if (tunnel != null && device != null) {
+                TunnelDevice.remote(id, tunnel)
+                        .map(remote -> new SharedPortEntries.Target(device.index(), remote))
+                        .ifPresent(target -> targets.put(tunnel.source(), target));
+            }
+        });
+        Set<LinkIndex> all = sharedPorts().values().stream()
+                .filter(device -> device.isPortOf(bridge.bridge()))
+                .map(TunnelDevice::index)
+                .collect(Collectors.toSet());
+        entries.put(endpoints, targets, all, this::isAdopted);
+    }
+
     /** The ports of the peers to which the kernel sends frames. */
     @Override
     public Map<PeerName, LinkIndex> peerPorts() {
         Map<PeerName, LinkIndex> found = new HashMap<>();
         working.forEach((id, tunnel) -> {
-            TunnelDevice device = devices.get(id);
+            TunnelDevice device = devices.get(portOf(id));
             if (device != null && tunnel.is(Role.DELIVERS) && tunnel.remote().isPresent()) {
                 found.put(tunnel.source(), device.index());
             }
@@ -350,8 +420,10 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
 
     @Override
     public void removeUnwanted() throws NetlinkException {
+        entries.removeStale();
+        Set<TunnelId> sharedPorts = Set.copyOf(shared.values());
         for (TunnelId id : List.copyOf(devices.keySet())) {
-            if (!current.tunnels().containsKey(id) && !adopted.contains(id)) {
+            if (!current.tunnels().containsKey(id) && !sharedPorts.contains(id) && !adopted.contains(id)) {
                 remove(id);
             } else if (working.containsKey(id) && working.get(id).remote().isEmpty()) {
                 requireNonNull(devices.get(id)).stopSending();
@@ -388,21 +460,25 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         }
     }
 
-    /** A path counts as used if its device has sent frames since the previous audit. */
+    /** A path counts as used if its device or its shared port has sent frames since the previous audit. */
     @Override
     public AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException {
         Map<TunnelId, TunnelDevice> before = Map.copyOf(devices);
         read(redirectsToAudit()::contains);
         ImmutableSet.Builder<InetAddress> used = ImmutableSet.builder();
         long now = System.nanoTime();
-        devices.forEach((id, device) -> {
-            TunnelDevice was = before.get(id);
-            if (was != null && was.sent() != device.sent()) {
-                Optional.ofNullable(working.get(id)).flatMap(Tunnel::remote).ifPresent(used::add);
-                lastSent.replace(id, now);
-            }
-        });
+        Set<TunnelId> sending = Maps.filterEntries(devices, each -> {
+                    TunnelDevice was = before.get(each.getKey());
+                    return was != null && was.sent() != each.getValue().sent();
+                })
+                .keySet();
+        sending.forEach(id -> lastSent.replace(id, now));
+        Maps.filterKeys(working, id -> sending.contains(portOf(id)))
+                .values()
+                .forEach(tunnel -> tunnel.remote().ifPresent(used::add));
         lastSent.values().removeIf(time -> now - time > IDLE.toNanos());
+        assignment.recount();
+        entries.rereadNext();
         converge();
         return new AgentEvent.FlowsUsed(ImmutableSet.of(), used.build());
     }

@@ -146,7 +146,7 @@ final class TunnelPlanner {
                 Sets.immutableEnumSet(roles),
                 onward);
         builder.tunnelId(source, destination)
-                .filter(id -> !id.equals(id.reverse()))
+                .filter(id -> !id.isLoop())
                 .ifPresent(id -> tunnels.putIfAbsent(id, tunnel));
     }
 }

@@ -62,6 +62,11 @@ public record TunnelId(ShortId source, ShortId destination) {
         return new TunnelId(destination, source);
     }
 
+    /** Whether both ends have the same short id. No frames between two peers have such an id. */
+    public boolean isLoop() {
+        return source.equals(destination);
+    }
+
     /** Adds the id to a frame as {@link TunnelTags}, behind the MAC addresses. */
     public ImmutableList<Action> push() {
         return ImmutableList.of(push(destination.value()), push(source.value()));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.datapath.BridgePlan;
@@ -27,9 +26,12 @@ import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
+import io.fastdp.netlink.route.VxlanDevice.Remote;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -110,36 +112,70 @@ class TunnelTableKernelTest {
     }
 
     @Test
-    void limitIsReportedBeforeItIsMet() throws IOException {
+    void thousandPeersFitOnTheBridge() throws IOException {
+        inside((tables, route) -> {
+            VxlanDeviceReconciler table = tables.get();
+            LinkIndex bridge = route.links().get("weave").orElseThrow().index();
+            OpenProblems problems = new OpenProblems();
+
+            table.want(peers(999));
+
+            table.report(new ProgrammerCounters(), problems);
+            assertThat(problems.all()).isEmpty();
+            assertThat(table.peerPorts()).hasSize(999);
+            assertThat(route.links().portsOf(bridge)).hasSizeBetween(PortAssignment.MAX_OWN_PORTS, 770);
+            Map<LinkIndex, Set<Remote>> remotes = route.vxlan().remotes(bridge);
+            assertThat(remotes.values().stream().mapToInt(Set::size).sum()).isEqualTo(999);
+            table.peerPorts()
+                    .forEach((peer, port) ->
+                            assertThat(remotes.get(port)).map(Remote::address).contains(address((int) peer.value())));
+
+            VxlanDeviceReconciler next = tables.get();
+            next.adopt();
+            next.want(peers(800));
+            next.removeUnwanted();
+            assertThat(route.vxlan().remotes(bridge))
+                    .as("remotes while the next agent has not heard of all peers")
+                    .isEqualTo(remotes);
+            assertThat(table.peerPorts()).containsAllEntriesOf(next.peerPorts());
+        });
+    }
+
+    @Test
+    void limitOfRelaysIsReportedBeforeItIsMet() throws IOException {
         inside((tables, route) -> {
             VxlanDeviceReconciler table = tables.get();
             OpenProblems problems = new OpenProblems();
             ProgrammerCounters counters = new ProgrammerCounters();
-            table.want(peers(500));
+            table.want(tunnels(500));
             table.report(counters, problems);
             assertThat(problems.all()).extracting(Problem::text).isEmpty();
 
-            table.want(peers(700));
+            table.want(tunnels(700));
             table.report(counters, problems);
             assertThat(problems.all())
                     .extracting(Problem::text)
                     .containsExactly(
-                            "700 VXLAN devices are needed, and the limit per bridge is 750: use openvswitch on this node");
+                            "700 VXLAN devices are needed to relay, and the limit is 750: use openvswitch on this node");
 
-            table.want(peers(760));
+            table.want(tunnels(760));
             table.report(counters, problems);
             assertThat(problems.all())
                     .extracting(Problem::text)
                     .singleElement()
                     .asString()
                     .contains("10 are missing");
-            assertThat(table.peerPorts()).hasSize(VxlanDeviceReconciler.MAX_DEVICES);
             assertThat(counters.get(Count.TUNNELS_WANTED)).isEqualTo(760);
-            assertThat(counters.get(Count.TUNNELS_WORKING)).isEqualTo(VxlanDeviceReconciler.MAX_DEVICES);
+            assertThat(counters.get(Count.TUNNELS_WORKING)).isEqualTo(VxlanDeviceReconciler.MAX_RELAYS);
         });
     }
 
     private static TunnelPlan peers(int count) {
+        return tunnels(count, Role.DELIVERS, Role.BROADCASTS, Role.HEARTBEATS);
+    }
+
+    /** Without a role, these are devices for relayed frames. */
+    private static TunnelPlan tunnels(int count, Role... roles) {
         ImmutableMap.Builder<TunnelId, Tunnel> tunnels = ImmutableMap.builder();
         for (int peer = 2; peer < 2 + count; peer++) {
             tunnels.put(
@@ -150,7 +186,7 @@ class TunnelTableKernelTest {
                             address(1),
                             6784,
                             Optional.of(address(peer)),
-                            Sets.immutableEnumSet(Role.DELIVERS, Role.BROADCASTS, Role.HEARTBEATS),
+                            ImmutableSet.copyOf(roles),
                             ImmutableSet.of()));
         }
         return new TunnelPlan(tunnels.buildOrThrow());

@@ -6,6 +6,7 @@ import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
 import io.fastdp.tests.lab.faultplan.cluster.Host;
 import io.fastdp.tests.lab.faultplan.cluster.Underlay.Packets;
+import io.fastdp.tests.lab.faults.CrowdedBridge;
 
 /** The steps that break the switch, or a host's devices and rules. Only the named hosts may lose datagrams. */
 record NetworkSteps(FaultCluster cluster) {
@@ -46,6 +47,16 @@ record NetworkSteps(FaultCluster cluster) {
         // The previous release leaves its containers with the MTU of a deleted bridge.
         require(host.isCurrent() || !prefix.equals("weave"), "the current release");
         changeDevice(host, prefix, "delete");
+    }
+
+    /** Fills a host's bridge and deletes its VXLAN devices. The agent restores them behind shared ports. */
+    void crowdBridge(Host host) {
+        require(host.isOn(), "a host that is on");
+        host.agent().api().awaitReady();
+        CrowdedBridge.fill(host.node());
+        host.node().links().stream()
+                .filter(name -> name.startsWith("vethwe-x"))
+                .forEach(name -> interfere(host, "ip link delete dev " + name));
     }
 
     void setDown(Host host, String prefix) {

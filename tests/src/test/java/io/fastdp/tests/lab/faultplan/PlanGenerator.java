@@ -53,6 +53,9 @@ final class PlanGenerator {
 
     private List<Step> steps(int seed) {
         List<Step> steps = new ArrayList<>(Step.parseAll("fill; check"));
+        if (profile.crowdsABridge(seed)) {
+            steps.add(0, new Step(StepType.CROWD_BRIDGE, List.of(nodes.get(0))));
+        }
         // Consecutive seeds take the lengths in turn, so that a series covers both sides of every timeout.
         List<String> lengths = AgentTimeout.LEARNED_MAC.outagesUpToHere();
         String length = lengths.get(Math.floorMod(seed, lengths.size()));

@@ -50,4 +50,9 @@ public record Profile(
     boolean isolates(int seed) {
         return always.contains(Feature.NO_OPENVSWITCH) && seed % 3 == 0;
     }
+
+    /** Whether one node reaches its peers through shared ports, as in a very large cluster. */
+    boolean crowdsABridge(int seed) {
+        return always.contains(Feature.NO_OPENVSWITCH) && seed % 4 == 1;
+    }
 }

@@ -85,6 +85,7 @@ public enum StepType {
     FLUSH_RULES(harsh(2), (run, in) -> run.network().flushRules(in.host()), NODE),
     DELETE_DEVICE(harsh(3), (run, in) -> run.network().deleteDevice(in.host(), in.word()), NODE, DEVICE),
     SET_DOWN(harsh(2), (run, in) -> run.network().setDown(in.host(), in.word()), NODE, PORT),
+    CROWD_BRIDGE(never(), (run, in) -> run.network().crowdBridge(in.host()), NODE),
 
     OUTAGE(
             gentle(1),

@@ -5,13 +5,17 @@ import io.fastdp.tests.lab.faultplan.cluster.Host;
 import io.fastdp.tests.lab.faultplan.cluster.KernelTables;
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.faultplan.cluster.Violations;
+import io.fastdp.tests.lab.faults.CrowdedBridge;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** With the same flags and as many containers as before, a host has no more threads, files or kernel entries. */
 public record NoGrowth(Host host, Map<String, Integer> before) implements Invariant {
     /** Thread pools and requests in progress make these two vary. */
     private static final Map<String, Integer> TOLERANCE = Map.of("threads", 3, "open files", 3);
+
+    private static final Pattern VARYING_DEVICE = Pattern.compile("vethwe-relays|" + CrowdedBridge.SHARED_PORT);
 
     /** Takes the present sizes as the bounds. */
     public static NoGrowth of(Host host) {
@@ -36,9 +40,11 @@ public record NoGrowth(Host host, Map<String, Integer> before) implements Invari
             if (KernelTables.isNftables(name)) {
                 sizes.merge("nftables tables", 1, Integer::sum);
             } else {
-                // The one device for relaying is created on its first use, and stays.
+                // The one device for relaying is created on its first use, and stays. The number of shared ports
+                // depends
+                // on the peers' short ids.
                 sizes.put(name, (int) lines.stream()
-                        .filter(line -> !line.contains("vethwe-relays"))
+                        .filter(line -> !VARYING_DEVICE.matcher(line).find())
                         .count());
             }
         });
