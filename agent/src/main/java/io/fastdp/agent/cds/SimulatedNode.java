@@ -48,8 +48,7 @@ public final class SimulatedNode implements NetlinkKernel {
             route.links().create(LinkSpec.bridge(BRIDGE).withMac(mac));
             datapath = odp.datapaths().create(DATAPATH, Set.of()).index();
             // A datapath has the index of its device. The agent would take any other for a replaced device.
-            links.useIndexNext(datapath.value());
-            links.addLink(DATAPATH, "openvswitch");
+            links.addLink(DATAPATH, "openvswitch", datapath.value());
             vxlan = odp.vports()
                     .create(datapath, new VportSpec.Vxlan("vxlan-" + udpPort, udpPort), List.of())
                     .number();

@@ -67,20 +67,19 @@ public final class FakeRouteKernel extends FakeKernel {
 
     /** Adds a link as made by another part of the kernel, such as a datapath's own device. */
     public void addLink(String name, String kind) {
-        locked(() -> {
-            FakeLink link = new FakeLink(nextIndex++, name, kind);
-            links.put(link.index, link);
-            notifyGroup(LINK_GROUP, 16, describe(link));
-        });
+        locked(() -> addLink(name, kind, nextIndex));
     }
 
-    /** Makes the next link get this index, which must be higher than those of all links so far. */
-    public void useIndexNext(int index) {
+    /** The same with an index, which must be higher than those of all links so far. */
+    public void addLink(String name, String kind, int index) {
         locked(() -> {
             if (index < nextIndex) {
                 throw new IllegalArgumentException("the index " + index + " has been used");
             }
-            nextIndex = index;
+            nextIndex = index + 1;
+            FakeLink link = new FakeLink(index, name, kind);
+            links.put(link.index, link);
+            notifyGroup(LINK_GROUP, 16, describe(link));
         });
     }
 
