@@ -68,7 +68,12 @@ final class AntiSpoofingTable {
         for (IpVersion family : IpVersion.values()) {
             sets.add(sources(family, pods));
         }
-        return Table.of(id, List.of(REFUSE), sets, chains());
+        List<Chain> chains = new ArrayList<>(chains());
+        // The hook costs every frame time, so it exists only while it can drop one.
+        if (!isolated.isEmpty() || !settings.allowMulticast()) {
+            chains.add(Chain.at(NftHook.FORWARD, FILTER, "unrouted", forwarded()));
+        }
+        return Table.of(id, List.of(REFUSE), sets, chains);
     }
 
     private static SetSpec links(String name, Collection<AttachedContainer> of) {
@@ -101,7 +106,6 @@ final class AntiSpoofingTable {
                                         Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)),
                                 Rule.of(NftVerdict.goTo(FROM_POD), Match.in(PODS, Field.INCOMING_LINK)))),
                 Chain.of(FROM_POD, fromPod()),
-                Chain.at(NftHook.FORWARD, FILTER, "unrouted", forwarded()),
                 Chain.of(BETWEEN, betweenPods()),
                 FilterChains.refusing(REFUSE, "source", List.of()));
     }

@@ -5,6 +5,7 @@ import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftVerdict;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.model.PolicyType;
 import io.fastdp.policy.table.Chain;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -91,8 +93,13 @@ final class FilterChains {
      *
      * @param own names of the sets of addresses that only pods of this node can have
      * @param network names of the sets of the addresses of all pods, if they are known
+     * @param pods a network that contains every IPv4 address in those sets and in the verdict maps, if they are known
      */
-    List<Chain> chains(Collection<IpVersion> families, Map<IpVersion, String> own, Map<IpVersion, String> network) {
+    List<Chain> chains(
+            Collection<IpVersion> families,
+            Map<IpVersion, String> own,
+            Map<IpVersion, String> network,
+            Optional<IpPrefix> pods) {
         List<Chain> chains = new ArrayList<>();
         for (PolicyType type : PolicyType.values()) {
             int priority = type == PolicyType.EGRESS ? EGRESS_PRIORITY : INGRESS_PRIORITY;
@@ -103,9 +110,11 @@ final class FilterChains {
             forward.addAll(List.of(evaluate, undecided));
             chains.add(Chain.at(NftHook.FORWARD, priority, type.toString(), forward));
             Match isOwn = Match.is(Field.SOURCE_TYPE, OWN_ADDRESS);
-            List<Rule> output = new ArrayList<>(established());
+            List<Rule> output = new ArrayList<>();
+            pods.ifPresent(all -> output.add(withoutPod(type, all)));
+            output.addAll(established());
             if (type == PolicyType.EGRESS) {
-                // Each tunnel packet gets here, since its outer flow has no replies. The set spares it a route lookup.
+                // The set spares packets to other hosts a route lookup.
                 network.forEach((family, set) -> output.add(Rule.of(
                         new RuleAction.Label(Field.service(family), true),
                         Match.in(set, Field.destination(family)),
@@ -134,6 +143,14 @@ final class FilterChains {
                         Rule.of(new RuleAction.Reset(Field.IPV6_DESTINATION)))));
         chains.add(Chain.of(STRAY, List.of(Rule.of(new RuleAction.Count(STRAY)), Rule.of(NftVerdict.DROP))));
         return chains;
+    }
+
+    /** Accepts packets that concern no pod. Tunnel packets would pass all other rules, since their flows have no replies. */
+    private static Rule withoutPod(PolicyType type, IpPrefix pods) {
+        Match toOther = new Match.Outside(Field.IPV4_DESTINATION, pods);
+        return type == PolicyType.EGRESS
+                ? Rule.of(NftVerdict.ACCEPT, toOther, new Match.Outside(Field.IPV4_SOURCE, pods))
+                : Rule.of(NftVerdict.ACCEPT, toOther);
     }
 
     /** The names of the drop counters, which equal those of their chains. */

@@ -4,6 +4,7 @@ import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftVerdict;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.PolicyType;
@@ -206,7 +207,22 @@ final class NodePolicyCompiler {
                         add(set);
                         network.put(family, set.name());
                     });
-            filter.chains(families, ownSets, network).forEach(chain -> chains.put(chain.name(), chain));
+            filter.chains(
+                            families,
+                            ownSets,
+                            network,
+                            network.containsKey(IpVersion.IPV4) ? Optional.of(ipv4OfPods()) : Optional.empty())
+                    .forEach(chain -> chains.put(chain.name(), chain));
+        }
+
+        /** A local container may have an address outside the network's range. */
+        private IpPrefix ipv4OfPods() {
+            Stream<FieldValue> bounds = Stream.concat(now.network().stream(), now.own().stream())
+                    .flatMap(range -> Stream.of(range.first(), range.last()));
+            Stream<FieldValue> known = verdicts.values().stream().flatMap(map -> map.keySet().stream());
+            return Ranges.enclosing(Stream.concat(bounds, known)
+                    .filter(address -> address.ipVersion() == IpVersion.IPV4)
+                    .toList());
         }
 
         private void add(SetSpec set) {

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Known errors of Weave Net's policy controller, on two nodes with the namespaces x, y and z of three pods each. */
 class RegressionTest {
@@ -274,8 +276,13 @@ class RegressionTest {
     }
 
     /** The ninth, sources of other pods, is in {@link AntiSpoofingTableTest}. */
-    @Test
-    void packetsForwardedInTheNameOfThisHostAreFiltered() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "10.32.0.0/12", "10.99.0.0/16"})
+    void packetsForwardedInTheNameOfThisHostAreFiltered(String network) {
+        // The network may be unknown, or may not contain the pods.
+        for (PolicyState state : scene.nodes.states()) {
+            state.network(network.isEmpty() ? List.of() : List.of(FilterChains.range(network)));
+        }
         put("p", "{'podSelector': {'matchLabels': {'pod': 'a'}}, 'policyTypes': ['Ingress', 'Egress']}");
         AttemptedConnection fromPod =
                 new AttemptedConnection(scene.address("x/a", false), scene.address("y/b", false), TCP, 80);

@@ -1,5 +1,6 @@
 package io.fastdp.policy.table;
 
+import io.fastdp.netlink.route.IpPrefix;
 import java.util.List;
 
 /** A match condition of an nftables rule: set membership, a comparison, or a bit test. Immutable. */
@@ -16,6 +17,9 @@ public sealed interface Match {
 
     /** The field has another value. */
     record IsNot(Field field, int number) implements Match {}
+
+    /** The packet's IPv4 source or destination is not in this network. */
+    record Outside(Field field, IpPrefix network) implements Match {}
 
     /** Any of these bits is set in the field, or none is. */
     record Bits(Field field, int mask, boolean any) implements Match {}

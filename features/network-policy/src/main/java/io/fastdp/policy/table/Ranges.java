@@ -1,5 +1,7 @@
 package io.fastdp.policy.table;
 
+import com.google.common.net.InetAddresses;
+import com.google.common.primitives.Ints;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.route.IpPrefix;
 import java.util.ArrayList;
@@ -74,5 +76,12 @@ public final class Ranges {
         }
         left.add(new Range(from, range.last()));
         return left;
+    }
+
+    /** The smallest network that contains these IPv4 addresses, of which there must be at least one. */
+    public static IpPrefix enclosing(Collection<FieldValue> addresses) {
+        int first = Ints.fromByteArray(Collections.min(addresses).octets());
+        int last = Ints.fromByteArray(Collections.max(addresses).octets());
+        return new IpPrefix(InetAddresses.fromInteger(first), Integer.numberOfLeadingZeros(first ^ last)).subnet();
     }
 }

@@ -68,6 +68,8 @@ public final class RuleEncoder {
                 all.addAll(in.key());
             } else if (match instanceof Match.Bits bits) {
                 all.add(bits.field());
+            } else if (match instanceof Match.Outside outside) {
+                all.add(outside.field());
             }
         }
         if (rule.action() instanceof RuleAction.Dispatch dispatch) {
@@ -104,6 +106,10 @@ public final class RuleEncoder {
             }
         } else if (match instanceof Match.IsNot other) {
             builder.equal(other.field().field(), other.field().value(other.number()), false);
+        } else if (match instanceof Match.Outside outside && outside.field() == Field.IPV4_SOURCE) {
+            builder.source(outside.network(), false);
+        } else if (match instanceof Match.Outside outside && outside.field() == Field.IPV4_DESTINATION) {
+            builder.destination(outside.network(), false);
         } else if (match instanceof Match.Bits bits) {
             builder.anyBit(bits.field().field(), bits.field().value(bits.mask()), bits.any());
         } else {

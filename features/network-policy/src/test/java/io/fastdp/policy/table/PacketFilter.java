@@ -1,5 +1,7 @@
 package io.fastdp.policy.table;
 
+import com.google.common.net.InetAddresses;
+import com.google.common.primitives.Ints;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
@@ -154,6 +156,11 @@ public final class PacketFilter {
         if (match instanceof Match.IsNot other) {
             FieldValue value = packet.fields.get(other.field());
             return value != null && number(other.field(), value) != other.number();
+        }
+        if (match instanceof Match.Outside outside) {
+            FieldValue value = packet.fields.get(outside.field());
+            return value != null
+                    && !outside.network().contains(InetAddresses.fromInteger(Ints.fromByteArray(value.octets())));
         }
         Match.Bits bits = (Match.Bits) match;
         FieldValue value = packet.fields.get(bits.field());
