@@ -14,6 +14,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkTransport;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.LinkSpec;
 import io.fastdp.netlink.route.RouteEvents;
@@ -48,8 +49,9 @@ import java.util.stream.Stream;
 
 /**
  * The build's training run for class data sharing (CDS), which shortens the agent's start. It connects two agents on
- * simulated kernels and then restarts them, once with a password, so that the JVM loads every class that is needed up to an established
- * connection. {@code scripts/build} runs it; the machine's network is not changed.
+ * simulated kernels and then restarts them, once with a password, so that the JVM loads every class that is needed up
+ * to an established connection. In a new network namespace, one agent also runs on the real kernel. {@code
+ * scripts/build} runs it; the machine's network is not changed.
  *
  * <p>A class that only a real start needs is missing from the archive and loads more slowly. {@code
  * FASTDP_JAVA_OPTS=-Xlog:class+load} shows it with a source other than {@code shared objects file}.
@@ -65,6 +67,8 @@ public final class CdsTrainingRun {
 
     private static final long TIMEOUT_NANOS = 15_000_000_000L;
     private static final long PAUSE_NANOS = 50_000_000;
+    /** The time in which an agent connects to its peer and runs its periodic work once. */
+    private static final long FIRST_ROUNDS_NANOS = 1_000_000_000;
 
     private final Path directory;
     private final List<Node> nodes = new ArrayList<>();
@@ -78,7 +82,7 @@ public final class CdsTrainingRun {
     /**
      * Exits with status 0 if the agents connected to each other.
      *
-     * @param arguments none
+     * @param arguments {@code isolated} if the process has a new network namespace, which the run may change
      */
     public static void main(String[] arguments) throws IOException {
         Path directory = Files.createTempDirectory("fastdp-training");
@@ -87,7 +91,7 @@ public final class CdsTrainingRun {
         // A standalone agent process starts the recorder, too.
         FlightRecorder recorder = FlightRecorder.start(events, LogOutput.standardError());
         try {
-            succeeded = new CdsTrainingRun(directory).run();
+            succeeded = new CdsTrainingRun(directory).run(List.of(arguments).contains("isolated") && enableLoopback());
         } finally {
             recorder.close();
             remove(directory);
@@ -96,6 +100,17 @@ public final class CdsTrainingRun {
             System.exit(1);
         }
         Main.main(new String[] {"help"}); // loads the command line's classes, which the agents bypassed
+    }
+
+    /** Returns false, and changes nothing, if the namespace is already in use. */
+    private static boolean enableLoopback() throws NetlinkException {
+        try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host())) {
+            if (route.links().list().stream().anyMatch(Link::isUp)) {
+                return false;
+            }
+            route.links().setUp(new LinkIndex(LOOPBACK));
+            return true;
+        }
     }
 
     private static void remove(Path directory) throws IOException {
@@ -107,7 +122,7 @@ public final class CdsTrainingRun {
         Files.delete(directory);
     }
 
-    private boolean run() throws IOException {
+    private boolean run(boolean isolated) throws IOException {
         for (int i = 1; i <= 2; i++) {
             int meshPort = freePort();
             nodes.add(new Node(
@@ -120,7 +135,8 @@ public final class CdsTrainingRun {
         try {
             launch();
             boolean knowEachOther = awaitEstablished() && allocateAddresses() && awaitEndpoint() && readRealKernel();
-            attachPod();
+            attachPod(true);
+            KubernetesTraining.run(nodes.get(0).statusPort(), directory);
             stop();
             launch(); // with what they saved and what the kernels kept
             openSleeve();
@@ -128,15 +144,34 @@ public final class CdsTrainingRun {
             stop();
             // The simulated kernels have no IPsec, so only the mesh is encrypted.
             launch("--password=only for this training run", "--trusted-subnets=127.0.0.0/8");
-            return restarted && awaitConnections("established unencrypted fastdp");
+            boolean encrypted = awaitConnections("established unencrypted fastdp");
+            stop();
+            if (isolated) {
+                runOnRealKernel();
+            }
+            return restarted && encrypted;
         } finally {
             stop();
         }
     }
 
+    /** Loads the classes of VXLAN devices, the firewall and the source guard, as far as this kernel has them. */
+    private void runOnRealKernel() {
+        try {
+            launch(1, nodes.get(1).kernel());
+            launch(0, NetlinkKernel.host(), "--no-openvswitch", "--host-rules=auto");
+            attachPod(false);
+            LockSupport.parkNanos(FIRST_ROUNDS_NANOS);
+            page(nodes.get(0), "GET", "/status");
+            page(nodes.get(0), "GET", "/metrics");
+        } catch (IOException | IllegalStateException e) {
+            System.err.println("the training run skips the real kernel: " + e);
+        }
+    }
+
     private void launch(String... more) {
         for (int i = 0; i < nodes.size(); i++) {
-            launch(i, more);
+            launch(i, nodes.get(i).kernel(), more);
         }
     }
 
@@ -163,7 +198,7 @@ public final class CdsTrainingRun {
         }
     }
 
-    private void launch(int index, String... more) {
+    private void launch(int index, NetlinkKernel kernel, String... more) {
         Node node = nodes.get(index);
         String name = MacAddress.of(index + 1L).toString();
         List<String> flags = new ArrayList<>(List.of(
@@ -187,7 +222,7 @@ public final class CdsTrainingRun {
         PrintStream nowhere = new PrintStream(java.io.OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         var unused = new LaunchCommand(Map.of(), nowhere, System.err, config -> {
                     try {
-                        node.agent().add(AgentLifecycle.start(config, node.kernel()));
+                        node.agent().add(AgentLifecycle.start(config, kernel));
                         return 0;
                     } catch (IOException e) {
                         throw new IllegalStateException("agent " + name + " cannot start", e);
@@ -266,11 +301,13 @@ public final class CdsTrainingRun {
      * Runs CNI ADD and DEL on a real network namespace. Without the privilege for that, a node's first pods start a
      * little slower.
      */
-    private void attachPod() throws IOException {
+    private void attachPod(boolean simulated) throws IOException {
         try (NetworkNamespace pod = NetworkNamespace.create();
                 RouteNetlink inside = RouteNetlink.open(pod.kernel())) {
-            // The simulated kernel only pretends to create this interface.
-            inside.links().create(LinkSpec.veth("eth0", LinkSpec.peer("other")));
+            if (simulated) {
+                // The simulated kernel only pretends to create this interface.
+                inside.links().create(LinkSpec.veth("eth0", LinkSpec.peer("other")));
+            }
             for (String command : List.of("ADD", "DEL")) {
                 String answer = call(command, Path.of("/proc/self/fd/" + pod.fd()));
                 if (answer.contains("\"code\"")) {
