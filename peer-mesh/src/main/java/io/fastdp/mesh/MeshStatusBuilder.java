@@ -54,6 +54,7 @@ final class MeshStatusBuilder {
         List<ConnectionDetails> connections = new ArrayList<>();
         if (lastAddresses.size() > Topology.MOST_PEERS) {
             lastAddresses.clear();
+            described.clear();
         }
         IdentityHashMap<MeshLink, ConnectionDetails> before = described;
         described = new IdentityHashMap<>(before.size());
@@ -61,11 +62,11 @@ final class MeshStatusBuilder {
             ConnectionDetails details = before.get(link);
             if (details == null || details.status().state() != stateOf(link)) {
                 details = new ConnectionDetails(live(link), Optional.empty());
+                lastAddresses.put(
+                        link.remote().name(), link.connection().remoteAddress().getAddress());
             }
             described.put(link, details);
             connections.add(details);
-            lastAddresses.put(
-                    link.remote().name(), link.connection().remoteAddress().getAddress());
         }
         for (ConnectionMaker.Pending target : dialler.pending()) {
             connections.add(new ConnectionDetails(waiting(target), dialler.failure(target.address())));

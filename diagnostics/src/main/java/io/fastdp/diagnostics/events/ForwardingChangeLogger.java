@@ -10,8 +10,10 @@ import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,12 +33,21 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
 
     private RemoteEndpoints remote = RemoteEndpoints.NONE;
     private Map<MacAddress, LocalEndpoint> local = Map.of();
-    private Map<PeerName, String> paths = Map.of();
+    private Map<PeerName, Path> paths = Map.of();
+
+    /** @param tunnel absent if frames go over sleeve */
+    private record Path(Optional<InetSocketAddress> tunnel, boolean held) {
+        String describe() {
+            return tunnel.map(to -> "over fastdp to " + InetAddresses.toUriString(to.getAddress()) + ":" + to.getPort())
+                            .orElse("over sleeve")
+                    + (held ? ", without a connection" : "");
+        }
+    }
 
     @Override
     public void accept(ForwardingState state) {
-        Map<PeerName, String> nextPaths = paths(state);
-        logChanges("Frames to", Maps.difference(paths, nextPaths), nextPaths.size(), path -> path);
+        Map<PeerName, Path> nextPaths = paths(state);
+        logChanges("Frames to", Maps.difference(paths, nextPaths), nextPaths.size(), Path::describe);
         paths = nextPaths;
         RemoteEndpoints next = state.endpoints().remote();
         Set<MacAddress> changed = next.changedSince(remote);
@@ -56,16 +67,17 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
         }
     }
 
-    private static Map<PeerName, String> paths(ForwardingState state) {
-        Map<PeerName, String> all = new LinkedHashMap<>();
+    private static Map<PeerName, Path> paths(ForwardingState state) {
+        Map<PeerName, Path> all = new LinkedHashMap<>();
         NeighbourPaths links = state.links();
         Set<PeerName> held = links.kept().keySet();
         for (PeerName peer : links.neighbours()) {
             links.nextHop(peer)
-                    .map(way -> way.inKernel()
-                            .map(link -> "over fastdp to " + link.destination())
-                            .orElse("over sleeve"))
-                    .ifPresent(path -> all.put(peer, path + (held.contains(peer) ? ", without a connection" : "")));
+                    .ifPresent(way -> all.put(
+                            peer,
+                            new Path(
+                                    way.inKernel().map(path -> new InetSocketAddress(path.remote(), path.udpPort())),
+                                    held.contains(peer))));
         }
         return all;
     }

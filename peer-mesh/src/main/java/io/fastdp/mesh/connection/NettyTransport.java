@@ -193,7 +193,10 @@ public final class NettyTransport implements MeshTransport {
         }
     }
 
-    /** Asks for one connection at a time, when there is a permit for it. */
+    /**
+     * Asks for one connection at a time, when there is a permit for it. Without one, it waits for a whole burst. Many
+     * peers then join in groups, and routes and plans are computed once for each group.
+     */
     private static final class AcceptGate extends ChannelInboundHandlerAdapter {
         private final Acceptor acceptor;
         private final RateLimit limiter =
@@ -216,10 +219,10 @@ public final class NettyTransport implements MeshTransport {
         }
 
         private void acceptNext(ChannelHandlerContext context) {
-            Duration wait = limiter.acquire(Duration.ofNanos(System.nanoTime()));
-            if (wait.isZero()) {
+            if (limiter.acquire(Duration.ofNanos(System.nanoTime())).isZero()) {
                 context.read();
             } else {
+                Duration wait = ACCEPT_REFILL.multipliedBy(ACCEPT_BURST);
                 context.executor().schedule(() -> acceptNext(context), wait.toNanos(), TimeUnit.NANOSECONDS);
             }
         }
