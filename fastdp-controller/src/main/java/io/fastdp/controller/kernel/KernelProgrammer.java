@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -236,10 +237,25 @@ public final class KernelProgrammer implements AutoCloseable {
         }
     }
 
-    /** Queues other work repeatedly; the first run is at once. */
+    /**
+     * Queues other work repeatedly; the first run is at once. The later ones are at multiples of the interval, so that
+     * the thread wakes up once for all periodic work. The pause between two runs is at least half an interval.
+     */
     public void every(Duration interval, String what, KernelWork work) {
-        var unused =
-                thread.scheduleWithFixedDelay(() -> watched(what, work), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+        repeat(0, interval.toNanos(), () -> watched(what, work));
+    }
+
+    private void repeat(long delay, long interval, Runnable work) {
+        Runnable once = () -> {
+            work.run();
+            long untilMultiple = interval - Math.floorMod(System.nanoTime(), interval);
+            repeat(untilMultiple < interval / 2 ? untilMultiple + interval : untilMultiple, interval, work);
+        };
+        try {
+            var unused = thread.schedule(once, delay, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("Periodic work ends, because the programmer is closed");
+        }
     }
 
     /** Work that may fail in the kernel. */

@@ -28,6 +28,9 @@ public final class PodMtuReconciler {
 
     static final Duration RISE = Duration.ofSeconds(30);
 
+    /** A check reads all paths. While it finds no change, one check is skipped for each multiple of this many peers. */
+    private static final int PEERS_PER_SKIP = 250;
+
     private static final Logger LOG = LoggerFactory.getLogger(PodMtuReconciler.class);
 
     private final Devices devices;
@@ -44,6 +47,7 @@ public final class PodMtuReconciler {
     private Optional<PodMtu> own;
     private Duration risesSince = Duration.ZERO;
     private int risesTo;
+    private int skips;
 
     /** The devices whose MTU containers see. */
     public interface Devices {
@@ -108,13 +112,19 @@ public final class PodMtuReconciler {
         if (fixed) {
             return;
         }
+        if (skips > 0) {
+            skips--;
+            return;
+        }
         Duration now = clock.get();
+        Optional<PodMtu> before = seen;
         boolean uncertain = checkPaths(state, now) || !state.held().byName().isEmpty();
         if (own.isPresent()) {
             PodMtu ours = own.get();
             Optional<PodMtu> smaller = PodMtu.ofOthers(state, claims).filter(theirs -> theirs.mtu() < ours.mtu());
             follow(bounded(smaller.orElse(ours)), uncertain, now);
         }
+        skips = seen.equals(before) ? state.live().peers().size() / PEERS_PER_SKIP : 0;
     }
 
     /** Restores the devices' MTU if another program has changed it. */
