@@ -13,6 +13,7 @@ import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,14 +114,43 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
         }
     }
 
+    /** Records the CPU time until all peers are connected, relative to that of an earlier release. */
+    void compareConnecting(String release, Path program) {
+        double before = secondsToConnect(program);
+        double now = secondsToConnect(Environment.program());
+        record("CPU time until all peers are connected, release " + release, before, "s");
+        record("CPU time until all peers are connected", now, "s");
+        record("CPU time until all peers are connected, relative to " + release, now / before, "", 0.2);
+    }
+
+    private double secondsToConnect(Path program) {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Agent agent = launch(node, program);
+            SimulatedPeers others = lab.node(2).inside(() -> new SimulatedPeers(node, nodes, pods, Optional.of(IPV6)));
+            try (others) {
+                Await.until("all connections", SETUP_TIMEOUT, agent::connections, () -> {
+                    Await.pause(Duration.ofSeconds(2));
+                    return established(agent) == nodes - 1;
+                });
+                return cpuSeconds(agent);
+            }
+        }
+    }
+
     Agent launch(Node node) {
+        return launch(node, Environment.program());
+    }
+
+    private Agent launch(Node node, Path program) {
         String seeds = IntStream.rangeClosed(1, nodes)
                 .mapToObj(number -> PeerName.of(number).toString())
                 .collect(Collectors.joining(","));
         List<String> flags = new ArrayList<>(
                 List.of("--no-discovery", "--ipalloc-init=seed=" + seeds, "--ipalloc-range6=" + Lab.IPV6_RANGE));
         Stream.of(variant.flags.split(" ")).filter(flag -> !flag.isEmpty()).forEach(flags::add);
-        Agent agent = node.launch(List.of(), flags.toArray(String[]::new));
+        Agent agent = Agent.launch(program, node, List.of(), flags.toArray(String[]::new));
+        agent.awaitAnswer();
         Await.until(
                 "the agent's mesh",
                 SETUP_TIMEOUT,

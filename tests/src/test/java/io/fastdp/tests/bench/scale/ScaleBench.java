@@ -12,6 +12,7 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.MeasuresMemory;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.RunningCommand;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,7 +74,7 @@ class ScaleBench {
 
     /** {@link OpenvswitchScaleBench} has the cases that this machine's kernel may not support. */
     static Stream<AgentAmongPeers> clusters() {
-        return AgentAmongPeers.selected("sleeve:100,sleeve:1000,sleeve:1000:150,vxlan:10,vxlan:100,vxlan:750")
+        return AgentAmongPeers.selected("sleeve:100,sleeve:1000,sleeve:1000:150,vxlan:10,vxlan:100,vxlan:1000")
                 .filter(cluster -> cluster.variant() != AgentAmongPeers.Variant.OPENVSWITCH);
     }
 
@@ -81,6 +82,13 @@ class ScaleBench {
     @MethodSource("clusters")
     void oneAgentAmongSimulatedPeers(AgentAmongPeers cluster) {
         cluster.measure();
+    }
+
+    @Test
+    @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = "(?!sleeve:1000(,|$)).+")
+    void connectingBesideAnEarlierRelease() {
+        new AgentAmongPeers(AgentAmongPeers.Variant.SLEEVE, AgentAmongPeers.LARGE, 100)
+                .compareConnecting("6ae3d3f6", Releases.latestProgram());
     }
 
     @Test
