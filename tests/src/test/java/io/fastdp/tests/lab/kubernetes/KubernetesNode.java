@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,6 +42,7 @@ public final class KubernetesNode implements Closeable {
     private final Node node;
     private Agent agent;
     private int containers;
+    private final Map<String, Integer> latestContainers = new ConcurrentHashMap<>();
 
     public KubernetesNode() throws IOException {
         this(Lab.Underlay.IPV4);
@@ -129,6 +131,14 @@ public final class KubernetesNode implements Closeable {
         return pod;
     }
 
+    /** Detaches a pod, and deletes it from the API server. */
+    public void delete(String name) throws IOException {
+        assertThat(call("DEL", name).status()).isZero();
+        latestContainers.remove(name);
+        lab.removeNamespace(name);
+        api.delete("pods", "shop", name);
+    }
+
     /** Publishes a pod on the API server. Blank addresses are left out. */
     public void publishPod(String name, String... addresses) {
         String known = Stream.of(addresses)
@@ -159,11 +169,11 @@ public final class KubernetesNode implements Closeable {
 
     /** What the agent answers to an ADD for a pod whose namespace is there. */
     public Answer add(String pod) throws IOException {
-        containers++;
+        latestContainers.put(pod, ++containers);
         return call("ADD", pod);
     }
 
-    /** A call for the latest container. */
+    /** A call for the pod's latest container. */
     private Answer call(String command, String pod) throws IOException {
         return new Plugin(
                         List.of(),
@@ -171,7 +181,7 @@ public final class KubernetesNode implements Closeable {
                                 "CNI_COMMAND",
                                 command,
                                 "CNI_CONTAINERID",
-                                String.format("%064x", containers),
+                                String.format("%064x", latestContainers.get(pod)),
                                 "CNI_IFNAME",
                                 DEVICE,
                                 "CNI_NETNS",
