@@ -1,7 +1,6 @@
 package io.fastdp.policy;
 
 import com.google.common.collect.Sets;
-import io.fastdp.base.collect.PackedKeyMap;
 import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
@@ -49,7 +48,7 @@ final class PolicyObjectCache {
     private final Map<Integer, AttachedContainer> withFloating = new HashMap<>();
 
     /** The active pods that list each address, with the one that got it last at the end. */
-    private final Map<InetAddress, List<NamespacedName>> claims = PackedKeyMap.ofAddresses();
+    private final AddressClaims claims = new AddressClaims();
 
     private final Map<NamespacedName, ActivePod> activePods = new HashMap<>();
     /** The uids of the pods that have each fixed address, according to their nodes. */
@@ -140,13 +139,13 @@ final class PolicyObjectCache {
         List<InetAddress> current = after != null && after.active() ? after.addresses() : List.of();
         for (InetAddress address : old) {
             if (!same || !current.contains(address)) {
-                List<NamespacedName> left = new ArrayList<>(claims.getOrDefault(address, List.of()));
+                List<NamespacedName> left = new ArrayList<>(claims.of(address));
                 left.remove(name);
                 setClaims(address, left);
             }
         }
         for (InetAddress address : current) {
-            List<NamespacedName> all = claims.getOrDefault(address, List.of());
+            List<NamespacedName> all = claims.of(address);
             if (!all.contains(name)) {
                 List<NamespacedName> more = new ArrayList<>(all);
                 more.add(name);
@@ -158,13 +157,9 @@ final class PolicyObjectCache {
     }
 
     private void setClaims(InetAddress address, List<NamespacedName> names) {
-        dirty.addAll(claims.getOrDefault(address, List.of()));
+        dirty.addAll(claims.of(address));
         dirty.addAll(names);
-        if (names.isEmpty()) {
-            claims.remove(address);
-        } else {
-            claims.put(address, List.copyOf(names));
-        }
+        claims.set(address, names);
         for (AttachedContainer each : List.copyOf(withFloating.values())) {
             if (each.floating().contains(address)) {
                 attach(each);
@@ -175,7 +170,7 @@ final class PolicyObjectCache {
     void setFixedAddresses(Map<InetAddress, Set<String>> uids) {
         for (InetAddress address : Sets.union(fixed.keySet(), uids.keySet())) {
             if (!Objects.equals(fixed.get(address), uids.get(address))) {
-                dirty.addAll(claims.getOrDefault(address, List.of()));
+                dirty.addAll(claims.of(address));
             }
         }
         fixed = Map.copyOf(uids);
@@ -183,7 +178,7 @@ final class PolicyObjectCache {
 
     /** The pods that list an address, without those that have lost it to another pod although the API server still lists them. */
     private List<NamespacedName> claimants(InetAddress address) {
-        List<NamespacedName> all = claims.getOrDefault(address, List.of());
+        List<NamespacedName> all = claims.of(address);
         Set<String> uids = fixed.get(address);
         return uids == null
                 ? all
@@ -195,7 +190,7 @@ final class PolicyObjectCache {
     }
 
     private boolean isOfAnotherPod(InetAddress address, AttachedContainer holder) {
-        List<NamespacedName> listed = claims.getOrDefault(address, List.of());
+        List<NamespacedName> listed = claims.of(address);
         return !listed.isEmpty() && holder.pod().filter(listed::contains).isEmpty();
     }
 
@@ -231,7 +226,7 @@ final class PolicyObjectCache {
 
     private void markDirty(AttachedContainer attachment) {
         attachment.pod().ifPresent(dirty::add);
-        attachment.addresses().forEach(address -> dirty.addAll(claims.getOrDefault(address, List.of())));
+        attachment.addresses().forEach(address -> dirty.addAll(claims.of(address)));
     }
 
     /** The pod that a container belongs to, if the API server has listed it. */
