@@ -18,7 +18,6 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.Link;
-import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.odp.Datapath;
 import io.fastdp.odp.OdpClient;
@@ -26,7 +25,6 @@ import io.fastdp.odp.OdpUnavailableException;
 import io.fastdp.odp.Vport;
 import java.io.IOException;
 import java.net.Inet4Address;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,6 +45,7 @@ public final class DeviceReader {
     private final HostResourceNames parts;
     private final boolean agentIsDown;
     private int neighbours;
+    private boolean hasInstalledNeighbours;
 
     /** @param agentIsDown whether no agent is running that would restore missing neighbour entries */
     public DeviceReader(NetlinkKernel kernel, HostResourceNames parts, boolean agentIsDown) {
@@ -80,7 +79,7 @@ public final class DeviceReader {
             Optional<Link> bridge = links.stream()
                     .filter(link -> link.name().equals(parts.bridge()))
                     .findFirst();
-            Set<InetAddress> installed = countNeighbours(route, links, bridge);
+            countNeighbours(route, links);
             Optional<Set<String>> vports = Optional.empty();
             long flows = 0;
             try (OdpClient odp = OdpClient.open(kernel)) {
@@ -105,7 +104,7 @@ public final class DeviceReader {
                     route.routes().list(),
                     vports,
                     flows,
-                    agentIsDown && bridge.isPresent() && installed.isEmpty() ? savedRemoteAddresses() : List.of(),
+                    agentIsDown && bridge.isPresent() && !hasInstalledNeighbours ? savedRemoteAddresses() : List.of(),
                     managers(links, files),
                     bridge.isPresent()
                             ? BridgeFeature.enabled(route, bridge.get().index())
@@ -114,26 +113,22 @@ public final class DeviceReader {
     }
 
     /**
-     * Counts the dynamic neighbour entries, and returns the addresses of the permanent ones that the agent installed.
+     * Counts the dynamic neighbour entries, and looks for those that the agent has installed. The kernel walks its whole
+     * table for each link, so the agent's many bridge ports, which have no entries, are left out.
      */
-    private Set<InetAddress> countNeighbours(RouteNetlink route, List<Link> links, Optional<Link> bridge)
-            throws NetlinkException {
-        Set<InetAddress> installed = Set.of();
+    private void countNeighbours(RouteNetlink route, List<Link> links) throws NetlinkException {
         for (Link link : links) {
-            List<Neighbour> all =
-                    link.isLoopback() ? List.of() : route.neighbours().of(link.index());
-            neighbours += (int) all.stream()
-                    .filter(each -> each.address() instanceof Inet4Address)
-                    .filter(each -> !each.isPermanent() && (each.state() & NOARP) == 0)
-                    .count();
-            if (bridge.equals(Optional.of(link))) {
-                installed = all.stream()
-                        .filter(each -> each.isPermanent() && each.protocol() == BridgeNeighbours.PROTOCOL)
-                        .map(Neighbour::address)
-                        .collect(Collectors.toUnmodifiableSet());
+            if (!link.isLoopback() && !DeviceNames.isTunnel(link) && !DeviceNames.isPort(link)) {
+                boolean isBridge = link.name().equals(parts.bridge());
+                route.neighbours().forEach(link.index(), each -> {
+                    if (each.isPermanent()) {
+                        hasInstalledNeighbours |= isBridge && each.protocol() == BridgeNeighbours.PROTOCOL;
+                    } else if (each.address() instanceof Inet4Address && (each.state() & NOARP) == 0) {
+                        neighbours++;
+                    }
+                });
             }
         }
-        return installed;
     }
 
     private static List<Cidr> addresses(RouteNetlink route, Link bridge) throws NetlinkException {

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.doctor.reading;
 
 import com.google.common.net.InetAddresses;
+import io.fastdp.base.collect.PackedKeyMap;
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.device.DeviceNames;
@@ -15,15 +16,14 @@ import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
-import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +55,9 @@ public final class DuplicateAddressReader {
     private final RouteNetlink route;
     private final Link bridge;
     /** The local user of each address. */
-    private final Map<InetAddress, String> here = new HashMap<>();
+    private final Map<InetAddress, String> here = new LinkedHashMap<>();
     /** The MAC address of each address on another node. */
-    private final Map<InetAddress, MacAddress> remote = new HashMap<>();
+    private final Map<InetAddress, MacAddress> remote = PackedKeyMap.ofAddresses();
 
     private final List<Duplicate> found = new ArrayList<>();
 
@@ -109,18 +109,16 @@ public final class DuplicateAddressReader {
     }
 
     private void addRemoteAddresses(Function<MacAddress, Optional<String>> nodes) throws NetlinkException {
-        for (Neighbour each : route.neighbours().of(bridge.index())) {
-            if (each.isPermanent()
-                    && each.protocol() == BridgeNeighbours.PROTOCOL
-                    && each.mac().isPresent()) {
-                remote.put(each.address(), each.mac().get());
-                String user = here.get(each.address());
-                if (user != null && isRemote(each.mac().get())) {
-                    found.add(new Duplicate(
-                            InetAddresses.toAddrString(each.address()),
-                            user,
-                            node(each.mac().get(), nodes)));
-                }
+        route.neighbours().forEach(bridge.index(), each -> {
+            if (each.isPermanent() && each.protocol() == BridgeNeighbours.PROTOCOL) {
+                each.mac().ifPresent(mac -> remote.put(each.address(), mac));
+            }
+        });
+        for (Map.Entry<InetAddress, String> local : here.entrySet()) {
+            MacAddress mac = remote.get(local.getKey());
+            if (mac != null && isRemote(mac)) {
+                found.add(
+                        new Duplicate(InetAddresses.toAddrString(local.getKey()), local.getValue(), node(mac, nodes)));
             }
         }
     }

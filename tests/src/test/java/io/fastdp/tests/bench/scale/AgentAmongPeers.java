@@ -96,11 +96,12 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
                         agent.resourceUsage().residentMebibytes(),
                         "MiB",
                         variant == Variant.OPENVSWITCH ? 210 : 180);
+                record("live heap", agent.liveMebibytes(), "MiB");
                 record("threads", agent.resourceUsage().threads(), "");
                 assertAllEstablished(agent, "before the requests");
                 measurePages(node, agent);
                 record("memory just after these requests", agent.resourceUsage().residentMebibytes(), "MiB");
-                record("live heap", agent.liveMebibytes(), "MiB");
+                record("live heap just after these requests", agent.liveMebibytes(), "MiB");
 
                 assertAllEstablished(agent, "after the requests");
                 assertThat(agent.http("/status").output()).doesNotContain("is full");
@@ -218,12 +219,20 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
     }
 
     private void measurePages(Node node, Agent agent) {
-        double before = cpuSeconds(agent);
-        record("GET /report", responseSeconds(node, "/report"), "s");
-        record("CPU time for GET /report", cpuSeconds(agent) - before, "s");
+        // In user-mode Linux, the full report of a thousand nodes takes longer than a command may.
+        if (variant != Variant.OPENVSWITCH || nodes < LARGE) {
+            double before = cpuSeconds(agent);
+            record("GET /report", responseSeconds(node, "/report"), "s");
+            record("CPU time for GET /report", cpuSeconds(agent) - before, "s");
+        }
         String program = Environment.program().toString();
         record("fastdp status", seconds(() -> node.run(program, "status").orFail()), "s", 2);
-        record("fastdp doctor", seconds(() -> node.run(program, "doctor")), "s", 10);
+        long start = System.nanoTime();
+        String findings = node.run(program, "doctor").output();
+        record("fastdp doctor", (System.nanoTime() - start) / 1e9, "s", 10);
+        // The doctor ends after ten seconds in any case, so its time alone says little.
+        System.out.println(findings);
+        record("fastdp doctor has left parts unread", findings.contains("timed out") ? 1 : 0, "", 0);
         // The web page comes last, because it starts the doctor's checks, which go on after the response.
         for (String page : List.of("/status", "/metrics", "/status/peers", "/status/page")) {
             record("GET " + page, responseSeconds(node, page), "s");
