@@ -87,7 +87,8 @@ class SharedPortsIT {
         start();
 
         for (String change : List.of("bridge fdb del " + pod(2).mac() + " dev %s self", "ip link del %s")) {
-            crowded.run(change.formatted(entriesOf(pod(2)).get(0).split(" ")[2]).split(" "))
+            crowded.run(change.formatted(entriesOf(pod(2)).get(0).split(" ", -1)[2])
+                            .split(" "))
                     .orFail();
             awaitEntry(pod(2), 2);
             assertAllConnected();
@@ -147,7 +148,7 @@ class SharedPortsIT {
             return entries.size() == 1
                     && entries.get(0).contains("dst " + lab.node(node).address() + " ")
                     && CrowdedBridge.sharedPorts(crowded)
-                            .contains(entries.get(0).split(" ")[2]);
+                            .contains(entries.get(0).split(" ", -1)[2]);
         });
     }
 
