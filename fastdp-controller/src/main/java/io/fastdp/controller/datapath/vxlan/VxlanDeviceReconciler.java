@@ -24,7 +24,6 @@ import io.fastdp.controller.kernel.ProgrammerCounters.Count;
 import io.fastdp.controller.kernel.ReachableEndpoints;
 import io.fastdp.controller.neighbour.PeerPorts;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -38,10 +37,8 @@ import io.fastdp.odp.PacketOut;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -64,12 +61,6 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
 
     private static final int NEARLY_FULL = 700;
 
-    /** Reading a device's tc filters takes a request, so each audit checks the heartbeat filters of this many devices. */
-    private static final int FILTERS_PER_AUDIT = 16;
-
-    /** How long a device must have sent nothing before it leaves {@link #lastSent}. */
-    private static final Duration IDLE = Duration.ofSeconds(10);
-
     private static final String PROBLEM = "VXLAN devices";
     private static final Logger LOG = LoggerFactory.getLogger(VxlanDeviceReconciler.class);
 
@@ -78,25 +69,10 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     private final PeerPorts ports;
     private final TunnelReader reader;
     private final TunnelSender sender;
+    private final TunnelRedirects redirects;
     private final PortAssignment assignment;
     private final SharedPortEntries entries;
     private final Map<TunnelId, TunnelDevice> devices = new HashMap<>();
-
-    /** Sends a device's heartbeats through the agent's veth pair, at whose other end the reader receives them. */
-    private final Redirect heartbeats;
-
-    /** False once the kernel has refused that redirect for lack of a module; the reader then listens on the devices. */
-    private boolean redirectsHeartbeats = true;
-
-    /**
-     * The adopted devices without any redirect, and when each was last seen sending, by {@link System#nanoTime}. The
-     * first redirect needs a qdisc, and the kernel drops a device's outgoing frames for some milliseconds while it adds
-     * one. The reader therefore listens on these devices until they are idle.
-     */
-    private final Map<TunnelId, Long> lastSent = new HashMap<>();
-
-    /** The devices whose heartbeat filters the next audits check. */
-    private final Deque<TunnelId> unchecked = new ArrayDeque<>();
 
     /** Adopted devices that no plan has contained yet. */
     private final Set<TunnelId> adopted = new HashSet<>();
@@ -126,18 +102,14 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         this.sender = sender;
         this.assignment = new PortAssignment(route, bridge.bridge());
         this.entries = new SharedPortEntries(route, bridge.bridge());
-        this.heartbeats = new Redirect(bridge.capture(), false);
+        this.redirects = new TunnelRedirects(bridge.capture());
     }
 
     /** Adopts the devices that exist. They are kept until {@link #endAdoption}, even if no plan contains them. */
     void adopt() throws NetlinkException {
         read(id -> true);
         adopted.addAll(devices.keySet());
-        devices.forEach((id, device) -> {
-            if (device.redirects().isEmpty()) {
-                lastSent.put(id, System.nanoTime());
-            }
-        });
+        devices.forEach(redirects::onAdopted);
         publish();
     }
 
@@ -284,7 +256,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
         TunnelDevice device = devices.get(id);
         if (device == null || !device.fits(wanted)) {
             remove(id);
-            lastSent.remove(id);
+            redirects.onCreated(id);
             device = TunnelDevice.create(route, id, wanted, bridge.capture());
             devices.put(id, device);
         }
@@ -302,27 +274,10 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     }
 
     private void redirect(TunnelId id, Tunnel tunnel) throws IOException {
-        TunnelDevice device = requireNonNull(devices.get(id));
-        Set<Redirect> onward = redirects(tunnel);
-        if (redirectsHeartbeats && tunnel.is(Role.HEARTBEATS) && !lastSent.containsKey(id)) {
-            try {
-                device.redirect(Sets.union(onward, Set.of(heartbeats)), heartbeats);
-                return;
-            } catch (NetlinkException e) {
-                if (!e.is(Errno.ENOENT, Errno.EOPNOTSUPP)) {
-                    throw e;
-                }
-                redirectsHeartbeats = false;
-                LOG.info(
-                        "Heartbeats are read from each VXLAN device, since tc cannot redirect them (modprobe -a"
-                                + " sch_ingress cls_u32 act_mirred): {}",
-                        e.getMessage());
-            }
-        }
-        device.redirect(onward, heartbeats);
+        redirects.converge(id, requireNonNull(devices.get(id)), tunnel, onward(tunnel));
     }
 
-    private Set<Redirect> redirects(Tunnel tunnel) {
+    private Set<Redirect> onward(Tunnel tunnel) {
         return tunnel.onward().stream()
                 .filter(working::containsKey)
                 .map(id -> new Redirect(requireNonNull(devices.get(id)).index(), tunnel.is(Role.DELIVERS)))
@@ -373,7 +328,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
             if (tunnel != null) {
                 read.put(device.index(), tunnel);
             }
-            if (device.redirects().containsValue(heartbeats)) {
+            if (redirects.passesHeartbeats(device)) {
                 redirecting.add(device.index());
             }
         });
@@ -464,35 +419,20 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     @Override
     public AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException {
         Map<TunnelId, TunnelDevice> before = Map.copyOf(devices);
-        read(redirectsToAudit()::contains);
+        read(redirects.takeDue(working, devices.keySet())::contains);
         ImmutableSet.Builder<InetAddress> used = ImmutableSet.builder();
-        long now = System.nanoTime();
         Set<TunnelId> sending = Maps.filterEntries(devices, each -> {
                     TunnelDevice was = before.get(each.getKey());
                     return was != null && was.sent() != each.getValue().sent();
                 })
                 .keySet();
-        sending.forEach(id -> lastSent.replace(id, now));
+        redirects.onAudit(sending);
         Maps.filterKeys(working, id -> sending.contains(portOf(id)))
                 .values()
                 .forEach(tunnel -> tunnel.remote().ifPresent(used::add));
-        lastSent.values().removeIf(time -> now - time > IDLE.toNanos());
         assignment.recount();
         entries.rereadNext();
         converge();
         return new AgentEvent.FlowsUsed(ImmutableSet.of(), used.build());
-    }
-
-    /** The devices that relay frames, and some of the others in turn. */
-    private Set<TunnelId> redirectsToAudit() {
-        Set<TunnelId> due = new HashSet<>(
-                Maps.filterValues(working, each -> !each.onward().isEmpty()).keySet());
-        if (unchecked.isEmpty()) {
-            unchecked.addAll(devices.keySet());
-        }
-        for (int i = 0; i < FILTERS_PER_AUDIT && !unchecked.isEmpty(); i++) {
-            due.add(unchecked.remove());
-        }
-        return due;
     }
 }
