@@ -76,12 +76,12 @@ class EndpointClaimsTest {
     void mergingTwiceAddsNothing() {
         for (int seed = 0; seed < RUNS; seed++) {
             Random random = new Random(seed);
-            List<EndpointClaim> told = TestClaims.random(random, 6);
-            EndpointClaims once = EndpointClaims.NONE.merge(told).claims();
+            List<EndpointClaim> received = TestClaims.random(random, 6);
+            EndpointClaims once = EndpointClaims.NONE.merge(received).claims();
 
-            EndpointClaims.Merge again = once.merge(told);
+            EndpointClaims.Merge again = once.merge(received);
 
-            assertThat(again.news()).as("seed %d: %s", seed, told).isEmpty();
+            assertThat(again.news()).as("seed %d: %s", seed, received).isEmpty();
             assertThat(again.claims()).isSameAs(once);
         }
     }
@@ -276,11 +276,11 @@ class EndpointClaimsTest {
 
     @Test
     void aPeerMayClaimSoManyAddressesAndNoMoreUntilOldOnesAreForgotten() {
-        List<EndpointClaim> told = new ArrayList<>();
+        List<EndpointClaim> received = new ArrayList<>();
         for (int i = 1; i <= EndpointClaims.MAX_CLAIMS_PER_PEER; i++) {
-            told.add(gone(1, i, AT_NOW));
+            received.add(gone(1, i, AT_NOW));
         }
-        EndpointClaims full = EndpointClaims.NONE.merge(told).claims();
+        EndpointClaims full = EndpointClaims.NONE.merge(received).claims();
         List<EndpointClaim> more =
                 List.of(present(1, 1, AT_NOW + 1), present(1, 99_999, AT_NOW), present(2, 99_999, AT_NOW));
 
@@ -294,16 +294,16 @@ class EndpointClaimsTest {
 
     @Test
     void theNumberOfAllClaimsIsLimited() {
-        List<EndpointClaim> told = new ArrayList<>();
+        List<EndpointClaim> received = new ArrayList<>();
         for (int i = 0; i < EndpointClaims.MAX_CLAIMS + 3; i++) {
-            told.add(present(1 + i % 17, 1 + i, 1));
+            received.add(present(1 + i % 17, 1 + i, 1));
         }
 
-        EndpointClaims full = EndpointClaims.NONE.merge(told).claims();
+        EndpointClaims full = EndpointClaims.NONE.merge(received).claims();
 
         assertThat(full.all()).hasSize(EndpointClaims.MAX_CLAIMS);
-        assertThat(full.merge(told).news()).isEmpty();
-        assertThat(full.merge(told).refused()).hasSize(3);
+        assertThat(full.merge(received).news()).isEmpty();
+        assertThat(full.merge(received).refused()).hasSize(3);
         assertThat(full.mergeOwn(List.of(present(99, 1, 1))).news()).hasSize(1);
     }
 
