@@ -20,9 +20,8 @@ import java.util.regex.Pattern;
  *     otherwise the tool that writes such rules
  * @param place the table and chain; blank if the rule's text names its chain
  * @param rule the rule's text
- * @param location where a rule must be inserted to take precedence over this one, if that is known
  */
-public record FirewallRuleDescription(String program, String place, String rule, Optional<Location> location) {
+public record FirewallRuleDescription(String program, String place, String rule) {
     public static final String IPTABLES = "iptables";
     public static final String NFTABLES = "nftables";
     static final String TRAFFIC_CONTROL = "tc";
@@ -44,18 +43,6 @@ public record FirewallRuleDescription(String program, String place, String rule,
             Map.entry("crowdsec", "CrowdSec"),
             Map.entry("fastdp", "fastdp"));
 
-    /**
-     * A chain, as the firewall's commands name it.
-     *
-     * @param family the table's nftables family; blank for iptables-legacy
-     */
-    public record Location(String family, String table, String chain) {}
-
-    /** Describes a rule without a known location. */
-    public FirewallRuleDescription(String program, String place, String rule) {
-        this(program, place, rule, Optional.empty());
-    }
-
     static FirewallRuleDescription of(Chain chain, Optional<Rule> rule) {
         String place = "table " + chain.table() + ", chain " + chain.name();
         boolean ofIptables =
@@ -66,20 +53,13 @@ public record FirewallRuleDescription(String program, String place, String rule,
         return new FirewallRuleDescription(
                 program,
                 place,
-                rule.isEmpty() ? "policy drop" : text(chain, rule.get().handle()),
-                Optional.of(new Location(
-                        chain.table().family().toString(), chain.table().name(), chain.name())));
+                rule.isEmpty() ? "policy drop" : text(chain, rule.get().handle()));
     }
 
     static FirewallRuleDescription ofIptables(String rule) {
         String[] words = rule.split(" ", -1);
         return new FirewallRuleDescription(
                 program("", words.length > 1 ? words[1] : "").orElse(IPTABLES), "", rule);
-    }
-
-    /** Returns a copy for a rule of iptables-legacy that packets reach from this built-in chain. */
-    FirewallRuleDescription reachedFrom(String table, String chain) {
-        return new FirewallRuleDescription(program, place, rule, Optional.of(new Location("", table, chain)));
     }
 
     /** Returns the rule's location and text. */

@@ -352,10 +352,8 @@ public final class FirewallSimulator {
             ends.stream()
                     .filter(end -> end.verdict() == Verdict.REFUSED)
                     .findFirst()
-                    .map(end -> new Refusal(
-                            end.rule(),
-                            FirewallRuleDescription.ofIptables(end.rule()).reachedFrom(table, hook.name()),
-                            ends.size() == 1))
+                    .map(end ->
+                            new Refusal(end.rule(), FirewallRuleDescription.ofIptables(end.rule()), ends.size() == 1))
                     .ifPresent(found::add);
         }
         return found;

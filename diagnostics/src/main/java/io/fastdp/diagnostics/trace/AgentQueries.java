@@ -137,7 +137,7 @@ final class AgentQueries {
         return used.isEmpty() ? Set.of(IpVersion.IPV4, IpVersion.IPV6) : used;
     }
 
-    IsolatedSubnets isolation() {
+    private IsolatedSubnets isolation() {
         return report.map(AgentReport::isolatedSubnets).orElse(IsolatedSubnets.NONE);
     }
 
@@ -244,7 +244,7 @@ final class AgentQueries {
         Optional<RouterReport.MacOwner> owner = found.flatMap(router ->
                 mac.flatMap(router::ownerOf).filter(each -> !each.name().equals(router.name())));
         if (owner.isEmpty()) {
-            return new Agent(trouble, Optional.empty(), Optional.empty(), List.of());
+            return new Agent(trouble, Optional.empty(), Optional.empty(), List.of(), isolation());
         }
         RouterReport router = found.orElseThrow();
         String name = owner.get().name();
@@ -283,6 +283,7 @@ final class AgentQueries {
                 trouble,
                 Optional.of(new Owner(name, nickname)),
                 Optional.of(path),
-                next.map(first -> Relay.follow(agent, first, name)).orElse(List.of()));
+                next.map(first -> Relay.follow(agent, first, name)).orElse(List.of()),
+                isolation());
     }
 }

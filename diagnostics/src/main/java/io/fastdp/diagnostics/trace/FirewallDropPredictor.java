@@ -52,7 +52,7 @@ final class FirewallDropPredictor {
     }
 
     /** Evaluates the hooks for a packet that is bridged from port to port. */
-    Optional<TraceStep> acrossBridge(boolean bridged) {
+    Optional<TraceStep> acrossBridge() {
         boolean arrivesDirectly =
                 context.source().pod().isEmpty() && context.direct().leg().isPresent();
         String in = context.source()
@@ -66,9 +66,9 @@ final class FirewallDropPredictor {
                 .pod()
                 .map(ContainerDevice::port)
                 .orElse(context.host().portTo(context.target().address().getAddress()));
-        return at(Hook.BRIDGE_FORWARD, in, out, bridged)
-                .or(() -> context.host().filtersBridge() ? forwarded(bridge, bridge, bridged) : Optional.empty())
-                .or(() -> at(Hook.BRIDGE_POSTROUTING, in, out, bridged));
+        return at(Hook.BRIDGE_FORWARD, in, out, true)
+                .or(() -> context.host().filtersBridge() ? forwarded(bridge, bridge, true) : Optional.empty())
+                .or(() -> at(Hook.BRIDGE_POSTROUTING, in, out, true));
     }
 
     /** Evaluates the hooks for a packet that this host forwards. */

@@ -97,7 +97,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         private boolean fromPeer() {
             if (target.pod().isPresent()) {
                 return hasPort(target.pod().get())
-                        && passesFilter(true)
+                        && passesFilter()
                         && toPod(target.pod().get());
             }
             if (host.own().contains(destination)) {
@@ -241,7 +241,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             if (host.refusal().isPresent()) {
                 return path.stop(DecisionSteps.unrouted(host, destination));
             }
-            return isBridged ? passesFilter(true) && toMac() : routed(host.bridge(), false);
+            return isBridged ? passesFilter() && toMac() : routed(host.bridge(), false);
         }
 
         /** Applies service translation. */
@@ -310,13 +310,13 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
 
         private boolean switched(MacAddress mac) {
             // The bridge checks the output port before it calls the firewall.
-            return local(mac).map(this::hasPort).orElse(true) && passesFilter(true) && delivered(mac);
+            return local(mac).map(this::hasPort).orElse(true) && passesFilter() && delivered(mac);
         }
 
         /** Applies the filters that see bridged packets. */
-        private boolean passesFilter(boolean bridged) {
+        private boolean passesFilter() {
             // Network policies are evaluated first.
-            return policies(false) && path.passes(filter.acrossBridge(bridged));
+            return policies(false) && path.passes(filter.acrossBridge());
         }
 
         private boolean policies(boolean own) {

@@ -58,12 +58,8 @@ record StepCounters(
         }
 
         static Counter of(CapturePoint place) {
-            return device(place, false);
-        }
-
-        private static Counter device(CapturePoint place, boolean drops) {
-            return new Counter(
-                    Kind.DEVICE, place.site() + (place.outgoing() ? " out " : " in ") + place.device(), drops);
+            String direction = place.outgoing() ? " out " : " in ";
+            return new Counter(Kind.DEVICE, place.site() + direction + place.device(), false);
         }
 
         /** Counts the packets of the datapath flow with this id. */

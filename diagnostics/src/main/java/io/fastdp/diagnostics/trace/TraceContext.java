@@ -214,14 +214,6 @@ record TraceContext(
             Optional<PathToPeer> connection,
             List<Relay> relays,
             IsolatedSubnets isolation) {
-        Agent(Optional<String> trouble, Optional<Owner> owner, Optional<PathToPeer> connection, List<Relay> relays) {
-            this(trouble, owner, connection, relays, IsolatedSubnets.NONE);
-        }
-
-        Agent with(IsolatedSubnets subnets) {
-            return new Agent(trouble, owner, connection, relays, subnets);
-        }
-
         /** The owner's name to display; blank if it is unknown. */
         String ownerName() {
             return owner.map(Owner::nickname).orElse("");

@@ -122,7 +122,7 @@ final class TraceContextReader implements Closeable {
                 seen,
                 rules,
                 NodeTrafficBlockFinder.of(rules, agentView.peer(), agent.meshPort()),
-                agentView.with(agent.isolation()),
+                agentView,
                 agent.policies(question, source.pod().isPresent(), target),
                 DirectRoute.OFF);
         return context.with(new DirectRouteReader(host, context).departure(agent.directRouting()));

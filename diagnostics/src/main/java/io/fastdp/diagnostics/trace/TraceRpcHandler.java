@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.trace;
 import com.google.common.net.InetAddresses;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.lookup.ContainerDirectory;
 import io.fastdp.diagnostics.lookup.ContainerRuntime;
@@ -122,7 +123,11 @@ public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResp
                             rules,
                             NodeTrafficBlockFinder.of(rules, Optional.of(underlay), meshPort),
                             new Agent(
-                                    Optional.empty(), Optional.empty(), Optional.of(path(previous, uplink)), List.of()),
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    Optional.of(path(previous, uplink)),
+                                    List.of(),
+                                    IsolatedSubnets.NONE),
                             new Policies(blocked.isPresent(), blocked, Optional.empty(), ""),
                             DirectRoute.OFF));
             return observe(host, context, watch, Duration.ofMillis(Math.min(MAX_MILLIS, request.milliseconds())));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.controller.attach.ContainerDevice;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.diagnostics.doctor.reading.NodeTrafficBlockFinder;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.HostFault;
@@ -143,7 +144,8 @@ class PredictedPathTest {
                                 "eth0",
                                 Optional.empty(),
                                 Optional.empty())),
-                        relays),
+                        relays,
+                        IsolatedSubnets.NONE),
                 policies,
                 direct);
     }
