@@ -342,7 +342,7 @@ final class AllocatorTest extends AllocatorScenario {
     void rangeGivenByAnotherThanItsOwnerIsHeldBack() {
         Allocator allocator = shared();
         PeerName liar = THIRD;
-        Ring lie = allocator.ring().transfer(OTHER, US).heldBy(liar);
+        Ring lie = allocator.ring().transfer(OTHER, US, Ring.TRANSFER_STEP).heldBy(liar);
         Span upper = Span.of(Cidr.parse("10.40.0.0/13"));
 
         send(allocator, new StateReceived(Optional.of(liar), AllocationState.of(0, Map.of(), lie)));

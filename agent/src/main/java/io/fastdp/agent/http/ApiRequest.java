@@ -40,16 +40,6 @@ record ApiRequest(
         parameters = Map.copyOf(parameters);
     }
 
-    /** A request from a client that is not a browser. */
-    ApiRequest(
-            String method,
-            String path,
-            Map<String, List<String>> parameters,
-            boolean acceptsJson,
-            boolean crossOrigin) {
-        this(method, path, parameters, acceptsJson, false, crossOrigin);
-    }
-
     /**
      * Reads path and parameters.
      *
@@ -114,10 +104,6 @@ record ApiRequest(
     private static void add(Map<String, List<String>> all, Map<String, List<String>> more) {
         more.forEach((name, values) ->
                 all.computeIfAbsent(name, key -> new ArrayList<>()).addAll(values));
-    }
-
-    static ApiRequest get(String path) {
-        return new ApiRequest("GET", path, Map.of(), false, false);
     }
 
     List<String> all(String name) {

@@ -34,10 +34,6 @@ final class ApiRouter {
     private final ApiAccess access;
     private final AtomicLong requests = new AtomicLong();
 
-    ApiRouter(AgentControl agent) {
-        this(agent, NodeCheck.NONE, new ApiAccess(false));
-    }
-
     /** @param nodeCheck runs the doctor's checks for the web page */
     ApiRouter(AgentControl agent, NodeCheck nodeCheck, ApiAccess access) {
         this.access = access;

@@ -3,6 +3,7 @@ package io.fastdp.agent.http;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
+import io.netty.channel.epoll.Epoll;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -31,7 +32,7 @@ public final class HttpApi implements AutoCloseable {
     private final List<String> lines = new ArrayList<>();
 
     private HttpApi(ApiRouter router, AgentControl control, Optional<ListenAddress> metrics) {
-        this.listeners = HttpListeners.start(router);
+        this.listeners = new HttpListeners(router, Epoll.isAvailable());
         this.router = router;
         this.control = control;
         this.metrics = metrics;

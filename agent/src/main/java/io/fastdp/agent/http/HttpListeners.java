@@ -12,7 +12,6 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -69,20 +68,12 @@ final class HttpListeners implements AutoCloseable {
     private final Function<ListenerRole, HttpConnection.Pipeline> pipelines;
     private volatile boolean controlBoundToLoopback;
 
-    private HttpListeners(ApiRouter router, boolean epoll) {
+    /** Starts the event loop, with epoll or with the portable transport of the JDK. */
+    HttpListeners(ApiRouter router, boolean epoll) {
         this.epoll = epoll;
         this.group = new MultiThreadIoEventLoopGroup(
                 1, Threads.named("fastdp-http"), epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         this.pipelines = surface -> new HttpConnection.Pipeline(surface, router, clients);
-    }
-
-    static HttpListeners start(ApiRouter router) {
-        return new HttpListeners(router, Epoll.isAvailable());
-    }
-
-    /** Without native code. */
-    static HttpListeners startPortable(ApiRouter router) {
-        return new HttpListeners(router, false);
     }
 
     SocketAddress bind(ListenerRole surface, ListenAddress address) throws IOException {

@@ -30,7 +30,8 @@ class ApiAccessTest {
         "POST, /ask, doctor capture, true, true"
     })
     void requestNeedsRoot(String method, String path, String kinds, boolean always, boolean withTheFlag) {
-        ApiRequest request = new ApiRequest(method, path, Map.of("kind", List.of(kinds.split(" "))), false, false);
+        ApiRequest request =
+                new ApiRequest(method, path, Map.of("kind", List.of(kinds.split(" "))), false, false, false);
 
         try (ApiAccess open = new ApiAccess(false);
                 ApiAccess restricted = new ApiAccess(true)) {
@@ -44,7 +45,7 @@ class ApiAccessTest {
         SocketAddress socket = UnixDomainSocketAddress.of("api");
 
         try (ApiAccess access = new ApiAccess(true)) {
-            assertThat(access.refusal(ApiRequest.get("/ring"), socket, socket).join())
+            assertThat(access.refusal(ApiFixtures.get("/ring"), socket, socket).join())
                     .isEmpty();
         }
     }

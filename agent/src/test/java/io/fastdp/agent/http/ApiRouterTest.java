@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ApiRouterTest {
     private final FakeAgentControl agent = new FakeAgentControl();
-    private final ApiRouter router = new ApiRouter(agent);
+    private final ApiRouter router = ApiFixtures.router(agent);
 
     @ParameterizedTest
     @CsvSource({
@@ -69,7 +69,8 @@ class ApiRouterTest {
 
     @Test
     void reportLeavesItsTablesOutIfAskedTo() {
-        ApiResponse brief = answer(new ApiRequest("GET", "/report", Map.of("tables", List.of("false")), false, false));
+        ApiResponse brief =
+                answer(new ApiRequest("GET", "/report", Map.of("tables", List.of("false")), false, false, false));
 
         assertThat(brief.body()).contains("\"Connections\"").doesNotContain("FlowKeys", "\"ShortID\"", "\"LastSeen\"");
     }
@@ -79,7 +80,7 @@ class ApiRouterTest {
         String mac = agent.status().router().macs().get(0).mac();
         Map<String, List<String>> query = Map.of("tables", List.of("false"), "mac", List.of(mac));
 
-        ApiResponse brief = answer(new ApiRequest("GET", "/report", query, false, false));
+        ApiResponse brief = answer(new ApiRequest("GET", "/report", query, false, false, false));
 
         assertThat(brief.body()).contains("\"Via\"", mac).containsOnlyOnce("\"LastSeen\"");
         assertThat(new InProcessDoctorClient(agent).ownerOf(MacAddress.parse(mac)))
@@ -111,7 +112,7 @@ class ApiRouterTest {
     @Test
     void unknownPathsAndWrongMethodsUseWeaveNetsMessages() {
         ApiResponse notFound = get(ListenerRole.CONTROL, "/x");
-        ApiResponse wrongMethod = answer(new ApiRequest("POST", "/status", Map.of(), false, false));
+        ApiResponse wrongMethod = answer(new ApiRequest("POST", "/status", Map.of(), false, false, false));
 
         assertThat(notFound.body()).isEqualTo("404 page not found\n");
         assertThat(wrongMethod.status()).isEqualTo(405);
@@ -132,11 +133,12 @@ class ApiRouterTest {
 
     @Test
     void reportIsJsonOrTheTemplatesOutput() {
-        ApiResponse json = answer(new ApiRequest("GET", "/report", Map.of(), true, false));
+        ApiResponse json = answer(new ApiRequest("GET", "/report", Map.of(), true, false, false));
         ApiResponse template = report("{{.Version}}");
         ApiResponse bad = report("{{nope}}");
         ApiResponse failing = report("{{.DNS.Domain}}");
-        ApiResponse two = answer(new ApiRequest("GET", "/report", Map.of("format", List.of("a", "b")), false, false));
+        ApiResponse two =
+                answer(new ApiRequest("GET", "/report", Map.of("format", List.of("a", "b")), false, false, false));
 
         assertThat(json.contentType()).isEqualTo("application/json");
         assertThat(json.body()).isEqualTo(JsonWriter.goIndented(ReportBuilder.of(agent.status)));
@@ -178,7 +180,7 @@ class ApiRouterTest {
 
     @Test
     void deletingOurPeerMakesTheAgentLeave() {
-        ApiResponse response = answer(new ApiRequest("DELETE", "/peer", Map.of(), false, false));
+        ApiResponse response = answer(new ApiRequest("DELETE", "/peer", Map.of(), false, false, false));
 
         assertThat(response.status()).isEqualTo(204);
         assertThat(agent.left).isTrue();
@@ -230,8 +232,8 @@ class ApiRouterTest {
     @Test
     void theBridgeGetsAnAddressAndLosesIt() {
         ApiResponse exposed = post("/expose/10.32.0.1/12", Map.of("skipNAT", List.of("true")));
-        ApiResponse hidden = answer(new ApiRequest("DELETE", "/expose/10.32.0.1/12", Map.of(), false, false));
-        ApiResponse again = answer(new ApiRequest("DELETE", "/expose/10.32.0.1/12", Map.of(), false, false));
+        ApiResponse hidden = answer(new ApiRequest("DELETE", "/expose/10.32.0.1/12", Map.of(), false, false, false));
+        ApiResponse again = answer(new ApiRequest("DELETE", "/expose/10.32.0.1/12", Map.of(), false, false, false));
 
         assertThat(exposed.status()).isEqualTo(204);
         assertThat(hidden).isEqualTo(ApiResponse.ok("10.32.0.1\n"));
@@ -279,7 +281,7 @@ class ApiRouterTest {
     @ParameterizedTest
     @ValueSource(strings = {"/connect", "/forget", "/attach", "/detach", "/attach-bridge", "/expose/10.32.0.1/12"})
     void webPagesCannotChangeAnything(String path) {
-        ApiRequest request = new ApiRequest("POST", path, Map.of("peer", List.of("evil")), false, true);
+        ApiRequest request = new ApiRequest("POST", path, Map.of("peer", List.of("evil")), false, false, true);
 
         ApiResponse response = answer(request);
 
@@ -288,15 +290,15 @@ class ApiRouterTest {
     }
 
     private ApiResponse report(String format) {
-        return answer(new ApiRequest("GET", "/report", Map.of("format", List.of(format)), false, false));
+        return answer(new ApiRequest("GET", "/report", Map.of("format", List.of(format)), false, false, false));
     }
 
     private ApiResponse post(String path, Map<String, List<String>> form) {
-        return answer(new ApiRequest("POST", path, form, false, false));
+        return answer(new ApiRequest("POST", path, form, false, false, false));
     }
 
     private ApiResponse get(ListenerRole surface, String path) {
-        return router.handle(surface, ApiRequest.get(path))
+        return router.handle(surface, ApiFixtures.get(path))
                 .toCompletableFuture()
                 .join();
     }

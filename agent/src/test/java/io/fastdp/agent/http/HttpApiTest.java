@@ -126,10 +126,10 @@ class HttpApiTest {
 
     @Test
     void thePortableTransportServesToo() throws IOException {
-        ApiRouter router = new ApiRouter(agent);
+        ApiRouter router = ApiFixtures.router(agent);
         Path path = directory.resolve("portable.sock");
 
-        try (HttpListeners listeners = HttpListeners.startPortable(router)) {
+        try (HttpListeners listeners = new HttpListeners(router, false)) {
             InetSocketAddress tcp = (InetSocketAddress) listeners.bind(ListenerRole.CONTROL, ANY_PORT);
             listeners.bind(ListenerRole.CONTROL, new ListenAddress.UnixSocket(path));
 

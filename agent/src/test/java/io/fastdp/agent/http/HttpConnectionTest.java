@@ -30,7 +30,7 @@ class HttpConnectionTest {
     private static final int FUZZ = Integer.getInteger("fastdp.fuzz.iterations", 5_000);
 
     private final FakeAgentControl agent = new FakeAgentControl();
-    private final ApiRouter router = new ApiRouter(agent);
+    private final ApiRouter router = ApiFixtures.router(agent);
     private final ChannelGroup clients = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(false, true);
 

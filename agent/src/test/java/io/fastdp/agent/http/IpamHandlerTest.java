@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class IpamHandlerTest {
     private final FakeAgentControl agent = new FakeAgentControl();
     private final Ledger ledger = new Ledger();
-    private final ApiRouter router = new ApiRouter(agent);
+    private final ApiRouter router = ApiFixtures.router(agent);
 
     @Test
     void withoutAllocationThePathsDoNotExist() {
@@ -157,7 +157,7 @@ class IpamHandlerTest {
     @Test
     void webPagesCannotTakeAddresses() {
         agent.addresses = Optional.of(ledger);
-        ApiRequest request = new ApiRequest("POST", "/ip/c1", Map.of(), false, true);
+        ApiRequest request = new ApiRequest("POST", "/ip/c1", Map.of(), false, false, true);
 
         assertThat(router.handle(ListenerRole.CONTROL, request)
                         .toCompletableFuture()
@@ -172,7 +172,7 @@ class IpamHandlerTest {
         agent.addresses = Optional.of(ledger);
         ledger.silent = true;
         CompletionStage<ApiResponse> answer =
-                router.handle(ListenerRole.CONTROL, new ApiRequest("POST", "/ip/c1", Map.of(), false, false));
+                router.handle(ListenerRole.CONTROL, new ApiRequest("POST", "/ip/c1", Map.of(), false, false, false));
 
         answer.toCompletableFuture().cancel(false);
 
@@ -207,7 +207,7 @@ class IpamHandlerTest {
         agent.status = new StatusBuilder(agent.status).with(ledger.status()).build();
 
         ApiRequest request =
-                new ApiRequest("GET", "/report", Map.of("format", List.of("{{json .IPAM}}")), false, false);
+                new ApiRequest("GET", "/report", Map.of("format", List.of("{{json .IPAM}}")), false, false, false);
         String json = router.handle(ListenerRole.STATUS, request)
                 .toCompletableFuture()
                 .join()
@@ -221,7 +221,7 @@ class IpamHandlerTest {
     }
 
     private ApiResponse get(String path) {
-        return router.handle(ListenerRole.STATUS, ApiRequest.get(path))
+        return router.handle(ListenerRole.STATUS, ApiFixtures.get(path))
                 .toCompletableFuture()
                 .join();
     }
@@ -231,7 +231,7 @@ class IpamHandlerTest {
     }
 
     private ApiResponse call(String method, String path, Map<String, List<String>> parameters) {
-        return router.handle(ListenerRole.CONTROL, new ApiRequest(method, path, parameters, false, false))
+        return router.handle(ListenerRole.CONTROL, new ApiRequest(method, path, parameters, false, false, false))
                 .toCompletableFuture()
                 .join();
     }

@@ -159,8 +159,10 @@ class MulticastHandlerTest {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             parameters.put(namesAndValues[i], List.of(namesAndValues[i + 1]));
         }
-        return new ApiRouter(agent)
-                .handle(ListenerRole.STATUS, new ApiRequest("GET", "/status/multicast", parameters, false, false))
+        return ApiFixtures.router(agent)
+                .handle(
+                        ListenerRole.STATUS,
+                        new ApiRequest("GET", "/status/multicast", parameters, false, false, false))
                 .toCompletableFuture()
                 .join();
     }

@@ -38,8 +38,8 @@ class PeerRpcHandlerTest {
     }
 
     private ApiResponse ask(ListenerRole surface, String method, Map<String, List<String>> parameters) {
-        ApiRouter router = new ApiRouter(agent);
-        return router.handle(surface, new ApiRequest(method, "/ask", parameters, false, false))
+        ApiRouter router = ApiFixtures.router(agent);
+        return router.handle(surface, new ApiRequest(method, "/ask", parameters, false, false, false))
                 .toCompletableFuture()
                 .join();
     }

@@ -19,7 +19,7 @@ class PolicyHandlerTest {
     private final KnownCluster cluster = new KnownCluster();
 
     private String ask(ListenerRole surface, String request) {
-        ApiRouter router = new ApiRouter(agent);
+        ApiRouter router = ApiFixtures.router(agent);
         EmbeddedChannel channel = new EmbeddedChannel(
                 new HttpConnection.Pipeline(surface, router, new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE)));
         channel.writeInbound(Unpooled.copiedBuffer(request, StandardCharsets.UTF_8));

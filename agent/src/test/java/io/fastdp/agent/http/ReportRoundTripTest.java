@@ -113,7 +113,7 @@ class ReportRoundTripTest {
                         List.of("lost"),
                         List.of()));
         assertThat(ReportReader.ipamStatus(Map.of(ReportReader.PATH, written())::get))
-                .contains(new IpamReport.Status(false, "summary"));
+                .contains(new IpamReport.Status(false, "summary", Optional.empty()));
     }
 
     @Test

@@ -17,7 +17,7 @@ class WebPageResponseTest {
     private static final String BROWSER = "text/html,application/xhtml+xml,application/xml;q=0.9,image/webp,*/*;q=0.8";
 
     private final FakeAgentControl agent = new FakeAgentControl();
-    private final ApiRouter router = new ApiRouter(agent);
+    private final ApiRouter router = ApiFixtures.router(agent);
 
     @ParameterizedTest
     @CsvSource(
@@ -51,7 +51,7 @@ class WebPageResponseTest {
 
     @Test
     void nodesAreToldWithTheWayToThem() throws IOException {
-        ApiResponse response = answer(ApiRequest.get("/status/page"));
+        ApiResponse response = answer(ApiFixtures.get("/status/page"));
 
         JsonNode nodes = new ObjectMapper().readTree(response.body()).path("nodes");
         assertThat(nodes)
@@ -65,9 +65,9 @@ class WebPageResponseTest {
         agent.status = new StatusBuilder(agent.status)
                 .notReady(new Problem(ProblemCode.NO_PEER_REACHABLE, "no other node can be reached"))
                 .build();
-        String waiting = answer(ApiRequest.get("/status/page")).body();
+        String waiting = answer(ApiFixtures.get("/status/page")).body();
         agent.status = StatusBuilder.STARTING;
-        String starting = answer(ApiRequest.get("/status/page")).body();
+        String starting = answer(ApiFixtures.get("/status/page")).body();
 
         assertThat(new ObjectMapper().readTree(waiting).at("/problems/0/what").asText())
                 .isEqualTo("no other node can be reached");

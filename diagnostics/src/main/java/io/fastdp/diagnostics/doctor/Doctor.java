@@ -35,6 +35,7 @@ import io.fastdp.diagnostics.doctor.reading.TunnelPacketReader;
 import io.fastdp.diagnostics.flooding.FloodSampler;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.ipam.address.Cidr;
@@ -281,7 +282,15 @@ public final class Doctor {
     private static HostFiles files(DoctorScan scan, DoctorFileReader files, String prefix, List<String> holders) {
         return scan.read(
                 "files",
-                new HostFiles(prefix, Optional.empty(), Long.MAX_VALUE, List.of(), Optional.empty(), Map.of()),
+                new HostFiles(
+                        prefix,
+                        Optional.empty(),
+                        Long.MAX_VALUE,
+                        List.of(),
+                        Optional.empty(),
+                        Map.of(),
+                        LinuxDistribution.UNKNOWN,
+                        CniDirectories.USUAL),
                 () -> files.read(prefix, holders, scan));
     }
 }

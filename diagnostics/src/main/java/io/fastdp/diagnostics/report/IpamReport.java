@@ -83,11 +83,7 @@ public record IpamReport(
      * @param text for people
      * @param waitingFor what the latest pending request waits for, for people
      */
-    public record Status(boolean ready, String text, Optional<String> waitingFor) implements Capitalized {
-        public Status(boolean ready, String text) {
-            this(ready, text, Optional.empty());
-        }
-    }
+    public record Status(boolean ready, String text, Optional<String> waitingFor) implements Capitalized {}
 
     /** The peer whose part of the ring has an address. */
     public Optional<String> ownerOf(Inet4Address address) {

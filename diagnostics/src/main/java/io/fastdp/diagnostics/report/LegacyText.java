@@ -103,7 +103,7 @@ final class LegacyText {
                 .matcher(status)
                 .results()
                 .map(found -> found.group(1).strip())
-                .map(text -> new IpamReport.Status(text.equals("ready"), text))
+                .map(text -> new IpamReport.Status(text.equals("ready"), text, Optional.empty()))
                 .findFirst();
     }
 

@@ -93,6 +93,6 @@ class LegacyTextTest {
 
         assertThat(LegacyText.ipamStatus(policies)).isEmpty();
         assertThat(LegacyText.ipamStatus("Service: ipam\n Status: ready\n\n" + policies))
-                .contains(new IpamReport.Status(true, "ready"));
+                .contains(new IpamReport.Status(true, "ready", Optional.empty()));
     }
 }

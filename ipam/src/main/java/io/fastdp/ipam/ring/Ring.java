@@ -130,11 +130,6 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
                 .toList();
     }
 
-    /** How many addresses the range of this entry, one of {@link #entries}, has. */
-    public long sizeOf(RingEntry entry) {
-        return distance(entry.token(), nextToken(entry.token()));
-    }
-
     /** The owner of the address; empty outside the universe and while the ring is empty. */
     public Optional<PeerName> ownerOf(long address) {
         return universe.contains(address) && !isEmpty()
@@ -205,11 +200,6 @@ public record Ring(Span universe, PeerName self, List<PeerName> seeds, List<Ring
             long count = free.getOrDefault(entry.token(), entry.free());
             return count == entry.free() ? entry : entry.withFree(count).withVersion(entry.version() + 1);
         });
-    }
-
-    /** Transfers all ranges of one peer to another, with {@link #TRANSFER_STEP}. */
-    public Ring transfer(PeerName from, PeerName to) {
-        return transfer(from, to, TRANSFER_STEP);
     }
 
     /**

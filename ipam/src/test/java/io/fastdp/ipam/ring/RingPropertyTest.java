@@ -143,7 +143,8 @@ class RingPropertyTest {
                 .toList();
         Ring used = new Ring(UNIVERSE, peer(2), List.of(peer(1), peer(2)), entries);
         return used.with(entries.stream()
-                .map(entry -> entry.withFree(32L * random.nextInt(1 + (int) used.sizeOf(entry) / 32)))
+                .map(entry -> entry.withFree(32L
+                        * random.nextInt(1 + (int) used.distance(entry.token(), used.nextToken(entry.token())) / 32)))
                 .toList());
     }
 
@@ -161,7 +162,7 @@ class RingPropertyTest {
             List<Span> own = ring.ownedSpans();
             PeerName other = peer(1 + random.nextInt(5));
             if (takeover && (random.nextInt(3) == 0 || own.isEmpty())) {
-                ring = ring.transfer(other, ring.self());
+                ring = ring.transfer(other, ring.self(), Ring.TRANSFER_STEP);
             } else if (!own.isEmpty()) {
                 Span range = own.get(random.nextInt(own.size()));
                 long start = range.start() + random.nextInt((int) range.size());

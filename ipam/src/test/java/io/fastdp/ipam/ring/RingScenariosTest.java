@@ -82,7 +82,7 @@ class RingScenariosTest {
     @Test
     void peerThatWasTakenOverGivesUpWhatItDoesNotUse() {
         Ring returning = founded(1, 2, 3, 4).heldBy(peer(4));
-        Ring theirs = returning.heldBy(peer(1)).transfer(peer(4), peer(1));
+        Ring theirs = returning.heldBy(peer(1)).transfer(peer(4), peer(1), Ring.TRANSFER_STEP);
 
         MergeResult unused = returning.merge(theirs, UNUSED, peer -> "");
         MergeResult inUse = returning
@@ -135,7 +135,7 @@ class RingScenariosTest {
         Ring alone = founded(1);
 
         Ring left = alone.transfer(
-                peer(1), alone.heir(known -> false, Set.of(peer(1))).orElse(PeerName.UNKNOWN));
+                peer(1), alone.heir(known -> false, Set.of(peer(1))).orElse(PeerName.UNKNOWN), Ring.TRANSFER_STEP);
 
         assertThat(left.shares()).isEqualTo(Map.of(PeerName.UNKNOWN, 1_048_576L));
     }

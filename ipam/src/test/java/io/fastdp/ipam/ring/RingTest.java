@@ -56,7 +56,7 @@ class RingTest {
                 .isEqualTo(expected);
         assertThat(ring.entries())
                 .allSatisfy(entry -> assertThat(entry.version()).isZero())
-                .allSatisfy(entry -> assertThat(entry.free()).isEqualTo(ring.sizeOf(entry)));
+                .allSatisfy(entry -> assertThat(entry.free()).isEqualTo(sizeOf(ring, entry)));
         assertThat(ring.entries()).extracting(RingEntry::peer).isSorted();
         assertThat(ring.seeds()).hasSize(peers).isSorted();
     }
@@ -98,7 +98,7 @@ class RingTest {
         Ring again = granted.grant(span(10, 19), peer(3));
         assertThat(text(again)).isEqualTo(".0 p1 v2/10 · .10 p3 v0/10 · .20 p1 v0/44 · .64 p3 v0/64 · .128 p2 v0/128");
 
-        Ring back = again.transfer(peer(3), peer(1));
+        Ring back = again.transfer(peer(3), peer(1), Ring.TRANSFER_STEP);
         assertThat(text(back))
                 .isEqualTo(".0 p1 v2/10 · .10 p1 v100/10 · .20 p1 v0/44 · .64 p1 v100/64 · .128 p2 v0/128");
 
@@ -175,7 +175,7 @@ class RingTest {
     void rangeWhoseVersionCannotRiseStaysWithItsOwner() {
         Ring ring = ring(1, ".0 p1 v4294967295/128 · .128 p1 v4294967290/128");
 
-        Ring moved = ring.transfer(peer(1), peer(2));
+        Ring moved = ring.transfer(peer(1), peer(2), Ring.TRANSFER_STEP);
 
         assertThat(text(moved)).isEqualTo(".0 p1 v4294967295/128 · .128 p2 v4294967295/128");
         assertThatThrownBy(() -> ring.grant(span(0, 3), peer(2))).isInstanceOf(IllegalArgumentException.class);
@@ -214,12 +214,12 @@ class RingTest {
     void transferFromAPeerWithoutSpaceChangesNothing() {
         Ring ring = ring(1, FOUNDED);
 
-        assertThat(ring.transfer(peer(9), peer(1))).isSameAs(ring);
+        assertThat(ring.transfer(peer(9), peer(1), Ring.TRANSFER_STEP)).isSameAs(ring);
     }
 
     @Test
     void spaceMayBeLeftWithoutAnOwner() {
-        Ring ring = ring(1, ".0 p1 v0/256").transfer(peer(1), PeerName.UNKNOWN);
+        Ring ring = ring(1, ".0 p1 v0/256").transfer(peer(1), PeerName.UNKNOWN, Ring.TRANSFER_STEP);
 
         assertThat(text(ring)).isEqualTo(".0 p0 v100/256");
         assertThat(ring.ownedSpans()).isEmpty();
@@ -236,7 +236,7 @@ class RingTest {
         assertThat(ring.ownedSpans()).containsExactly(span(0, 63), span(128, 255));
         assertThat(ring.spansOf(peer(1))).containsExactly(span(64, 127));
         assertThat(ring.shares()).isEqualTo(Map.of(peer(1), 64L, peer(2), 192L));
-        assertThat(ring.sizeOf(ring.entries().get(1))).isEqualTo(192);
+        assertThat(sizeOf(ring, ring.entries().get(1))).isEqualTo(192);
     }
 
     @ParameterizedTest
@@ -338,5 +338,9 @@ class RingTest {
                         .grant(new Span(Ipv4.SPACE - 4, Ipv4.SPACE), peer(1))
                         .entries())
                 .hasSize(3);
+    }
+
+    private static long sizeOf(Ring ring, RingEntry entry) {
+        return ring.distance(entry.token(), ring.nextToken(entry.token()));
     }
 }

@@ -142,7 +142,8 @@ final class SimulatedRings {
         if (random.nextBoolean()) {
             // An orderly leave. The new owner may learn of it later, from any copy of the ring.
             Ring left = ringOf(dead);
-            left.heir(rings::containsKey, rings.keySet()).ifPresent(heir -> receive(heir, left.transfer(dead, heir)));
+            left.heir(rings::containsKey, rings.keySet())
+                    .ifPresent(heir -> receive(heir, left.transfer(dead, heir, Ring.TRANSFER_STEP)));
         }
         rings.remove(dead);
         used.remove(dead);

@@ -13,9 +13,6 @@ import java.time.Duration;
  * @param throttled whether a cgroup quota has ever throttled the agent
  */
 public record CpuLoad(double idle, double stolen, boolean late, Duration ran, Duration waited, boolean throttled) {
-    /** The load of an idle host, which also stands for an unknown load. */
-    public static final CpuLoad NONE = new CpuLoad(1, 0, false, Duration.ZERO, Duration.ZERO, false);
-
     /** A total wait up to this long is ignored. */
     private static final Duration NEGLIGIBLE_WAIT = Duration.ofMillis(300);
     /** The agent is slow if its wait time exceeds its CPU time by this factor. */

@@ -274,16 +274,5 @@ public record NodeReadings(
             Optional<String> ours,
             Map<String, Instant> bare,
             LinuxDistribution distribution,
-            CniDirectories cni) {
-        /** Creates the state of a host whose distribution is unknown. */
-        public HostFiles(
-                String state,
-                Optional<String> unwritable,
-                long free,
-                List<String> plugins,
-                Optional<String> ours,
-                Map<String, Instant> bare) {
-            this(state, unwritable, free, plugins, ours, bare, LinuxDistribution.UNKNOWN, CniDirectories.USUAL);
-        }
-    }
+            CniDirectories cni) {}
 }

@@ -74,6 +74,13 @@ class FileCheckTest {
 
     private static HostFiles files(Optional<String> unwritable, long free, String... plugins) {
         return new HostFiles(
-                "/weavedb/weave", unwritable, free, List.of(plugins), Optional.of("10-weave.conflist"), Map.of());
+                "/weavedb/weave",
+                unwritable,
+                free,
+                List.of(plugins),
+                Optional.of("10-weave.conflist"),
+                Map.of(),
+                LinuxDistribution.UNKNOWN,
+                CniDirectories.USUAL);
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.controller.attach.PodInterfaceSnapshot;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.HostFiles;
+import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,9 @@ class PodCheckTest {
                         1L << 30,
                         List.of("10-weave.conflist"),
                         Optional.of("10-weave.conflist"),
-                        Map.of("cni-1", Instant.EPOCH))))
+                        Map.of("cni-1", Instant.EPOCH),
+                        LinuxDistribution.UNKNOWN,
+                        CniDirectories.USUAL)))
                 .contains("the container of network namespace cni-1 has no interface");
     }
 

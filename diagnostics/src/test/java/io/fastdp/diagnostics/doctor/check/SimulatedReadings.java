@@ -14,6 +14,8 @@ import io.fastdp.diagnostics.doctor.reading.NodeReadings.Host;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.HostFiles;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Service;
 import io.fastdp.diagnostics.flooding.FloodedTraffic;
+import io.fastdp.diagnostics.host.CniDirectories;
+import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ReportReader;
@@ -29,6 +31,7 @@ import io.fastdp.netlink.route.Route;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,9 +113,11 @@ public final class SimulatedReadings {
             1L << 30,
             List.of("10-weave.conflist"),
             Optional.of("10-weave.conflist"),
-            Map.of());
+            Map.of(),
+            LinuxDistribution.UNKNOWN,
+            CniDirectories.USUAL);
     List<Finding> external = List.of();
-    CpuLoad load = CpuLoad.NONE;
+    CpuLoad load = new CpuLoad(1, 0, false, Duration.ZERO, Duration.ZERO, false);
     Map<String, String> refusals = Map.of();
     /** The report's section on direct routing; blank for an agent without the flag. */
     String directRouting = "";
