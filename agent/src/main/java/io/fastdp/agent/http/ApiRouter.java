@@ -179,7 +179,7 @@ final class ApiRouter {
         }
         try {
             Template template = Template.parse(formats.get(0));
-            return ApiResponse.ok(template.print(JsonObject.of(ReportBuilder.of(status)), new ReportTemplateValues()));
+            return ApiResponse.ok(template.print(JsonObject.of(ReportBuilder.of(status))));
         } catch (TemplateException e) {
             return ApiResponse.error(e.isSyntax() ? 400 : 500, String.valueOf(e.getMessage()));
         }

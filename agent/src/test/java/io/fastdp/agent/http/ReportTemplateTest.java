@@ -136,6 +136,6 @@ class ReportTemplateTest {
     }
 
     private String print(String template) throws TemplateException {
-        return Template.parse(template).print(report, new ReportTemplateValues());
+        return Template.parse(template).print(report);
     }
 }

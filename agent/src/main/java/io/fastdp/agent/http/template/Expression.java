@@ -51,7 +51,7 @@ sealed interface Expression {
             for (Expression argument : arguments) {
                 values.add(argument.value(run, dot));
             }
-            return function.apply(run, values);
+            return function.apply(values);
         }
     }
 

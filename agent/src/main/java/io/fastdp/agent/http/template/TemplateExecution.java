@@ -11,18 +11,12 @@ final class TemplateExecution {
     private static final int MAX_OUTPUT = 16 << 20;
     private static final int MAX_STEPS = 500_000;
 
-    private final Template.Values values;
     private final Object root;
     private final StringBuilder out = new StringBuilder();
     private int steps;
 
-    TemplateExecution(Template.Values values, Object root) {
-        this.values = values;
+    TemplateExecution(Object root) {
         this.root = root;
-    }
-
-    Template.Values values() {
-        return values;
     }
 
     Object root() {
@@ -52,29 +46,15 @@ final class TemplateExecution {
     Object walk(Object from, List<String> names, String written) throws TemplateException {
         Object value = from;
         for (String name : names) {
-            if (values.isNil(value)) {
+            if (TemplateValues.isNil(value)) {
                 throw TemplateException.execution("at <" + written + ">: nil pointer evaluating field ." + name);
             }
-            Optional<Object> field = values.field(value, name);
+            Optional<Object> field = TemplateValues.field(value, name);
             if (field.isEmpty()) {
                 throw TemplateException.execution("at <" + written + ">: can't evaluate field " + name);
             }
             value = field.get();
         }
         return value;
-    }
-
-    boolean truth(Object value) {
-        if (value instanceof Boolean truth) {
-            return truth;
-        }
-        if (value instanceof Number number) {
-            return number.doubleValue() != 0;
-        }
-        if (value instanceof String text) {
-            return !text.isEmpty();
-        }
-        return !values.isNil(value)
-                && !values.elements(value).map(List::isEmpty).orElse(false);
     }
 }

@@ -1,5 +1,6 @@
 package io.fastdp.agent.http.template;
 
+import io.fastdp.base.json.JsonWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,18 +31,18 @@ enum TemplateFunction {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    Object apply(TemplateExecution run, List<Object> arguments) throws TemplateException {
+    Object apply(List<Object> arguments) throws TemplateException {
         return switch (this) {
-            case JSON -> run.values().json(only(arguments));
-            case LEN -> length(run, only(arguments));
-            case INDEX -> index(run, arguments);
-            case EQ -> equal(run, arguments);
-            case NE -> !equal(run, arguments);
-            case NOT -> !run.truth(only(arguments));
-            case AND -> chosen(run, arguments, false);
-            case OR -> chosen(run, arguments, true);
-            case PRINT -> joined(run, arguments, "");
-            case PRINTLN -> joined(run, arguments, " ") + "\n";
+            case JSON -> JsonWriter.goCompact(only(arguments));
+            case LEN -> length(only(arguments));
+            case INDEX -> index(arguments);
+            case EQ -> equal(arguments);
+            case NE -> !equal(arguments);
+            case NOT -> !TemplateValues.truth(only(arguments));
+            case AND -> chosen(arguments, false);
+            case OR -> chosen(arguments, true);
+            case PRINT -> joined(arguments, "");
+            case PRINTLN -> joined(arguments, " ") + "\n";
         };
     }
 
@@ -57,36 +58,33 @@ enum TemplateFunction {
                 "wrong number of args for " + word() + ": want " + want + " got " + arguments.size());
     }
 
-    private static Object length(TemplateExecution run, Object value) throws TemplateException {
+    private static Object length(Object value) throws TemplateException {
         if (value instanceof String text) {
             return text.length();
         }
-        return run.values()
-                .elements(value)
+        return TemplateValues.elements(value)
                 .map(List::size)
                 .orElseThrow(() -> TemplateException.execution("error calling len: value has no length"));
     }
 
-    private Object index(TemplateExecution run, List<Object> arguments) throws TemplateException {
+    private Object index(List<Object> arguments) throws TemplateException {
         if (arguments.isEmpty()) {
             throw wrongCount(arguments, "at least 1");
         }
         Object value = arguments.get(0);
         for (Object key : arguments.subList(1, arguments.size())) {
-            value = key instanceof String name ? named(run, value, name) : numbered(run, value, key);
+            value = key instanceof String name ? named(value, name) : numbered(value, key);
         }
         return value;
     }
 
-    private static Object named(TemplateExecution run, Object value, String name) throws TemplateException {
-        return run.values()
-                .field(value, name)
+    private static Object named(Object value, String name) throws TemplateException {
+        return TemplateValues.field(value, name)
                 .orElseThrow(() -> TemplateException.execution("error calling index: no entry " + name));
     }
 
-    private static Object numbered(TemplateExecution run, Object value, Object key) throws TemplateException {
-        List<Object> elements = run.values()
-                .elements(value)
+    private static Object numbered(Object value, Object key) throws TemplateException {
+        List<Object> elements = TemplateValues.elements(value)
                 .orElseThrow(() -> TemplateException.execution("error calling index: value is no list"));
         if (!(key instanceof Number number) || number.longValue() < 0 || number.longValue() >= elements.size()) {
             throw TemplateException.execution("error calling index: index out of range: " + key);
@@ -94,31 +92,31 @@ enum TemplateFunction {
         return elements.get(number.intValue());
     }
 
-    private boolean equal(TemplateExecution run, List<Object> arguments) throws TemplateException {
+    private boolean equal(List<Object> arguments) throws TemplateException {
         if (arguments.size() < 2) {
             throw wrongCount(arguments, "at least 2");
         }
-        String first = run.values().text(arguments.get(0));
+        String first = TemplateValues.text(arguments.get(0));
         return arguments.subList(1, arguments.size()).stream()
-                .anyMatch(other -> run.values().text(other).equals(first));
+                .anyMatch(other -> TemplateValues.text(other).equals(first));
     }
 
-    private Object chosen(TemplateExecution run, List<Object> arguments, boolean wanted) throws TemplateException {
+    private Object chosen(List<Object> arguments, boolean wanted) throws TemplateException {
         if (arguments.isEmpty()) {
             throw wrongCount(arguments, "at least 1");
         }
         for (Object argument : arguments) {
-            if (run.truth(argument) == wanted) {
+            if (TemplateValues.truth(argument) == wanted) {
                 return argument;
             }
         }
         return arguments.get(arguments.size() - 1);
     }
 
-    private static String joined(TemplateExecution run, List<Object> arguments, String separator) {
+    private static String joined(List<Object> arguments, String separator) {
         StringBuilder text = new StringBuilder();
         for (Object argument : arguments) {
-            text.append(text.isEmpty() ? "" : separator).append(run.values().text(argument));
+            text.append(text.isEmpty() ? "" : separator).append(TemplateValues.text(argument));
         }
         return text.toString();
     }

@@ -18,7 +18,7 @@ sealed interface TemplateNode {
     record Output(Expression expression) implements TemplateNode {
         @Override
         public void print(TemplateExecution run, Object dot) throws TemplateException {
-            run.append(run.values().text(expression.value(run, dot)));
+            run.append(TemplateValues.text(expression.value(run, dot)));
         }
     }
 
@@ -28,7 +28,7 @@ sealed interface TemplateNode {
         @Override
         public void print(TemplateExecution run, Object dot) throws TemplateException {
             Object value = condition.value(run, dot);
-            if (run.truth(value)) {
+            if (TemplateValues.truth(value)) {
                 run.printAll(then, setsDot ? value : dot);
             } else {
                 run.printAll(otherwise, dot);
@@ -41,12 +41,11 @@ sealed interface TemplateNode {
         @Override
         public void print(TemplateExecution run, Object dot) throws TemplateException {
             Object value = over.value(run, dot);
-            List<Object> elements = run.values().isNil(value)
+            List<Object> elements = TemplateValues.isNil(value)
                     ? List.of()
-                    : run.values()
-                            .elements(value)
+                    : TemplateValues.elements(value)
                             .orElseThrow(() -> TemplateException.execution(
-                                    "range can't iterate over " + run.values().text(value)));
+                                    "range can't iterate over " + TemplateValues.text(value)));
             for (Object element : elements) {
                 run.printAll(body, element);
             }

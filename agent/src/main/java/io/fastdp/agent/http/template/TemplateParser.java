@@ -120,8 +120,7 @@ final class TemplateParser {
         Token token = peek();
         if (token.kind() == Kind.WORD && !isConstant(token.text())) {
             next();
-            TemplateFunction function = TemplateFunction.named(token.text())
-                    .orElseThrow(() -> error("function \"" + token.text() + "\" not defined"));
+            TemplateFunction function = function(token.text());
             List<Expression> arguments = new ArrayList<>();
             while (startsOperand(peek())) {
                 arguments.add(operand());
@@ -154,9 +153,11 @@ final class TemplateParser {
         if (isConstant(word)) {
             return new Expression.Literal(Boolean.parseBoolean(word));
         }
-        TemplateFunction function =
-                TemplateFunction.named(word).orElseThrow(() -> error("function \"" + word + "\" not defined"));
-        return new Expression.Call(function, List.of());
+        return new Expression.Call(function(word), List.of());
+    }
+
+    private TemplateFunction function(String name) throws TemplateException {
+        return TemplateFunction.named(name).orElseThrow(() -> error("function \"" + name + "\" not defined"));
     }
 
     private Expression parenthesised() throws TemplateException {

@@ -1,7 +1,6 @@
 /**
  * The subset of Go's text templates that {@code fastdp report -f} supports: fields, {@code json}, {@code range}, {@code
- * if}, {@code with} and a few functions. Pure; data is accessed through {@link
- * io.fastdp.agent.http.template.Template.Values}.
+ * if}, {@code with} and a few functions. Pure; a template is executed on a JSON tree.
  */
 @NullMarked
 package io.fastdp.agent.http.template;

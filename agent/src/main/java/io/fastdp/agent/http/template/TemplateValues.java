@@ -1,6 +1,5 @@
-package io.fastdp.agent.http;
+package io.fastdp.agent.http.template;
 
-import io.fastdp.agent.http.template.Template;
 import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.base.json.JsonWriter;
@@ -12,54 +11,63 @@ import java.util.stream.Collectors;
 /**
  * Gives a Go template ({@code fastdp report -f}) access to the report's fields, and prints them as Go would. Stateless.
  */
-final class ReportTemplateValues implements Template.Values {
+final class TemplateValues {
     /**
      * Weave Net's services that are absent from the report when disabled. A template may still refer to them, and gets
      * nil.
      */
     private static final Set<String> SERVICES = Set.of("IPAM", "DNS", "Proxy", "Plugin");
 
-    @Override
-    public Optional<Object> field(Object value, String name) {
+    private TemplateValues() {}
+
+    /** A field of a value; absent if the value has no fields or not this one. */
+    static Optional<Object> field(Object value, String name) {
         if (!(value instanceof JsonObject fields)) {
             return Optional.empty();
         }
         boolean root = fields.value("VersionCheck").isPresent();
         return fields.value(name)
-                .map(ReportTemplateValues::plain)
+                .map(TemplateValues::plain)
                 .or(() -> root && SERVICES.contains(name) ? Optional.of(Json.NULL) : Optional.empty());
     }
 
-    @Override
-    public boolean isNil(Object value) {
+    static boolean isNil(Object value) {
         return Json.NULL.equals(value);
     }
 
-    @Override
-    public Optional<List<Object>> elements(Object value) {
+    /** The elements of a list, or the field values of an object; empty for anything else. */
+    static Optional<List<Object>> elements(Object value) {
         if (value instanceof JsonObject fields) {
             return Optional.of(fields.entries().values().stream()
-                    .map(ReportTemplateValues::plain)
+                    .map(TemplateValues::plain)
                     .toList());
         }
         if (value instanceof List<?> list) {
-            return Optional.of(list.stream().map(ReportTemplateValues::plain).toList());
+            return Optional.of(list.stream().map(TemplateValues::plain).toList());
         }
         return Optional.empty();
     }
 
-    @Override
-    public String json(Object value) {
-        return JsonWriter.goCompact(value);
+    static boolean truth(Object value) {
+        if (value instanceof Boolean truth) {
+            return truth;
+        }
+        if (value instanceof Number number) {
+            return number.doubleValue() != 0;
+        }
+        if (value instanceof String text) {
+            return !text.isEmpty();
+        }
+        return !isNil(value) && !elements(value).map(List::isEmpty).orElse(false);
     }
 
-    @Override
-    public String text(Object value) {
+    /** The value as Go prints it. */
+    static String text(Object value) {
         if (isNil(value)) {
             return "<nil>";
         }
         return elements(value)
-                .map(all -> all.stream().map(this::text).collect(Collectors.joining(" ")))
+                .map(all -> all.stream().map(TemplateValues::text).collect(Collectors.joining(" ")))
                 .map(text -> value instanceof JsonObject ? "{" + text + "}" : "[" + text + "]")
                 .orElseGet(value::toString);
     }
