@@ -5,11 +5,10 @@ import io.fastdp.agent.AgentLifecycle;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.IpamApiClient;
 import io.fastdp.agent.cli.container.AttachBridgeCommand;
-import io.fastdp.agent.cli.container.AttachCommand;
+import io.fastdp.agent.cli.container.AttachCommands;
 import io.fastdp.agent.cli.container.AttachedInterfaces;
 import io.fastdp.agent.cli.container.BridgeInfoCommands;
 import io.fastdp.agent.cli.container.ContainerDirectoryFactory;
-import io.fastdp.agent.cli.container.DetachCommand;
 import io.fastdp.agent.cli.container.DnsCommands;
 import io.fastdp.agent.cli.container.IpCommand;
 import io.fastdp.agent.cli.container.PsCommand;
@@ -195,10 +194,10 @@ public final class Main {
             case REPORT -> agent().report(arguments);
             case CONNECT -> agent().connect(arguments);
             case FORGET -> agent().forget(arguments);
-            case ATTACH -> new AttachCommand(client(), names().ofNode(), console).run(arguments);
-            case DETACH -> new DetachCommand(client(), names().ofNode(), console).run(arguments);
-            case EXPOSE -> new AttachCommand(client(), names().ofNode(), console).expose(arguments);
-            case HIDE -> new DetachCommand(client(), names().ofNode(), console).hide(arguments);
+            case ATTACH -> attachments().attach(arguments);
+            case DETACH -> attachments().detach(arguments);
+            case EXPOSE -> attachments().expose(arguments);
+            case HIDE -> attachments().hide(arguments);
             case ATTACH_BRIDGE -> new AttachBridgeCommand(client(), console).attach(arguments, environment);
             case DETACH_BRIDGE -> new AttachBridgeCommand(client(), console).detach(arguments, environment);
             case DNS_ADD, DNS_REMOVE, DNS_LOOKUP, DNS_ARGS ->
@@ -360,6 +359,10 @@ public final class Main {
 
     private AgentCommands agent() throws IOException {
         return new AgentCommands(client(), console);
+    }
+
+    private AttachCommands attachments() throws IOException {
+        return new AttachCommands(client(), names().ofNode(), console);
     }
 
     private ContainerDirectoryFactory names() throws IOException {
