@@ -127,8 +127,7 @@ public record DockerCheck(Path root) implements ExternalCheck {
         return names.keySet().stream()
                 .filter(subnet -> names.get(subnet).size() > 1)
                 .map(
-                        subnet -> Finding.of(
-                                Severity.NOTE,
+                        subnet -> Finding.note(
                                 "Docker's networks " + String.join(" and ", names.get(subnet))
                                         + " are one network, because they share the subnet " + subnet,
                                 "to separate them, give each a --subnet of its own, and start the agents with --isolate-subnets"))

@@ -56,8 +56,7 @@ record DockerDnsCheck(
         String toDo = "set \"dns\": [\"" + server.getHost() + "\"] in /" + SETTINGS
                 + " and restart Docker, or use `docker run $(fastdp dns-args)`";
         if (configured.indexOf(server.getHost()) != 0) {
-            return Optional.of(Finding.of(
-                    Severity.NOTE,
+            return Optional.of(Finding.note(
                     "Docker does not use the agent as its name server, so only containers that are started with its"
                             + " address in --dns can resolve names on other hosts",
                     toDo));

@@ -4,6 +4,7 @@ import io.fastdp.agent.status.AgentCounters;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.base.log.Problem;
 import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.diagnostics.host.DeviceCounters;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.direct.DirectRoutingStatus;
 import io.fastdp.mesh.MeshStatus.ConnectionState;
@@ -11,8 +12,6 @@ import io.fastdp.multicast.MulticastStatus;
 import io.fastdp.multicast.group.CopyCounts;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -47,10 +46,6 @@ public record MetricsSample(
         long lost,
         Duration processor,
         Set<Problem.Key> conditions) {
-    private static final Path DEVICES = Path.of("/proc/net/dev");
-    /** The index of the transmitted bytes among a device's counters in that file; received bytes come first. */
-    private static final int SENT = 8;
-
     private static final List<String> FULL_QUEUES = List.of("queue_full", "frame_overrun");
 
     /** Octets between the bridge and other nodes. */
@@ -125,12 +120,11 @@ public record MetricsSample(
 
     private static Optional<Traffic> countedTraffic() {
         try {
-            return Files.readAllLines(DEVICES).stream()
-                    .map(String::strip)
-                    .filter(line -> line.startsWith(DeviceNames.ROUTER_PORT + ":") || DeviceNames.isTunnel(line))
-                    .map(line -> line.substring(line.indexOf(':') + 1).strip().split("\\s+"))
-                    .filter(fields -> fields.length > SENT)
-                    .map(fields -> new Traffic(Long.parseLong(fields[0]), Long.parseLong(fields[SENT])))
+            return DeviceCounters.read().stream()
+                    .filter(device ->
+                            device.name().equals(DeviceNames.ROUTER_PORT) || DeviceNames.isTunnel(device.name()))
+                    .map(device ->
+                            new Traffic(device.received().bytes(), device.sent().bytes()))
                     .reduce(Traffic::plus);
         } catch (IOException | NumberFormatException e) {
             return Optional.empty(); // the page omits the traffic plot

@@ -1,7 +1,7 @@
 package io.fastdp.agent.http;
 
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,12 +88,10 @@ record ProcessMetrics(
     }
 
     private static long openDescriptors() {
-        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
-            long count = -1; // the directory's own
-            for (Path ignored : descriptors) {
-                count++;
-            }
-            return Math.max(0, count);
+        try {
+            // The listing itself has a descriptor open.
+            return Math.max(
+                    0, Directories.matching(Path.of("/proc/self/fd"), "*").size() - 1);
         } catch (IOException e) {
             return 0;
         }

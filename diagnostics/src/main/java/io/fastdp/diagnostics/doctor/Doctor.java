@@ -37,9 +37,9 @@ import io.fastdp.diagnostics.flooding.FloodedTraffic;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.diagnostics.packetpath.LinuxDistribution;
 import io.fastdp.diagnostics.report.AgentReport;
+import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.StatusSource;
 import io.fastdp.ipam.address.Cidr;
-import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.net.InetAddress;
@@ -273,7 +273,7 @@ public final class Doctor {
             return FloodedTraffic.NONE;
         }
         int neighbours = (int) agentState.connections().stream()
-                .filter(connection -> connection.state() == ConnectionState.ESTABLISHED)
+                .filter(ConnectionReport::isEstablished)
                 .count();
         return scan.read(
                 "multicast traffic", FloodedTraffic.NONE, () -> FloodSampler.sample(kernel, bridge, neighbours));

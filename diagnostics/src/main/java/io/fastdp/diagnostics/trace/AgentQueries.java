@@ -24,7 +24,6 @@ import io.fastdp.diagnostics.trace.TraceContext.Policies;
 import io.fastdp.diagnostics.trace.TraceContext.Target;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.MeshConfig;
-import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
@@ -271,7 +270,7 @@ final class AgentQueries {
                 peer,
                 connection.map(ConnectionReport::dialledPort).orElse(OptionalInt.empty()),
                 hop.flatMap(TraceContext.Hop::source),
-                connection.map(it -> it.state() == ConnectionState.ESTABLISHED).orElse(!address.isEmpty()),
+                connection.map(ConnectionReport::isEstablished).orElse(!address.isEmpty()),
                 connection.map(MeshHop::overlay).orElse(PathToPeer.FAST),
                 connection.filter(ConnectionReport::encrypted).isPresent(),
                 hop.map(TraceContext.Hop::device).orElse(""),

@@ -5,7 +5,6 @@ import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.log.LogMessageFormatter;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.diagnostics.report.RouterReport;
-import io.fastdp.mesh.MeshStatus.ConnectionState;
 import java.net.InetAddress;
 import java.util.Optional;
 
@@ -36,7 +35,7 @@ record MeshHop(
                         LogMessageFormatter.singleLine(
                                 connection.peer().orElseThrow().nickName()),
                         InetAddresses.forString(connection.host()),
-                        connection.state() == ConnectionState.ESTABLISHED,
+                        connection.isEstablished(),
                         overlay(connection),
                         connection.encrypted(),
                         connection.wireGuard().map(LogMessageFormatter::singleLine)));

@@ -12,7 +12,6 @@ import io.fastdp.controller.attach.NamespaceRef;
 import io.fastdp.controller.attach.PodRoute;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.controller.config.Ipv6Range;
-import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AddressControl;
 import io.fastdp.netlink.NetlinkException;
@@ -163,7 +162,7 @@ final class ProbeEndpoint implements Closeable {
 
     /** Releases the endpoint's address, including one left by an agent that was killed. */
     static void release(AddressControl addresses) {
-        var unused = addresses.ask(number -> new AllocatorEvent.Delete(number, IDENTIFIER));
+        addresses.release(IDENTIFIER);
     }
 
     private static <T> T await(CompletionStage<T> stage) throws IOException, InterruptedException {

@@ -102,7 +102,7 @@ final class AuthoritativeResolver {
         }
         return asked.type().equals(DnsRecordType.PTR)
                 && addressIn(name)
-                        .map(address -> ipv4Of(address).getHostAddress())
+                        .map(address -> Ipv6Range.ipv4Of(address).getHostAddress())
                         .filter(wasKnown)
                         .isPresent()
                 && reverse(name).isEmpty();
@@ -134,7 +134,7 @@ final class AuthoritativeResolver {
         if (asked.type().equals(DnsRecordType.PTR) && !isOurs) {
             return reverse(name)
                     .filter(any -> containerAddresses.isVisibleTo(
-                            client, ipv4Of(addressIn(name).orElseThrow())))
+                            client, Ipv6Range.ipv4Of(addressIn(name).orElseThrow())))
                     .map(found -> query.answer(
                             List.of(new DefaultDnsPtrRecord(asked.name(), DnsRecord.CLASS_IN, options.ttl(), found)),
                             size));
@@ -190,12 +190,8 @@ final class AuthoritativeResolver {
     private Optional<String> reverse(String name) {
         return addressIn(name)
                 .filter(address -> address instanceof Inet4Address
-                        || containerAddresses.of(ipv4Of(address)).contains(address))
-                .flatMap(address -> table.nameOf(ipv4Of(address)));
-    }
-
-    private static Inet4Address ipv4Of(InetAddress address) {
-        return address instanceof Inet4Address ipv4 ? ipv4 : Ipv6Range.ipv4Of(address);
+                        || containerAddresses.of(Ipv6Range.ipv4Of(address)).contains(address))
+                .flatMap(address -> table.nameOf(Ipv6Range.ipv4Of(address)));
     }
 
     /** The address that the name of a reverse lookup stands for. */

@@ -50,15 +50,9 @@ final class RangeGrant {
 
     private Map<Long, RingEntry> touching() {
         Map<Long, RingEntry> touched = new TreeMap<>(entries.subMap(span.start(), span.end()));
-        RingEntry first = entryCovering(span.start());
+        RingEntry first = ring.entryCovering(span.start());
         touched.put(first.token(), first);
         return touched;
-    }
-
-    /** The entry in whose range the address is. */
-    private RingEntry entryCovering(long address) {
-        Map.Entry<Long, RingEntry> floor = entries.floorEntry(address);
-        return floor != null ? floor.getValue() : entries.lastEntry().getValue();
     }
 
     private long nextToken(long address) {
@@ -67,7 +61,7 @@ final class RangeGrant {
     }
 
     private void giveFrom(long start, long free) {
-        RingEntry before = entryCovering(start);
+        RingEntry before = ring.entryCovering(start);
         if (before.token() == start) {
             entries.put(start, raised(before).withFree(free));
         } else {

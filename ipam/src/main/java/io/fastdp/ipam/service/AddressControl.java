@@ -25,6 +25,11 @@ public interface AddressControl {
      */
     CompletableFuture<AllocatorReply> ask(LongFunction<AllocatorEvent.Request> request);
 
+    /** Releases all addresses of an identifier, without waiting for the reply. */
+    default void release(String identifier) {
+        var unused = ask(n -> new AllocatorEvent.Delete(n, identifier));
+    }
+
     /** All addresses by identifier. */
     default CompletableFuture<Map<String, List<Cidr>>> allAddresses() {
         return allAddresses("", new TreeMap<>());

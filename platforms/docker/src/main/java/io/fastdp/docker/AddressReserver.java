@@ -48,9 +48,7 @@ final class AddressReserver {
     synchronized void release(Inet4Address address) {
         requested.remove(address);
         if (!contains(address)) {
-            allocator.ifPresent(it -> {
-                var unused = it.ask(n -> new AllocatorEvent.Delete(n, AttachmentService.reservationOf(address)));
-            });
+            allocator.ifPresent(it -> it.release(AttachmentService.reservationOf(address)));
         }
     }
 

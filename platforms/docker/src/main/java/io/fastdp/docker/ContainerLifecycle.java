@@ -10,7 +10,6 @@ import io.fastdp.controller.attach.NamespaceRef;
 import io.fastdp.controller.attach.RequestedAddress;
 import io.fastdp.dns.DnsService;
 import io.fastdp.dns.NameEntry;
-import io.fastdp.ipam.AllocatorEvent;
 import io.fastdp.ipam.address.Cidr;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -355,18 +354,14 @@ final class ContainerLifecycle {
                     .allAddresses()
                     .thenAccept(all -> all.keySet().stream()
                             .filter(owner -> owner.equals(id) || owner.startsWith(id + ":"))
-                            .forEach(owner -> {
-                                var unusedReply = addresses.ask(n -> new AllocatorEvent.Delete(n, owner));
-                            }));
+                            .forEach(addresses::release));
         });
     }
 
     /** Releases a container's {@code WEAVE_CIDR} addresses, unless it is running again. */
     private void release(String id) {
         if (!running.containsKey(id)) {
-            attachments.addresses().ifPresent(addresses -> {
-                var unused = addresses.ask(n -> new AllocatorEvent.Delete(n, ID_PREFIX + id));
-            });
+            attachments.addresses().ifPresent(addresses -> addresses.release(ID_PREFIX + id));
         }
     }
 }

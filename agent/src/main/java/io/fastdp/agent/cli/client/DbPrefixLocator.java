@@ -3,6 +3,7 @@ package io.fastdp.agent.cli.client;
 import io.fastdp.agent.cli.launch.ManifestVariables;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.http.HttpReply;
+import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.diagnostics.events.EventFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,8 @@ public record DbPrefixLocator(AgentClient agent) {
         if (given.isPresent()) {
             return given.get();
         }
-        Optional<String> reported = queryAgent();
+        Optional<String> reported =
+                hostResources(agent, TIMEOUT).map(names -> names.dbPrefix().strip());
         // An agent in a container reports a path inside that container, which may not exist here.
         return reported.filter(DbPrefixLocator::hasEvents)
                 .or(DbPrefixLocator::latest)
@@ -39,11 +41,14 @@ public record DbPrefixLocator(AgentClient agent) {
                 .orElse(LaunchFlag.DB_PREFIX.defaultValue());
     }
 
-    private Optional<String> queryAgent() {
+    /** The names that the agent uses; empty if it does not answer in time, or is of a release that does not name them. */
+    public static Optional<HostResourceNames> hostResources(AgentClient agent, Duration timeout) {
         try {
-            HttpReply reply = agent.get(HOST_RESOURCES_REQUEST, TIMEOUT);
+            HttpReply reply = agent.get(HOST_RESOURCES_REQUEST, timeout);
             String[] names = reply.body().split("\n", 3);
-            return reply.isSuccess() && names.length == 3 ? Optional.of(names[2].strip()) : Optional.empty();
+            return reply.isSuccess() && names.length == 3
+                    ? Optional.of(new HostResourceNames(names[0], names[1], names[2]))
+                    : Optional.empty();
         } catch (IOException e) {
             return Optional.empty(); // the agent is not running, or is hung
         }

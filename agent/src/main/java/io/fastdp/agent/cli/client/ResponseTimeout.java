@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  */
 public record ResponseTimeout(Optional<Duration> limit, Duration noticeDelay, Runnable notice) {
     /** Longer than the agent spends on any request that does not depend on other nodes. */
-    private static final Duration DEFAULT = Duration.ofSeconds(65);
+    public static final Duration DEFAULT = Duration.ofSeconds(65);
 
     private static final Duration NOTICE_DELAY = Duration.ofSeconds(1);
     private static final Pattern DURATION =

@@ -41,13 +41,17 @@ final class FlowSubcommands {
         List<String> words = read.requireWords(2, Integer.MAX_VALUE).words();
         Datapath datapath = DatapathSubcommands.named(odp, words.get(1));
         String action = words.get(0) + (words.size() - 2);
-        return switch (action) {
-            case "dump0" -> dump(datapath, read.has(Option.FLOW_DETAILS));
-            case "add2" -> add(datapath, words.get(2), words.get(3));
-            case "delete0" -> deleteAll(datapath, read);
-            case "delete1" -> delete(datapath, words.get(2));
-            default -> throw read.misuse();
-        };
+        try {
+            return switch (action) {
+                case "dump0" -> dump(datapath, read.has(Option.FLOW_DETAILS));
+                case "add2" -> add(datapath, words.get(2), words.get(3));
+                case "delete0" -> deleteAll(datapath, read);
+                case "delete1" -> delete(datapath, words.get(2));
+                default -> throw read.misuse();
+            };
+        } catch (FlowTextException e) {
+            throw new IOException("cannot parse the flow: " + e.getMessage(), e);
+        }
     }
 
     private int dump(Datapath datapath, boolean verbose) throws IOException {
@@ -60,12 +64,7 @@ final class FlowSubcommands {
 
     private int add(Datapath datapath, String match, String actions) throws IOException {
         FlowText text = text(datapath, true);
-        FlowPut put;
-        try {
-            put = FlowPut.of(text.parseMatch(match), text.parseActions(actions));
-        } catch (FlowTextException e) {
-            throw unreadable(e);
-        }
+        FlowPut put = FlowPut.of(text.parseMatch(match), text.parseActions(actions));
         throwIfFailed("add", match, odp.flows().put(datapath.index(), List.of(put)));
         return Console.OK;
     }
@@ -75,12 +74,7 @@ final class FlowSubcommands {
         if (match.contains(COUNTERS)) {
             return deleteDumped(datapath, match);
         }
-        FlowMatch parsed;
-        try {
-            parsed = text(datapath, true).parseMatch(match);
-        } catch (FlowTextException e) {
-            throw unreadable(e);
-        }
+        FlowMatch parsed = text(datapath, true).parseMatch(match);
         throwIfFailed("delete", match, odp.flows().deleteByMatch(datapath.index(), List.of(parsed)));
         return Console.OK;
     }
@@ -121,10 +115,6 @@ final class FlowSubcommands {
         return (verbose ? FlowText.verbose() : FlowText.brief())
                 .withPortNames(DatapathSubcommands.portNames(odp, datapath))
                 .at(Duration.ofNanos(System.nanoTime()));
-    }
-
-    private static IOException unreadable(FlowTextException e) {
-        return new IOException("cannot parse the flow: " + e.getMessage(), e);
     }
 
     private static void throwIfFailed(String operation, String match, List<FlowFailure> failures) throws IOException {

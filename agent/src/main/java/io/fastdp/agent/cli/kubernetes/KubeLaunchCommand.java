@@ -119,7 +119,8 @@ public final class KubeLaunchCommand {
     }
 
     private Start start(List<String> arguments) throws FlagException, IOException {
-        String derived = name(arguments);
+        FlagValues identity = identity(arguments);
+        String derived = name(identity);
         FlagValues values = FlagParser.parse(variables.flags(derived, arguments));
         LaunchConfig config = LaunchConfigReader.read(values, variables.nodeName());
         check(config);
@@ -127,7 +128,7 @@ public final class KubeLaunchCommand {
         MembershipMarker membership = new MembershipMarker(config.identity().dbPrefix());
         KubernetesClusterClient cluster = host.cluster();
         String name = config.identity().name().orElse(derived);
-        if (!isNamed(arguments)) {
+        if (!identity.isGiven(LaunchFlag.NAME)) {
             name = uniqueName(cluster, name, dbPrefix, membership);
         }
         List<String> flags = variables.flags(name, arguments);
@@ -309,10 +310,6 @@ public final class KubeLaunchCommand {
         }
     }
 
-    private boolean isNamed(List<String> arguments) throws FlagException {
-        return identity(arguments).isGiven(LaunchFlag.NAME);
-    }
-
     private FlagValues identity(List<String> arguments) throws FlagException {
         List<String> flags = new ArrayList<>(variables.extraArguments());
         flags.addAll(List.of(
@@ -321,8 +318,7 @@ public final class KubeLaunchCommand {
         return FlagParser.parse(flags);
     }
 
-    private String name(List<String> arguments) throws FlagException {
-        FlagValues values = identity(arguments);
+    private static String name(FlagValues values) throws FlagException {
         try {
             return LaunchCommand.peerName(values);
         } catch (FlagException e) {

@@ -15,6 +15,7 @@ import io.fastdp.controller.config.NetworkRole;
 import io.fastdp.controller.config.Secret;
 import io.fastdp.firewall.ExternalPolicyMode;
 import io.fastdp.firewall.FirewallMode;
+import io.fastdp.ipam.AllocatorConfig;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.address.Span;
 import io.fastdp.mesh.peer.PeerName;
@@ -423,11 +424,10 @@ public final class LaunchConfigReader {
             return Optional.empty();
         }
         Cidr cidr = cidr("Unable to parse " + flag.dashed() + ": ", text.get());
-        if (!cidr.isNetwork()) {
-            throw FlagException.fatal("invalid subnet - bits after network prefix are not all zero: " + cidr);
-        }
-        if (cidr.size() < 4) {
-            throw FlagException.fatal("invalid subnet - smaller than minimum size 4: " + cidr);
+        try {
+            AllocatorConfig.requireSubnet(cidr);
+        } catch (IllegalArgumentException e) {
+            throw FlagException.fatal(String.valueOf(e.getMessage()));
         }
         return Optional.of(cidr);
     }

@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.node;
 
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.DbPrefixLocator;
+import io.fastdp.agent.cli.client.ResponseTimeout;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
@@ -78,7 +79,9 @@ public final class ResetCommand {
         Arguments read = Command.RESET.parse(arguments).requireWords(0, 0);
         devices.requireRights();
         boolean runs = agent.isReachable();
-        HostResourceNames parts = runs ? partsOfAgent() : DEFAULT_PARTS;
+        HostResourceNames parts = runs
+                ? DbPrefixLocator.hostResources(agent, ResponseTimeout.DEFAULT).orElse(DEFAULT_PARTS)
+                : DEFAULT_PARTS;
         String dbPrefix = read.option(Option.DB_PREFIX).orElse(parts.dbPrefix());
         Optional<String> error = runs ? leave() : notRunning(dbPrefix);
         if (error.isPresent() && !read.has(Option.FORCE)) {
@@ -93,19 +96,6 @@ public final class ResetCommand {
         console.out().println(removed.isEmpty() ? "nothing to remove" : "removed " + String.join(", ", removed));
         AgentFile.WEAVE_DATABASE.find(dbPrefix).ifPresent(this::warn);
         return Console.OK;
-    }
-
-    private HostResourceNames partsOfAgent() {
-        try {
-            HttpReply reply = agent.get(DbPrefixLocator.HOST_RESOURCES_REQUEST);
-            String[] names = reply.body().split("\n", 3);
-            // An agent of another release may not name them.
-            return reply.isSuccess() && names.length == 3
-                    ? new HostResourceNames(names[0], names[1], names[2])
-                    : DEFAULT_PARTS;
-        } catch (IOException e) {
-            return DEFAULT_PARTS; // The request to leave will fail as well, and report the error.
-        }
     }
 
     private void warn(Path weaveDatabase) {

@@ -28,13 +28,10 @@ final class CacheAdvice {
         if (report.ebpf().isPresent()) {
             return report.ebpf()
                     .filter(CacheReport::hasFailed)
-                    .map(cache -> Finding.of(
-                            Finding.Severity.NOTE,
-                            "the eBPF cache is " + cache.summary(),
-                            "remove that cause, or the flag --ebpf"));
+                    .map(cache -> Finding.note(
+                            "the eBPF cache is " + cache.summary(), "remove that cause, or the flag --ebpf"));
         }
-        return Optional.of(Finding.of(
-                        Finding.Severity.NOTE,
+        return Optional.of(Finding.note(
                         "this node's containers send many packets, and each of them passes the bridge and netfilter",
                         "if no rule of the host must see every packet, start the agent with --ebpf (EBPF=1)"))
                 .filter(note -> wouldHelp);

@@ -21,8 +21,7 @@ final class FixedRangeAdvice {
                 .toList();
         return report.fixedRange()
                 .filter(any -> !holders.isEmpty())
-                .map(fixed -> Finding.of(
-                        Finding.Severity.NOTE,
+                .map(fixed -> Finding.note(
                         "no pod can ask for these addresses of the fixed range " + fixed.range()
                                 + ", which were claimed, or allocated earlier: " + Abridged.join(holders, NAMED),
                         "if a pod needs one of them, recreate its container, or release it with `fastdp ip free`"));

@@ -29,14 +29,14 @@ final class NatAdvice {
 
     private static List<Finding> withFlag(NatReport nat) {
         if (nat.error().isPresent()) {
-            return List.of(note(
+            return List.of(Finding.note(
                     "NAT traversal is off: " + nat.error().get(), "remove that cause, or the flag --nat-traversal"));
         }
         Map<String, List<NatReport.Waiting>> byReason = nat.waiting().stream()
                 .filter(node -> !node.advice().isEmpty())
                 .collect(Collectors.groupingBy(NatReport.Waiting::code, TreeMap::new, Collectors.toList()));
         return byReason.values().stream()
-                .map(nodes -> note(
+                .map(nodes -> Finding.note(
                         "no WireGuard tunnel (UDP " + nat.port() + ") leads to " + names(nodes) + ": "
                                 + nodes.get(0).reason(),
                         nodes.get(0).advice()))
@@ -65,14 +65,10 @@ final class NatAdvice {
             return Optional.empty();
         }
         String how = !isRelayed ? "uses sleeve" : usesSleeve ? "uses sleeve and a relay" : "uses a relay";
-        return Optional.of(note(
+        return Optional.of(Finding.note(
                 "because of NAT, traffic to other nodes " + how + ", which is slower than a direct path in the kernel",
                 (report.lacksPassword() ? "set a password, " : "")
                         + "start the agents with --nat-traversal (NAT_TRAVERSAL=1), and open UDP "
                         + (router.portOrDefault() + 2) + " on a node that all others reach"));
-    }
-
-    private static Finding note(String what, String advice) {
-        return Finding.of(Finding.Severity.NOTE, what, advice);
     }
 }

@@ -26,14 +26,14 @@ final class SecurityAdvice {
             flagsThatAreOff(report, pods).ifPresent(notes::add);
         }
         if (report.isolation().isPresent() && report.lacksPassword()) {
-            notes.add(note(
+            notes.add(Finding.note(
                     "without a password, a container can get into another network through the nodes' tunnel ports",
                     "give all nodes a password"));
         }
         report.isolation()
                 .map(IsolationReport::containersToRecreate)
                 .filter(all -> !all.isEmpty())
-                .ifPresent(all -> notes.add(note(
+                .ifPresent(all -> notes.add(Finding.note(
                         "these containers were attached without --isolate-subnets, so they are not isolated, and do not reach newer ones of their subnet: "
                                 + Abridged.join(all, NAMED),
                         "recreate them")));
@@ -52,7 +52,7 @@ final class SecurityAdvice {
         }
         return gaps.isEmpty()
                 ? Optional.empty()
-                : Optional.of(note(
+                : Optional.of(Finding.note(
                         String.join(", and ", gaps.values()),
                         "unless you depend on that, start the agents with " + String.join(" and ", gaps.keySet())));
     }
@@ -65,9 +65,5 @@ final class SecurityAdvice {
                         || pods.stream()
                                 .flatMap(pod -> Cidr.ipv4(pod.addresses()).stream())
                                 .anyMatch(each -> ifOn.networkOf(each).isPresent()));
-    }
-
-    private static Finding note(String what, String toDo) {
-        return Finding.of(Finding.Severity.NOTE, what, toDo);
     }
 }

@@ -67,6 +67,10 @@ public record Finding(
         return new Finding(severity, what, Optional.empty(), advice, Arrays.asList(evidence), List.of());
     }
 
+    public static Finding note(String what, String advice) {
+        return of(Severity.NOTE, what, advice);
+    }
+
     /** The advice as plain text. */
     public String toDo() {
         return Advice.parse(advice).text();

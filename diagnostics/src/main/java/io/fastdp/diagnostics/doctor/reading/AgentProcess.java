@@ -3,6 +3,7 @@ package io.fastdp.diagnostics.doctor.reading;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.common.primitives.Longs;
+import io.fastdp.base.file.Directories;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -69,15 +70,10 @@ public record AgentProcess(boolean stopped, Duration age, Map<String, Task> task
     }
 
     private static List<Path> folders(Pattern commandLine) throws IOException {
-        List<Path> agents = new ArrayList<>();
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
-            for (Path process : processes) {
-                if (commandLine.matcher(text(process.resolve("cmdline"))).matches()) {
-                    agents.add(process);
-                }
-            }
-        }
-        return agents;
+        return Directories.matching(PROCESSES, "[0-9]*").stream()
+                .filter(process ->
+                        commandLine.matcher(text(process.resolve("cmdline"))).matches())
+                .toList();
     }
 
     /** Returns this process and all fastdp agents and commands, in any network namespace, that have just started. */

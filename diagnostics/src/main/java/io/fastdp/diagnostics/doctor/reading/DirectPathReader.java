@@ -3,7 +3,6 @@ package io.fastdp.diagnostics.doctor.reading;
 import io.fastdp.diagnostics.report.AgentReport;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.direct.kernel.SegmentLookup;
-import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
@@ -30,7 +29,7 @@ public final class DirectPathReader {
             }
             for (ConnectionReport connection : report.router().connections()) {
                 Optional<InetAddress> host = connection.ipAddress();
-                if (connection.state() == ConnectionState.ESTABLISHED
+                if (connection.isEstablished()
                         && !connection.encrypted()
                         && host.isPresent()
                         && SegmentLookup.linkTo(route, host.get()).isPresent()) {

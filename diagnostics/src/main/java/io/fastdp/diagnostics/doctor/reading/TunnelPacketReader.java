@@ -3,7 +3,6 @@ package io.fastdp.diagnostics.doctor.reading;
 import com.google.common.collect.Iterables;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.report.ConnectionReport;
-import io.fastdp.mesh.MeshStatus.ConnectionState;
 import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.NetlinkException;
@@ -90,7 +89,7 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
         Map<NetworkInterface, Set<InetAddress>> expected = new HashMap<>();
         for (ConnectionReport connection : connections.stream().limit(MAX_NODES).toList()) {
             String host = connection.host();
-            if (connection.state() == ConnectionState.ESTABLISHED && InetAddresses.isInetAddress(host)) {
+            if (connection.isEstablished() && InetAddresses.isInetAddress(host)) {
                 InetAddress address = InetAddresses.forString(host);
                 expected.computeIfAbsent(device(new InetSocketAddress(address, port)), device -> new HashSet<>())
                         .add(address);
