@@ -215,10 +215,8 @@ final class AgentFacade implements AgentControl {
     }
 
     private <T> CompletionStage<T> ask(Function<Backend, CompletionStage<T>> what) {
-        return agent.map(what).orElseGet(AgentFacade::starting);
-    }
-
-    private static <T> CompletionStage<T> starting() {
-        return CompletableFuture.failedFuture(new IllegalStateException("the agent is still starting; try again"));
+        return agent.map(what)
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new IllegalStateException("the agent is still starting; try again")));
     }
 }

@@ -291,10 +291,6 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             Phase(Duration limit) {
                 this.limit = limit;
             }
-
-            Duration limit() {
-                return limit;
-            }
         }
 
         private Phase phase = Phase.IDLE;
@@ -337,8 +333,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             stop();
             phase = next;
             ChannelHandlerContext ctx = context;
-            if (ctx != null && !next.limit().isZero()) {
-                timer = ctx.executor().schedule(() -> ctx.close(), next.limit().toMillis(), TimeUnit.MILLISECONDS);
+            if (ctx != null && !next.limit.isZero()) {
+                timer = ctx.executor().schedule(() -> ctx.close(), next.limit.toMillis(), TimeUnit.MILLISECONDS);
             }
         }
 

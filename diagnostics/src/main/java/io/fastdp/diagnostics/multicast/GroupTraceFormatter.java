@@ -326,7 +326,7 @@ public final class GroupTraceFormatter {
                 .toList();
         return reasons.isEmpty()
                 ? overlay + "; it was the next hop to a subscriber until a few seconds ago"
-                : overlay + "; " + abridged(reasons, "; ");
+                : overlay + "; " + Abridged.join(reasons, MAX_NAMES, "; ");
     }
 
     private static String reason(Announcement announced) {
@@ -422,11 +422,7 @@ public final class GroupTraceFormatter {
     }
 
     private static String names(List<Node> nodes) {
-        return abridged(nodes.stream().map(Node::name).sorted().toList(), ", ");
-    }
-
-    private static String abridged(List<String> items, String separator) {
-        return Abridged.join(items, MAX_NAMES, separator);
+        return Abridged.join(nodes.stream().map(Node::name).sorted().toList(), MAX_NAMES);
     }
 
     private static String count(long number, String noun) {

@@ -136,16 +136,12 @@ public final class ReachabilityCheck {
             checkRoundTrip(pod, outside.get(), uplinks);
         } else {
             // A host may deliberately have no external route. Disabled forwarding is still reported.
-            RouteQuestion question = question(pod, others.get(0));
+            RouteQuestion question = RouteQuestion.incoming(bridge.index(), pod, others.get(0));
             Optional<HostFault> setting = pod instanceof Inet6Address
                     ? routes.ipv6ForwardingOff(pod)
                     : routes.refusal(question).filter(HostFault::isSetting);
             add(Effect.PODS, setting.isPresent() ? setting : routes.unusedDefault(question));
         }
-    }
-
-    private RouteQuestion question(InetAddress pod, InetAddress outside) {
-        return RouteQuestion.incoming(bridge.index(), pod, outside);
     }
 
     private boolean isReached(InetAddress outside) {
@@ -158,7 +154,7 @@ public final class ReachabilityCheck {
 
     /** Checks the path from a pod to an external address, and the return path through the same uplink. */
     private void checkRoundTrip(InetAddress pod, InetAddress outside, Set<LinkIndex> uplinks) throws IOException {
-        RouteQuestion there = question(pod, outside);
+        RouteQuestion there = RouteQuestion.incoming(bridge.index(), pod, outside);
         Optional<HostFault> refusal = routes.refusal(there);
         add(Effect.PODS, refusal);
         RouteAnswer answer = routes.lookUp(there);

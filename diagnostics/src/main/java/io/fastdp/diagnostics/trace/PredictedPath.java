@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
-import com.google.common.net.InetAddresses;
+import static com.google.common.net.InetAddresses.toAddrString;
+
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.device.DeviceNames;
@@ -110,7 +111,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         private boolean noPod() {
             return path.stop(
                     host.bridge(),
-                    "no pod here has the address " + text(destination),
+                    "no pod here has the address " + toAddrString(destination),
                     "'fastdp ps' on the nodes shows who has which address");
         }
 
@@ -122,7 +123,8 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                     && target.returnHop().filter(Hop::isRunning).isEmpty()) {
                 path.loseReply(Optional.of(TraceStep.end(
                         target.name(),
-                        "has no route back to " + text(context.question().source()),
+                        "has no route back to "
+                                + toAddrString(context.question().source()),
                         "add one there, or attach the pod again")));
             }
             return path.build(arrives, expectsReply);
@@ -135,7 +137,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             if (source.hop().isEmpty()) {
                 return path.stop(
                         source.name(),
-                        "has no route to " + text(context.question().destination()),
+                        "has no route to " + toAddrString(context.question().destination()),
                         "'ip route' and 'ip -6 route' in the pod list its routes; attach it again, or give this host an address: fastdp expose");
             }
             Hop hop = source.hop().get();
@@ -161,7 +163,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                     true,
                     hop.address().equals(context.question().destination())
                             ? "the destination is on the same network"
-                            : "routed via " + text(hop.address()));
+                            : "routed via " + toAddrString(hop.address()));
             Optional<Link> port = host.link(pod.port());
             path.pass(pod.port(), false, "port of " + host.bridge());
             Optional<Link> bridge = host.link(host.bridge());
@@ -283,7 +285,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return false;
             }
             if (!stays) {
-                path.pass(hop.device(), true, "leaves the pod network for " + text(hop.address()));
+                path.pass(hop.device(), true, "leaves the pod network for " + toAddrString(hop.address()));
                 path.makeUncertain();
                 path.loseReply(host.replyFault()
                         .map(fault -> DecisionSteps.fault(host, fault))
@@ -302,7 +304,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             if (mac.isEmpty()) {
                 return path.stop(
                         host.bridge(),
-                        "no node has the address " + text(destination),
+                        "no node has the address " + toAddrString(destination),
                         "'fastdp ps' on the other nodes shows who has which address");
             }
             return delivered(mac.get());
@@ -374,10 +376,6 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             boolean isSource = source.pod().equals(Optional.of(pod));
             path.pass(isSource ? Site.SOURCE : Site.DESTINATION, pod.device(), false, "arrives");
             return true;
-        }
-
-        private static String text(InetAddress address) {
-            return InetAddresses.toAddrString(address);
         }
     }
 }

@@ -76,7 +76,7 @@ public final class WeaveNetDataWriter {
         before.flatMap(WeaveNetDataFile::reclaimFlag)
                 .ifPresent(flag -> values.put(WeaveNetDataFile.RECLAIM_FLAG, flag));
         ByteBuffer octets = BoltWriter.write(Map.of(WeaveNetDataFile.BUCKET, values), transaction);
-        return new DataFile(octets, writer.addresses(), writer.leftOut);
+        return new DataFile(octets, writer.used.size(), writer.leftOut);
     }
 
     private void add(String identifier, AddressAssignment has) {
@@ -107,10 +107,6 @@ public final class WeaveNetDataWriter {
         List<Cidr> addresses = new ArrayList<>(one.addresses());
         addresses.addAll(other.addresses());
         return new Owned(one.container() || other.container(), addresses);
-    }
-
-    private int addresses() {
-        return used.size();
     }
 
     private long freeIn(Span span) {

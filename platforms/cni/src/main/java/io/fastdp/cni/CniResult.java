@@ -52,12 +52,12 @@ record CniResult(
     record Ip(IpPrefix address, Optional<InetAddress> gateway) {
 
         static InetAddress address(String text) {
-            return hasColon(text) ? InetAddresses.forString(text) : Cidr.parseAddress(text);
+            return text.contains(":") ? InetAddresses.forString(text) : Cidr.parseAddress(text);
         }
 
         /** Parses an address with its prefix length. */
         static IpPrefix prefix(String text) {
-            return hasColon(text) ? IpPrefix.parse(text) : Cidr.parse(text).prefix();
+            return text.contains(":") ? IpPrefix.parse(text) : Cidr.parse(text).prefix();
         }
 
         static String text(IpPrefix prefix) {
@@ -66,10 +66,6 @@ record CniResult(
 
         static String text(InetAddress address) {
             return InetAddresses.toAddrString(address);
-        }
-
-        private static boolean hasColon(String text) {
-            return text.contains(":");
         }
 
         boolean isIpv6() {

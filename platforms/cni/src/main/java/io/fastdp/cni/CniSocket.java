@@ -7,7 +7,6 @@ import io.fastdp.cni.CniException.Code;
 import io.fastdp.controller.attach.AttachmentService;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
@@ -116,10 +115,7 @@ public final class CniSocket implements Closeable {
 
     private static void write(SocketChannel call, CniResponse answer) throws IOException {
         try (call) {
-            ByteBuffer bytes = ByteBuffer.wrap(answer.encode());
-            while (bytes.hasRemaining()) {
-                call.write(bytes);
-            }
+            Channels.newOutputStream(call).write(answer.encode());
         }
     }
 

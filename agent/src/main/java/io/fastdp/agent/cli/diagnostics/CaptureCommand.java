@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.diagnostics;
 
 import com.google.common.net.InetAddresses;
 import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.fastdp.agent.cli.client.AgentClient;
 import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.client.ResponseTimeout;
@@ -26,6 +27,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Inet6Address;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -33,7 +35,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -173,11 +174,7 @@ public final class CaptureCommand {
         CountDownLatch complete = new CountDownLatch(1);
         Thread hook = new Thread(() -> {
             isStopped.set(true);
-            try {
-                boolean unusedInTime = complete.await(GRACE_SECONDS, TimeUnit.SECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            boolean unusedInTime = Uninterruptibles.awaitUninterruptibly(complete, Duration.ofSeconds(GRACE_SECONDS));
         });
         Runtime.getRuntime().addShutdownHook(hook);
         try {
