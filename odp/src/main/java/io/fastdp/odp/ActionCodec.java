@@ -1,5 +1,6 @@
 package io.fastdp.odp;
 
+import static io.fastdp.odp.FlowKeyCodec.u16;
 import static io.fastdp.odp.uapi.OvsActionAttr.*;
 
 import io.fastdp.netlink.AttributeReader;
@@ -94,10 +95,6 @@ final class ActionCodec {
                 yield new Action.Hash(net.getInt(), net.getInt());
             }
         };
-    }
-
-    private static int u16(ByteBuffer from) {
-        return Short.toUnsignedInt(from.getShort());
     }
 
     private static Action branching(AttributeReader reader, int depth) {

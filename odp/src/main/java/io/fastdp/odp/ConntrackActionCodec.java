@@ -7,7 +7,6 @@ import io.fastdp.netlink.AttributeWriter;
 import io.fastdp.netlink.MalformedMessageException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -94,12 +93,10 @@ final class ConntrackActionCodec {
     }
 
     private static Conntrack.Labels labels(ByteBuffer struct) {
-        byte[] bytes = new byte[struct.remaining()];
-        struct.get(bytes);
         int half = FlowKey.CtLabels.BYTES;
         return new Conntrack.Labels(
-                new FlowKey.CtLabels(HexBytes.of(Arrays.copyOf(bytes, half))),
-                new FlowKey.CtLabels(HexBytes.of(Arrays.copyOfRange(bytes, half, 2 * half))));
+                new FlowKey.CtLabels(HexBytes.of(struct.slice(0, half))),
+                new FlowKey.CtLabels(HexBytes.of(struct.slice(half, half))));
     }
 
     private static Conntrack.Nat nat(AttributeReader reader) {

@@ -91,7 +91,7 @@ final class FlagText {
         if (cursor.sees("+") || cursor.sees("-")) {
             return parseMasked(cursor);
         }
-        if (Character.isDigit(peek(cursor))) {
+        if (cursor.seesDigit()) {
             int bits = cursor.number(32);
             int mask = cursor.accept("/") ? cursor.number(32) : exactMask;
             return new int[] {bits, mask};
@@ -101,15 +101,6 @@ final class FlagText {
             bits |= bit(cursor, cursor.word("|,)"));
         } while (cursor.accept("|"));
         return new int[] {bits, exactMask};
-    }
-
-    private static char peek(TextCursor cursor) {
-        for (char digit = '0'; digit <= '9'; digit++) {
-            if (cursor.sees(String.valueOf(digit))) {
-                return digit;
-            }
-        }
-        return ' ';
     }
 
     private int[] parseMasked(TextCursor cursor) {

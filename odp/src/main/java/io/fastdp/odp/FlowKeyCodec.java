@@ -141,7 +141,8 @@ final class FlowKeyCodec {
         return new FlowKey.Mpls(entries);
     }
 
-    private static int fixedLength(int type) {
+    /** The length of the payload of a kind of key; -1 if it varies. */
+    static int fixedLength(int type) {
         return switch (type) {
             case OVS_KEY_ATTR_VLAN,
                     OVS_KEY_ATTR_ETHERTYPE,
@@ -173,7 +174,7 @@ final class FlowKeyCodec {
         return Byte.toUnsignedInt(from.get());
     }
 
-    private static int u16(ByteBuffer from) {
+    static int u16(ByteBuffer from) {
         return Short.toUnsignedInt(from.getShort());
     }
 

@@ -60,11 +60,12 @@ record KeyField(String name, int offset, int length, Style style, int bits) {
         return full;
     }
 
-    void format(byte[] key, byte[] mask, StringBuilder to) {
-        to.append(name).append('=').append(value(key));
-        if (!isFull(mask)) {
-            to.append('/').append(style == Style.DECIMAL || style == Style.FRAGMENT ? hex(number(mask)) : value(mask));
+    String format(byte[] key, byte[] mask) {
+        String text = name + '=' + value(key);
+        if (isFull(mask)) {
+            return text;
         }
+        return text + '/' + (style == Style.DECIMAL || style == Style.FRAGMENT ? hex(number(mask)) : value(mask));
     }
 
     private String value(byte[] payload) {

@@ -6,6 +6,7 @@ import java.math.BigInteger;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Formats flow keys and their masks in the text syntax of {@code ovs-dpctl}. Immutable. */
 final class KeyFormatter {
@@ -23,16 +24,10 @@ final class KeyFormatter {
 
     /** A match, its keys separated by commas. */
     String format(FlowMatch match) {
-        StringBuilder text = new StringBuilder();
-        for (FlowMatch.Field field : match.fields()) {
-            if (isShown(field)) {
-                if (text.length() > 0) {
-                    text.append(',');
-                }
-                text.append(format(field.key(), field.mask()));
-            }
-        }
-        return text.toString();
+        return match.fields().stream()
+                .filter(this::isShown)
+                .map(field -> format(field.key(), field.mask()))
+                .collect(Collectors.joining(","));
     }
 
     private boolean isShown(FlowMatch.Field field) {
@@ -108,17 +103,10 @@ final class KeyFormatter {
     }
 
     private String fields(List<KeyField> fields, byte[] key, byte[] mask) {
-        StringBuilder text = new StringBuilder();
-        for (KeyField field : fields) {
-            boolean shown = !field.isEmpty(mask) || (verbose && field.style() != KeyField.Style.FRAGMENT);
-            if (shown) {
-                if (text.length() > 0) {
-                    text.append(',');
-                }
-                field.format(key, mask, text);
-            }
-        }
-        return text.toString();
+        return fields.stream()
+                .filter(field -> !field.isEmpty(mask) || (verbose && field.style() != KeyField.Style.FRAGMENT))
+                .map(field -> field.format(key, mask))
+                .collect(Collectors.joining(","));
     }
 
     private static String scalar(int value, int mask, int full) {

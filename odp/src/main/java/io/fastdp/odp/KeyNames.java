@@ -141,18 +141,4 @@ final class KeyNames {
     static List<KeyField> fields(int attribute) {
         return FIELDS.getOrDefault(attribute, List.of());
     }
-
-    /** Length of the payload of a kind with fields. */
-    static int length(int attribute) {
-        return switch (attribute) {
-            case OVS_KEY_ATTR_ARP -> 24;
-            case OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV4 -> 16;
-            case OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV6 -> 40;
-            default ->
-                fields(attribute).stream()
-                        .mapToInt(field -> field.offset() + field.length())
-                        .max()
-                        .orElse(0);
-        };
-    }
 }

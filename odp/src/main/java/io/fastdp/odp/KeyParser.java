@@ -48,7 +48,7 @@ final class KeyParser {
     }
 
     private static FlowMatch.Field parseFields(int attribute, List<KeyField> fields, TextCursor cursor) {
-        byte[] key = new byte[KeyNames.length(attribute)];
+        byte[] key = new byte[FlowKeyCodec.fixedLength(attribute)];
         byte[] mask = new byte[key.length];
         while (cursor.more()) {
             String name = cursor.word("=,)");

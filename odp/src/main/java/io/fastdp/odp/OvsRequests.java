@@ -13,6 +13,7 @@ import io.fastdp.netlink.generic.GenericRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Builds Open vSwitch netlink requests and decodes their replies. Every message has a header that names the datapath,
@@ -79,21 +80,16 @@ final class OvsRequests {
         return portIds;
     }
 
-    /** Decodes a reply. */
-    @FunctionalInterface
-    interface Decoder<T> {
-        T decode(GenericMessage message);
-    }
-
     /** Decodes all replies; one that cannot be decoded fails the operation. */
-    static <T> List<T> decode(String operation, List<GenericMessage> replies, Decoder<T> decoder)
+    static <T> List<T> decode(String operation, List<GenericMessage> replies, Function<GenericMessage, T> decoder)
             throws NetlinkException {
         return NetlinkCalls.decoding(
-                operation, () -> replies.stream().map(decoder::decode).toList());
+                operation, () -> replies.stream().map(decoder).toList());
     }
 
     /** The one object that a request asked for. */
-    static <T> T one(String operation, List<GenericMessage> replies, Decoder<T> decoder) throws NetlinkException {
+    static <T> T one(String operation, List<GenericMessage> replies, Function<GenericMessage, T> decoder)
+            throws NetlinkException {
         List<T> decoded = decode(operation, replies, decoder);
         if (decoded.isEmpty()) {
             throw new NetlinkException(operation + ": acknowledged without an answer", Errno.EPROTO);

@@ -2,7 +2,6 @@ package io.fastdp.odp;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /** Maps vport numbers to names and back, for the text form of flows. Immutable. */
 final class PortNames {
@@ -22,15 +21,11 @@ final class PortNames {
         return names.getOrDefault(number, number.toString());
     }
 
-    Optional<VportNumber> find(String name) {
-        return Optional.ofNullable(numbers.get(name));
-    }
-
     /** A name, or a number. */
     VportNumber parse(TextCursor cursor, String word) {
-        Optional<VportNumber> named = find(word);
-        if (named.isPresent()) {
-            return named.get();
+        VportNumber named = numbers.get(word);
+        if (named != null) {
+            return named;
         }
         try {
             return new VportNumber(Integer.parseUnsignedInt(word));

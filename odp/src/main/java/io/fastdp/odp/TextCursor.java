@@ -39,6 +39,10 @@ final class TextCursor {
         return text.startsWith(token, at);
     }
 
+    boolean seesDigit() {
+        return !atEnd() && text.charAt(at) >= '0' && text.charAt(at) <= '9';
+    }
+
     /** Steps over a token if it comes next. */
     boolean accept(String token) {
         if (sees(token)) {

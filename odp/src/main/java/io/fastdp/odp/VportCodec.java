@@ -40,13 +40,8 @@ final class VportCodec {
     }
 
     private static OptionalInt udpPort(AttributeReader options) {
-        while (options.next()) {
-            if (options.type() == OVS_TUNNEL_ATTR_DST_PORT) {
-                // Host order, unlike the ports in flow keys.
-                return OptionalInt.of(options.u16());
-            }
-        }
-        return OptionalInt.empty();
+        // Host order, unlike the ports in flow keys.
+        return options.seek(OVS_TUNNEL_ATTR_DST_PORT) ? OptionalInt.of(options.u16()) : OptionalInt.empty();
     }
 
     private static Vport.Stats stats(AttributeReader attributes) {

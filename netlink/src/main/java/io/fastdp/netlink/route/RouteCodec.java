@@ -151,16 +151,6 @@ final class RouteCodec {
         return new AttributeWriter().putU8(family).putU8(0).putU16(0).putU32(0).putU32(0);
     }
 
-    static AttributeWriter resolve(InetAddress destination) {
-        return new AttributeWriter()
-                .putU8(AddressCodec.family(destination))
-                .putU8(IpPrefix.host(destination).length())
-                .putU16(0)
-                .putU32(0)
-                .putU32(0)
-                .ip(RTA_DST, destination);
-    }
-
     static AttributeWriter ask(RouteQuestion question) {
         int length = IpPrefix.host(question.destination()).length();
         AttributeWriter body = new AttributeWriter()

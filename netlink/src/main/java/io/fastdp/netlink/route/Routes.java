@@ -170,7 +170,7 @@ public final class Routes {
                 RTM_NEWROUTE,
                 payload -> Optional.of(RouteCodec.readPath(payload)));
         Errno[] noRoute = {Errno.ENETUNREACH, Errno.EHOSTUNREACH, Errno.ESRCH};
-        return NetlinkCalls.ifPresent(() -> socket.get(query, RouteCodec.resolve(destination)), noRoute)
+        return NetlinkCalls.ifPresent(() -> socket.get(query, RouteCodec.ask(RouteQuestion.to(destination))), noRoute)
                 .flatMap(found -> found);
     }
 

@@ -14,7 +14,8 @@ import java.util.List;
  */
 final class PacketOutbox {
     private static final int BYTES = 1 << 20;
-    private static final int MAX_PACKETS = 1024;
+    /** The maximum number of packets in the outbox. */
+    static final int MAX_PACKETS = 1024;
 
     /** The maximum size of a shared packet, that of a jumbo frame, since an unmeasured path may have no limit. */
     private static final int MAX_SHARED_PACKET = 9_000;
@@ -143,10 +144,5 @@ final class PacketOutbox {
     /** The next packet of the same queue, or {@link ChannelQueue#NONE}. */
     int following(int packet) {
         return following[packet];
-    }
-
-    /** The maximum number of packets in the outbox. */
-    static int maxPackets() {
-        return MAX_PACKETS;
     }
 }

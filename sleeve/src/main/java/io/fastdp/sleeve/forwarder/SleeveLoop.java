@@ -1,5 +1,6 @@
 package io.fastdp.sleeve.forwarder;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.netlink.NetlinkClosedException;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.DatagramBatch;
@@ -154,12 +155,8 @@ final class SleeveLoop implements Runnable {
 
     /** The longest time to wait, rounded up so that the next task is due when it ends. */
     private int millis() {
-        Duration until = earlier(paths.nextTick(), earlier(filter.nextUpdate(), nextStatistics))
+        Duration until = Comparators.min(paths.nextTick(), Comparators.min(filter.nextUpdate(), nextStatistics))
                 .minus(state.now());
         return until.isNegative() ? 0 : Math.toIntExact(until.plusNanos(999_999).toMillis());
-    }
-
-    private static Duration earlier(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
     }
 }

@@ -22,8 +22,8 @@ final class UdpSender implements PacketSender {
 
     private final UdpSocket socket;
     private final TrafficCounters counts;
-    private final DatagramQueue queue = new DatagramQueue(PacketOutbox.maxPackets());
-    private final SleeveLink[] owners = new SleeveLink[PacketOutbox.maxPackets()];
+    private final DatagramQueue queue = new DatagramQueue(PacketOutbox.MAX_PACKETS);
+    private final SleeveLink[] owners = new SleeveLink[PacketOutbox.MAX_PACKETS];
     private final Set<SleeveLink> refused = new LinkedHashSet<>();
 
     UdpSender(UdpSocket socket, TrafficCounters counts) {
