@@ -14,13 +14,12 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of the netlink sockets of a fake kernel in tests. It implements the receiving side: a bounded queue of
- * datagrams that overflows as a real socket's does. Thread-safe: one lock guards all fields.
+ * datagrams that overflows as a real socket's does. Thread-safe: its monitor guards all fields.
  */
 abstract class FakeTransport implements NetlinkTransport {
     private record Queued(ByteBuffer datagram, boolean partOfDump, boolean truncated) {}
@@ -28,8 +27,6 @@ abstract class FakeTransport implements NetlinkTransport {
     private static final Duration LONGEST = Duration.ofDays(1);
 
     private final int portId;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
     private final Deque<Queued> queue = new ArrayDeque<>();
     private final Set<Integer> groups = new HashSet<>();
     private final Set<NetlinkOption> options = EnumSet.noneOf(NetlinkOption.class);
@@ -53,64 +50,39 @@ abstract class FakeTransport implements NetlinkTransport {
     }
 
     /** Queues a datagram; false if it was lost because the queue is full or the socket closed. */
-    boolean deliver(ByteBuffer datagram, boolean partOfDump, boolean truncated) {
-        lock.lock();
-        try {
-            if (closed) {
-                return false;
-            }
-            if (congested || queue.size() >= budget) {
-                lose();
-                return false;
-            }
-            queue.add(new Queued(copy(datagram), partOfDump, truncated));
-            changed.signalAll();
-            return true;
-        } finally {
-            lock.unlock();
+    synchronized boolean deliver(ByteBuffer datagram, boolean partOfDump, boolean truncated) {
+        if (closed) {
+            return false;
         }
+        if (congested || queue.size() >= budget) {
+            lose();
+            return false;
+        }
+        queue.add(new Queued(copy(datagram), partOfDump, truncated));
+        notifyAll();
+        return true;
     }
 
     /** Drops a message, as the kernel does if the queue is full. */
-    void lose() {
-        lock.lock();
-        try {
-            if (!congested && !options.contains(NetlinkOption.NO_ENOBUFS)) {
-                overrun = true;
-                congested = !queue.isEmpty();
-            }
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+    synchronized void lose() {
+        if (!congested && !options.contains(NetlinkOption.NO_ENOBUFS)) {
+            overrun = true;
+            congested = !queue.isEmpty();
         }
+        notifyAll();
     }
 
-    boolean isInGroup(int group) {
-        lock.lock();
-        try {
-            return groups.contains(group);
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean isInGroup(int group) {
+        return groups.contains(group);
     }
 
     /** Whether a dump has been sent that was not read to its end. */
-    boolean isDumping() {
-        lock.lock();
-        try {
-            return queue.stream().anyMatch(Queued::partOfDump);
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean isDumping() {
+        return queue.stream().anyMatch(Queued::partOfDump);
     }
 
-    void setBudget(int datagrams) {
-        lock.lock();
-        try {
-            budget = datagrams;
-        } finally {
-            lock.unlock();
-        }
+    synchronized void setBudget(int datagrams) {
+        budget = datagrams;
     }
 
     private static ByteBuffer copy(ByteBuffer bytes) {
@@ -121,20 +93,19 @@ abstract class FakeTransport implements NetlinkTransport {
     }
 
     @Override
-    public Optional<ByteBuffer> receive(Duration timeout) throws NetlinkException {
+    public synchronized Optional<ByteBuffer> receive(Duration timeout) throws NetlinkException {
         String operation = "receive from netlink";
-        lock.lock();
         try {
             long left = timeout.compareTo(LONGEST) > 0 ? LONGEST.toNanos() : timeout.toNanos();
+            long deadline = System.nanoTime() + left;
             while (!closed && !overrun && !woken && queue.isEmpty() && left > 0) {
-                left = changed.awaitNanos(left);
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+                left = deadline - System.nanoTime();
             }
             return Optional.ofNullable(taken(operation));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NetlinkException(operation, Errno.EINTR, e);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -187,38 +158,26 @@ abstract class FakeTransport implements NetlinkTransport {
     }
 
     /** Fails if the socket is closed. */
-    void change(String operation, Runnable change) throws NetlinkException {
-        lock.lock();
-        try {
-            if (closed) {
-                throw new NetlinkClosedException(operation);
-            }
-            change.run();
-        } finally {
-            lock.unlock();
+    synchronized void change(String operation, Runnable change) throws NetlinkException {
+        if (closed) {
+            throw new NetlinkClosedException(operation);
         }
+        change.run();
     }
 
     @Override
-    public void wake() {
-        lock.lock();
-        try {
-            woken = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
-        }
+    public synchronized void wake() {
+        woken = true;
+        notifyAll();
     }
 
     @Override
     public void close() {
-        lock.lock();
-        try {
+        // Not a synchronized method: an override takes the lock of its kernel first.
+        synchronized (this) {
             closed = true;
             queue.clear();
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+            notifyAll();
         }
     }
 }

@@ -16,7 +16,6 @@ final class KernelFlow {
     private byte[] actions;
     private long packets;
     private long bytes;
-    private int tcpFlags;
     private long usedMillis;
 
     KernelFlow(KernelMatch match, Optional<HexBytes> ufid, byte[] actions) {
@@ -50,7 +49,6 @@ final class KernelFlow {
     void clearStats() {
         packets = 0;
         bytes = 0;
-        tcpFlags = 0;
         usedMillis = 0;
     }
 
@@ -73,9 +71,6 @@ final class KernelFlow {
         if (packets != 0) {
             writer.flag(OVS_FLOW_ATTR_PAD);
             writer.nest(OVS_FLOW_ATTR_STATS, struct -> struct.putU64(packets).putU64(bytes));
-        }
-        if (tcpFlags != 0) {
-            writer.u8(OVS_FLOW_ATTR_TCP_FLAGS, tcpFlags);
         }
         boolean fits = !dump || actions.length < MAX_DUMPED_ACTIONS;
         if (fits && (omit & OVS_UFID_F_OMIT_ACTIONS) == 0) {

@@ -23,7 +23,32 @@ final class KernelMatch {
     private static final int ETH_P_MPLS_UC = 0x8847;
     private static final int ETH_P_MPLS_MC = 0x8848;
     private static final int TYPE_BITS = 6;
-    private static final Map<Integer, Integer> LENGTHS = lengths();
+    private static final Map<Integer, Integer> LENGTHS = Map.ofEntries(
+            Map.entry(OVS_KEY_ATTR_PRIORITY, 4),
+            Map.entry(OVS_KEY_ATTR_IN_PORT, 4),
+            Map.entry(OVS_KEY_ATTR_ETHERNET, 12),
+            Map.entry(OVS_KEY_ATTR_VLAN, 2),
+            Map.entry(OVS_KEY_ATTR_ETHERTYPE, 2),
+            Map.entry(OVS_KEY_ATTR_IPV4, 12),
+            Map.entry(OVS_KEY_ATTR_IPV6, 40),
+            Map.entry(OVS_KEY_ATTR_TCP, 4),
+            Map.entry(OVS_KEY_ATTR_UDP, 4),
+            Map.entry(OVS_KEY_ATTR_ICMP, 2),
+            Map.entry(OVS_KEY_ATTR_ICMPV6, 2),
+            Map.entry(OVS_KEY_ATTR_ARP, 24),
+            Map.entry(OVS_KEY_ATTR_ND, 28),
+            Map.entry(OVS_KEY_ATTR_SKB_MARK, 4),
+            Map.entry(OVS_KEY_ATTR_SCTP, 4),
+            Map.entry(OVS_KEY_ATTR_TCP_FLAGS, 2),
+            Map.entry(OVS_KEY_ATTR_DP_HASH, 4),
+            Map.entry(OVS_KEY_ATTR_RECIRC_ID, 4),
+            Map.entry(OVS_KEY_ATTR_CT_STATE, 4),
+            Map.entry(OVS_KEY_ATTR_CT_ZONE, 2),
+            Map.entry(OVS_KEY_ATTR_CT_MARK, 4),
+            Map.entry(OVS_KEY_ATTR_CT_LABELS, 16),
+            Map.entry(OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV4, 16),
+            Map.entry(OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV6, 40),
+            Map.entry(OVS_KEY_ATTR_IPV6_EXTHDRS, 2));
     /** The fixed part of the order in dumps. */
     private static final int[] METADATA = {
         OVS_KEY_ATTR_RECIRC_ID,
@@ -55,41 +80,6 @@ final class KernelMatch {
         flatMask.computeIfPresent(OVS_KEY_ATTR_IN_PORT, (type, bits) -> ones(bits));
         // A flow that names no VLAN tag matches untagged packets only.
         flatMask.putIfAbsent(OVS_KEY_ATTR_VLAN, new byte[] {-1, -1});
-    }
-
-    private static Map<Integer, Integer> lengths() {
-        Map<Integer, Integer> lengths = new LinkedHashMap<>();
-        int[][] table = {
-            {OVS_KEY_ATTR_PRIORITY, 4},
-            {OVS_KEY_ATTR_IN_PORT, 4},
-            {OVS_KEY_ATTR_ETHERNET, 12},
-            {OVS_KEY_ATTR_VLAN, 2},
-            {OVS_KEY_ATTR_ETHERTYPE, 2},
-            {OVS_KEY_ATTR_IPV4, 12},
-            {OVS_KEY_ATTR_IPV6, 40},
-            {OVS_KEY_ATTR_TCP, 4},
-            {OVS_KEY_ATTR_UDP, 4},
-            {OVS_KEY_ATTR_ICMP, 2},
-            {OVS_KEY_ATTR_ICMPV6, 2},
-            {OVS_KEY_ATTR_ARP, 24},
-            {OVS_KEY_ATTR_ND, 28},
-            {OVS_KEY_ATTR_SKB_MARK, 4},
-            {OVS_KEY_ATTR_SCTP, 4},
-            {OVS_KEY_ATTR_TCP_FLAGS, 2},
-            {OVS_KEY_ATTR_DP_HASH, 4},
-            {OVS_KEY_ATTR_RECIRC_ID, 4},
-            {OVS_KEY_ATTR_CT_STATE, 4},
-            {OVS_KEY_ATTR_CT_ZONE, 2},
-            {OVS_KEY_ATTR_CT_MARK, 4},
-            {OVS_KEY_ATTR_CT_LABELS, 16},
-            {OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV4, 16},
-            {OVS_KEY_ATTR_CT_ORIG_TUPLE_IPV6, 40},
-            {OVS_KEY_ATTR_IPV6_EXTHDRS, 2}
-        };
-        for (int[] row : table) {
-            lengths.put(row[0], row[1]);
-        }
-        return lengths;
     }
 
     /** The match of a flow request. */
@@ -163,20 +153,14 @@ final class KernelMatch {
                 throw Refusal.invalid("mask has attribute " + type + " that the key has not");
             }
         }
-        boolean tagMatched = mask.find(OVS_KEY_ATTR_VLAN)
-                .filter(bytes -> !RawAttributes.isZero(bytes))
-                .isPresent();
-        boolean insideMatched = mask.find(OVS_KEY_ATTR_ENCAP)
-                .filter(bytes -> !RawAttributes.isZero(bytes))
-                .isPresent();
+        boolean tagMatched = mask.hasNonZero(OVS_KEY_ATTR_VLAN);
+        boolean insideMatched = mask.hasNonZero(OVS_KEY_ATTR_ENCAP);
         if (tagMatched && !insideMatched) {
             throw Refusal.invalid("VLAN attribute unexpected: the mask says nothing of what is behind the tag");
         }
         boolean typeMatched = etherType(mask) == 0xffff;
         for (int type : new int[] {OVS_KEY_ATTR_IPV4, OVS_KEY_ATTR_IPV6, OVS_KEY_ATTR_ARP}) {
-            boolean matched = mask.find(type)
-                    .filter(bytes -> !RawAttributes.isZero(bytes))
-                    .isPresent();
+            boolean matched = mask.hasNonZero(type);
             if (matched && !typeMatched) {
                 throw Refusal.invalid("unexpected mask for attribute " + type + ": ethertype is not matched exactly");
             }
@@ -366,7 +350,7 @@ final class KernelMatch {
             if (type == OVS_KEY_ATTR_TUNNEL && !key.has(type)) {
                 writer.nest(type, nest -> nest.u8(OVS_TUNNEL_KEY_ATTR_TTL, 0));
             } else if (type == OVS_KEY_ATTR_IN_PORT && key.has(type)) {
-                boolean exact = !RawAttributes.isZero(mask.find(type).orElse(new byte[4]));
+                boolean exact = mask.hasNonZero(type);
                 writer.u32(type, exact ? -1 : 0xffff0000);
             } else if (key.has(type) || mask.has(type) || alwaysShown(type) || type == OVS_KEY_ATTR_ETHERTYPE) {
                 writeField(writer, type, mask.find(type).orElse(new byte[LENGTHS.getOrDefault(type, 0)]));

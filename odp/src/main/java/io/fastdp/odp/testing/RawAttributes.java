@@ -44,6 +44,10 @@ record RawAttributes(Map<Integer, byte[]> byType) {
         return byType.containsKey(type);
     }
 
+    boolean hasNonZero(int type) {
+        return find(type).filter(bytes -> !isZero(bytes)).isPresent();
+    }
+
     Optional<byte[]> find(int type) {
         return Optional.ofNullable(byType.get(type));
     }
