@@ -16,26 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Builds an {@link AllocatorStatus} from the allocator's current state, without changing that state. */
-final class AllocatorStatusBuilder {
-    private final AllocatorConfig config;
-    private final AddressLedger ledger;
-    private final PeerDirectory peers;
-    private final ElectionDriver election;
-    private final PendingRequests pending;
-
-    AllocatorStatusBuilder(
-            AllocatorConfig config,
-            AddressLedger ledger,
-            PeerDirectory peers,
-            ElectionDriver election,
-            PendingRequests pending) {
-        this.config = config;
-        this.ledger = ledger;
-        this.peers = peers;
-        this.election = election;
-        this.pending = pending;
-    }
-
+record AllocatorStatusBuilder(
+        AllocatorConfig config,
+        AddressLedger ledger,
+        PeerDirectory peers,
+        ElectionDriver election,
+        PendingRequests pending) {
     AllocatorStatus status(Map<Long, PeerName> clashing, List<String> losing, RangeTakeover takeover) {
         List<AddressConflict> strays = new ArrayList<>();
         List<AddressConflict> clashes = new ArrayList<>();

@@ -25,21 +25,11 @@ import java.util.stream.Collectors;
  * Serves the web status page, as one self-contained HTML file, and the JSON data that it polls. The resource files are
  * not cached, because they are rarely requested. Thread-safe.
  */
-final class WebPage {
+record WebPage(AgentControl agent, MetricsHistory history, WebPageFindings findings) {
     /** A placeholder for the content of a file or for the initial data. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([^{}]+)}}");
 
     private static final String DATA = "data";
-
-    private final AgentControl agent;
-    private final MetricsHistory history;
-    private final WebPageFindings findings;
-
-    WebPage(AgentControl agent, MetricsHistory history, WebPageFindings findings) {
-        this.agent = agent;
-        this.history = history;
-        this.findings = findings;
-    }
 
     /** The HTML page with the initial data. */
     ApiResponse page() {

@@ -28,19 +28,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Builds the JSON data that the web status page displays. Times are Unix time in seconds. */
-final class WebPageData {
+record WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings findings) {
     /** How many of the most frequently blocked ports are listed. */
     private static final int PORTS = 10;
-
-    private final AgentStatus status;
-    private final MetricsHistory history;
-    private final WebPageFindings findings;
-
-    WebPageData(AgentStatus status, MetricsHistory history, WebPageFindings findings) {
-        this.status = status;
-        this.history = history;
-        this.findings = findings;
-    }
 
     /** @param hang present if the agent is hung and must be restarted */
     JsonObject all(Optional<String> hang, Instant now) {

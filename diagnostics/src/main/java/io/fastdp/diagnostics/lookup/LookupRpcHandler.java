@@ -15,21 +15,12 @@ import java.util.List;
  * Handles another node's RPC request to look up a container name: responds with the matching local containers and their
  * addresses. Stateless; blocks on netlink and Docker.
  */
-public final class LookupRpcHandler implements RpcHandler<LookupRpcHandler.Request, LookupRpcHandler.Response> {
+public record LookupRpcHandler(NetlinkKernel kernel, String bridge, ContainerRuntime docker)
+        implements RpcHandler<LookupRpcHandler.Request, LookupRpcHandler.Response> {
     public static final RpcKind<Request, Response> KIND =
             RpcKind.of("lookup", RpcKind.Access.MEMBERS, Request.class, Response.class);
 
     private static final int MAX_MATCHES = 8;
-
-    private final NetlinkKernel kernel;
-    private final String bridge;
-    private final ContainerRuntime docker;
-
-    public LookupRpcHandler(NetlinkKernel kernel, String bridge, ContainerRuntime docker) {
-        this.kernel = kernel;
-        this.bridge = bridge;
-        this.docker = docker;
-    }
 
     /** Names a container as the user typed it. */
     public record Request(String name) implements JsonRecord {}

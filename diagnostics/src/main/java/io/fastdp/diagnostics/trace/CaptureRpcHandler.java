@@ -20,8 +20,12 @@ import java.util.stream.Stream;
 /**
  * Handles another node's request to capture the packets of a local pod. The response holds the first bytes of a limited
  * number of packets. Stateless; blocks for the duration of the capture.
+ *
+ * @param program the application name to write into the file
+ * @param docker gives containers their names
  */
-public final class CaptureRpcHandler implements RpcHandler<CaptureRpcHandler.Request, CaptureRpcHandler.Response> {
+public record CaptureRpcHandler(NetlinkKernel kernel, HostResourceNames parts, String program, ContainerRuntime docker)
+        implements RpcHandler<CaptureRpcHandler.Request, CaptureRpcHandler.Response> {
     public static final RpcKind<Request, Response> KIND =
             RpcKind.of("capture", RpcKind.Access.WITH_PASSWORD, Request.class, Response.class);
 
@@ -31,24 +35,6 @@ public final class CaptureRpcHandler implements RpcHandler<CaptureRpcHandler.Req
     private static final int MAX_PACKETS = 2000;
     private static final int SNAP = 160;
     private static final int MAX_MILLIS = 40_000;
-
-    private final NetlinkKernel kernel;
-    private final HostResourceNames parts;
-    private final String program;
-    private final ContainerRuntime docker;
-
-    /**
-     * Creates the handler.
-     *
-     * @param program the application name to write into the file
-     * @param docker gives containers their names
-     */
-    public CaptureRpcHandler(NetlinkKernel kernel, HostResourceNames parts, String program, ContainerRuntime docker) {
-        this.kernel = kernel;
-        this.docker = docker;
-        this.parts = parts;
-        this.program = program;
-    }
 
     /** What to capture, within the limits of a remote capture. Older versions do not send {@code packets}. */
     public record Request(String pod, Optional<String> other, int protocol, int port, long milliseconds, long packets)

@@ -36,42 +36,24 @@ import java.util.function.Supplier;
 /**
  * Handles another node's trace request on the destination node: it predicts the probe's path here and reports where the
  * probe was seen. It reveals nothing about other packets. Stateless; blocks for a few seconds at most.
+ *
+ * @param meshPort the TCP port of the mesh
+ * @param docker gives containers their names
+ * @param policyDrops reads the same counter as {@link Tracer.Agent#policyDrops}
+ * @param agent the status pages of this node's agent
  */
-public final class TraceRpcHandler implements RpcHandler<TraceRequest, TraceResponse> {
+public record TraceRpcHandler(
+        NetlinkKernel kernel,
+        HostResourceNames parts,
+        int meshPort,
+        ContainerRuntime docker,
+        Supplier<Optional<Long>> policyDrops,
+        StatusSource agent)
+        implements RpcHandler<TraceRequest, TraceResponse> {
     public static final RpcKind<TraceRequest, TraceResponse> KIND =
             RpcKind.of("trace", RpcKind.Access.MEMBERS, TraceRequest.class, TraceResponse.class);
 
     private static final int MAX_MILLIS = 3000;
-
-    private final NetlinkKernel kernel;
-    private final HostResourceNames parts;
-    private final int meshPort;
-    private final ContainerRuntime docker;
-    private final Supplier<Optional<Long>> policyDrops;
-    private final StatusSource agent;
-
-    /**
-     * Creates the handler.
-     *
-     * @param meshPort the TCP port of the mesh
-     * @param docker gives containers their names
-     * @param policyDrops reads the same counter as {@link Tracer.Agent#policyDrops}
-     * @param agent the status pages of this node's agent
-     */
-    public TraceRpcHandler(
-            NetlinkKernel kernel,
-            HostResourceNames parts,
-            int meshPort,
-            ContainerRuntime docker,
-            Supplier<Optional<Long>> policyDrops,
-            StatusSource agent) {
-        this.kernel = kernel;
-        this.agent = agent;
-        this.policyDrops = policyDrops;
-        this.docker = docker;
-        this.parts = parts;
-        this.meshPort = meshPort;
-    }
 
     /**
      * Captures the probe and returns this node's part of the trace.

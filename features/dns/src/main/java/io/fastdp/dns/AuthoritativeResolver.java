@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  * Builds authoritative DNS responses (A, AAAA, PTR, SOA and negative ones) from the table of container names. Confined
  * to one thread.
  */
-final class AuthoritativeResolver {
+record AuthoritativeResolver(NameTable table, DnsOptions options, ContainerAddressIndex containerAddresses) {
     private static final Pattern REVERSE = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)\\.(\\d+)\\.in-addr\\.arpa\\.");
 
     private static final Pattern REVERSE_IPV6 = Pattern.compile("((?:[0-9a-f]\\.){32})ip6\\.arpa\\.");
@@ -43,16 +43,6 @@ final class AuthoritativeResolver {
      * have.
      */
     private static final List<Integer> SOA_NUMBERS = List.of(1, 3600, 600, 86_400);
-
-    private final NameTable table;
-    private final DnsOptions options;
-    private final ContainerAddressIndex containerAddresses;
-
-    AuthoritativeResolver(NameTable table, DnsOptions options, ContainerAddressIndex containerAddresses) {
-        this.containerAddresses = containerAddresses;
-        this.table = table;
-        this.options = options;
-    }
 
     private static Optional<DnsQuestion> internetQuestion(DnsQuery query) {
         return query.question().filter(asked -> asked.dnsClass() == DnsRecord.CLASS_IN);

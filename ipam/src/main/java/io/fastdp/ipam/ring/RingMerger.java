@@ -29,28 +29,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The copy is refused if the merge would take away an address that is in use here. This class tests exactly the
  * addresses that we would lose. Weave Net's test is less precise: it misses some of them, and it refuses some harmless
  * merges, such as every one that splits the last range of the ring.
+ *
+ * @param ownEntriesCurrent false if other peers may know newer versions of our own ranges
  */
-final class RingMerger {
-    private final Ring ours;
-    private final Ring received;
-    private final Predicate<Span> allocatedHere;
-    private final Function<PeerName, String> nickName;
-    private final boolean ownEntriesCurrent;
-
-    /** {@code ownEntriesCurrent} is false if other peers may know newer versions of our own ranges. */
-    RingMerger(
-            Ring ours,
-            Ring received,
-            Predicate<Span> allocatedHere,
-            Function<PeerName, String> nickName,
-            boolean ownEntriesCurrent) {
-        this.ours = ours;
-        this.received = received;
-        this.allocatedHere = allocatedHere;
-        this.nickName = nickName;
-        this.ownEntriesCurrent = ownEntriesCurrent;
-    }
-
+record RingMerger(
+        Ring ours,
+        Ring received,
+        Predicate<Span> allocatedHere,
+        Function<PeerName, String> nickName,
+        boolean ownEntriesCurrent) {
     MergeResult make() {
         Optional<Refused> refused = incompatible().or(this::inconsistent);
         if (refused.isPresent()) {

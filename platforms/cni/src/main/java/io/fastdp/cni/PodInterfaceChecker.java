@@ -17,15 +17,7 @@ import java.util.stream.Collectors;
  * Verifies for a CNI CHECK that a pod's interface exists, is up and has its addresses. Each check enters the pod's
  * network namespace and blocks on netlink. Thread-safe.
  */
-final class PodInterfaceChecker {
-    private final NamespaceRef namespace;
-    private final String name;
-
-    PodInterfaceChecker(NamespaceRef namespace, String name) {
-        this.namespace = namespace;
-        this.name = name;
-    }
-
+record PodInterfaceChecker(NamespaceRef namespace, String name) {
     /** An action that runs against the pod's network namespace. */
     private interface Action<T> {
         T run(RouteNetlink inside) throws NetlinkException, CniException;

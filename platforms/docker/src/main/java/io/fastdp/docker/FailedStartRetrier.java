@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * start. This covers containers that started while the plugin was unavailable, and sidecars that Docker tried to start
  * before the container whose namespace they share. Stateless; blocks.
  */
-final class FailedStartRetrier {
+record FailedStartRetrier(DockerApi docker) {
     private static final String SHARED = "container:";
     private static final String DRIVER = "(" + String.join("|", DockerIntegration.DRIVERS) + ")";
 
@@ -31,12 +31,6 @@ final class FailedStartRetrier {
     private static final Pattern OWNER_WAS_DOWN = Pattern.compile("non.running container|is restarting|is not running");
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedStartRetrier.class);
-
-    private final DockerApi docker;
-
-    FailedStartRetrier(DockerApi docker) {
-        this.docker = docker;
-    }
 
     /** Starts the containers one at a time, so that threads remain free for the resulting plugin calls. */
     void retry() throws IOException {

@@ -15,19 +15,10 @@ import java.util.function.Predicate;
  * Reports to the allocator which containers run, so that it can release the addresses that were requested with {@code
  * check-alive=true}. It never queries Docker: with socket activation, a query during Docker's shutdown would start it
  * again. Confined to the thread {@code fastdp-docker}; does not block.
+ *
+ * @param isKnownStopped false for a container that runs, and for all containers while Docker is unreachable
  */
-final class LivenessReporter {
-    private final AttachmentService attachments;
-    private final Predicate<String> isKnownStopped;
-    private final Executor thread;
-
-    /** @param isKnownStopped false for a container that runs, and for all containers while Docker is unreachable */
-    LivenessReporter(AttachmentService attachments, Predicate<String> isKnownStopped, Executor thread) {
-        this.attachments = attachments;
-        this.isKnownStopped = isKnownStopped;
-        this.thread = thread;
-    }
-
+record LivenessReporter(AttachmentService attachments, Predicate<String> isKnownStopped, Executor thread) {
     void report(String id, boolean running) {
         attachments.addresses().ifPresent(addresses -> {
             var unused = addresses.ask(n -> new AllocatorEvent.ContainerObserved(n, id, running));

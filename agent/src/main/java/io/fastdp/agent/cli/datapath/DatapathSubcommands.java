@@ -17,17 +17,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /** {@code fastdp datapath list|show|add|delete}: manages the kernel's openvswitch datapaths. Not thread-safe. */
-final class DatapathSubcommands {
-    private final OdpClient odp;
-    private final TunnelVports tunnels;
-    private final Console console;
-
-    DatapathSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
-        this.odp = odp;
-        this.tunnels = tunnels;
-        this.console = console;
-    }
-
+record DatapathSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
     int list(List<String> none) throws IOException {
         odp.datapaths().list().forEach(datapath -> console.out().println(datapath.name()));
         return Console.OK;

@@ -24,17 +24,9 @@ import java.util.stream.Stream;
  * {@code fastdp datapath flow dump|add|delete}: manages the flows of an openvswitch datapath, in the syntax of {@code
  * ovs-dpctl}. Not thread-safe.
  */
-final class FlowSubcommands {
+record FlowSubcommands(OdpClient odp, Console console) {
     /** What follows the match in a line of the dump. */
     private static final String COUNTERS = ", packets:";
-
-    private final OdpClient odp;
-    private final Console console;
-
-    FlowSubcommands(OdpClient odp, Console console) {
-        this.odp = odp;
-        this.console = console;
-    }
 
     int run(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.DATAPATH.parse("flow", arguments);

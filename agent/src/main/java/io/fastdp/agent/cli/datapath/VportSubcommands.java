@@ -14,19 +14,9 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code fastdp datapath vport list|add|delete}: manages the vports of an openvswitch datapath. Not thread-safe. */
-final class VportSubcommands {
+record VportSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
     /** Port id 0: misses are dropped. */
     private static final List<Integer> NO_RECEIVER = List.of(0);
-
-    private final OdpClient odp;
-    private final TunnelVports tunnels;
-    private final Console console;
-
-    VportSubcommands(OdpClient odp, TunnelVports tunnels, Console console) {
-        this.odp = odp;
-        this.tunnels = tunnels;
-        this.console = console;
-    }
 
     int run(List<String> arguments) throws UsageException, IOException {
         Arguments read = Command.DATAPATH.parse("vport", arguments);

@@ -19,21 +19,11 @@ import java.util.function.Function;
  * Has other nodes create their support bundles, and downloads them in chunks through the local agent. Confined to one
  * thread.
  */
-final class RemoteBundleDownloader {
+record RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Console console) {
     private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(45);
     private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(10);
     /** Keeps the download below the agent's rate limit for responses. */
     private static final long CHUNK_INTERVAL_MILLIS = 700;
-
-    private final PeerRpcClient others;
-    private final boolean anonymous;
-    private final Console console;
-
-    RemoteBundleDownloader(PeerRpcClient others, boolean anonymous, Console console) {
-        this.others = others;
-        this.anonymous = anonymous;
-        this.console = console;
-    }
 
     /**
      * Downloads the bundle of each node into a file.

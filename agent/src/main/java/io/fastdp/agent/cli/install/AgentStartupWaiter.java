@@ -17,20 +17,12 @@ import java.util.Optional;
  * The installer's last step: waits until the agent in the systemd service is ready, and prints what the operator still
  * has to do.
  */
-final class AgentStartupWaiter {
+record AgentStartupWaiter(InstallHost host, AgentClient agent) {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final String DOCKER_SETTINGS = "/etc/docker/daemon.json";
 
     /** The service may be down for this many polls, which is long enough for systemd to restart it twice. */
     private static final int MAX_POLLS_DOWN = 10;
-
-    private final InstallHost host;
-    private final AgentClient agent;
-
-    AgentStartupWaiter(InstallHost host, AgentClient agent) {
-        this.host = host;
-        this.agent = agent;
-    }
 
     boolean isReady() {
         return page("/status").isPresent();

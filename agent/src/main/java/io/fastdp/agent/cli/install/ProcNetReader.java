@@ -12,16 +12,10 @@ import java.util.stream.Stream;
  * Reads a host's sockets, devices and routes from {@code /proc/net} for the installer's checks. Unlike netlink queries,
  * these files can also be read below the directory given by {@code --root}.
  */
-final class ProcNetReader {
+record ProcNetReader(InstallHost host) {
     private static final String TCP_LISTEN = "0A";
     private static final String UDP_UNCONNECTED = "07";
     private static final String HEX_ADDRESS = "\\p{XDigit}{8}";
-
-    private final InstallHost host;
-
-    ProcNetReader(InstallHost host) {
-        this.host = host;
-    }
 
     /** A TCP or UDP port. */
     record Port(String protocol, int number) {

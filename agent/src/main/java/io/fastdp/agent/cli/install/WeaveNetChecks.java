@@ -13,13 +13,7 @@ import java.util.Optional;
  * With {@code --replace-weave}, the checks instead verify that the new configuration has the router's address range,
  * and a password if the router has one.
  */
-final class WeaveNetChecks {
-    private final InstallHost host;
-
-    WeaveNetChecks(InstallHost host) {
-        this.host = host;
-    }
-
+record WeaveNetChecks(InstallHost host) {
     /** Reports each router process as a problem. */
     List<InstallCheckResult> conflicts() throws IOException {
         List<InstallCheckResult> notices = new ArrayList<>();
