@@ -678,6 +678,10 @@
           <trimStackTrace>false</trimStackTrace>
           <!-- Tests are short: what the optimising compiler makes of them comes too late. -->
           <argLine>${test.javaagent} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <!-- Java encodes file names and a child's environment by the locale, and a container has none. -->
+          <environmentVariables>
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>
