@@ -27,8 +27,11 @@ record BridgeAddresses(RouteNetlink route, Link bridge) {
         } else {
             LinkSettings.announceAddresses(bridge.name());
         }
+        // Each request for an IPv6 address makes the kernel send multicast listener reports, even if the address
+        // exists.
         boolean added = address.isIpv6()
-                ? route.addresses().addUnique(own)
+                ? !route.addresses().of(bridge.index()).contains(own)
+                        && route.addresses().addUnique(own)
                 : route.addresses().add(own);
         if (added) {
             route.links().setMac(bridge.index(), bridge.mac()); // makes the kernel announce it

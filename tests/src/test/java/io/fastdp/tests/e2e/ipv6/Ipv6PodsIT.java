@@ -12,6 +12,7 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,25 @@ class Ipv6PodsIT {
             assertThat(one.run("ip", "address", "show", "weave").output())
                     .contains("fd00:33::a20:1/108")
                     .doesNotContain("fd00:32:");
+        }
+    }
+
+    @Test
+    void anIdleBridgeSendsNoListenerReports() {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            Agent agent = node.launch(List.of(), RANGE);
+            node.fastdp("expose", "10.32.0.1/12").orFail();
+            Supplier<String> reports = () -> node.run("grep", "OutMLDv2Reports", "/proc/net/dev_snmp6/weave")
+                    .orFail()
+                    .output();
+
+            // The agent checks the bridge's addresses twice in each pause.
+            Await.until("six seconds without a report", Lab.COMMAND_LIMIT, () -> reports.get() + agent.log(), () -> {
+                String before = reports.get();
+                Await.pause(Duration.ofSeconds(6));
+                return reports.get().equals(before);
+            });
         }
     }
 
