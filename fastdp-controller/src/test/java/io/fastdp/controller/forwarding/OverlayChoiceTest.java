@@ -109,6 +109,19 @@ class OverlayChoiceTest {
     }
 
     @Test
+    void theHeartbeatsOfAnIdlePathSlowDownWhileItsReportsComeLate() {
+        both();
+        scene.pass(HeartbeatState.ANSWERED);
+        on(new AgentEvent.FlowsUsed(ImmutableSet.of(), ImmutableSet.of()));
+
+        // Each report arrives after the next heartbeat has been sent.
+        rounds(1, 1);
+
+        assertThat(scene.state.links().connection(2).orElseThrow().heartbeats().next())
+                .isGreaterThan(scene.now.plus(HeartbeatState.SLOW).minusSeconds(1));
+    }
+
+    @Test
     void timeWithoutAProcessorIsNotTheSilenceOfTheOtherEnd() {
         both();
 

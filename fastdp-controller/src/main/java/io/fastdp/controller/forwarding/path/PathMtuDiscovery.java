@@ -255,8 +255,11 @@ public record PathMtuDiscovery(
         return survey.heard() > 0 || outstanding.covered() > 0;
     }
 
-    /** Whether no survey is running or awaits confirmation, and no report is outstanding. */
+    /**
+     * Whether no survey is running or awaits confirmation. Outstanding reports do not count: an overloaded agent always
+     * has some, and stays overloaded until the heartbeats of its idle paths slow down.
+     */
     boolean isSettled() {
-        return outstanding.count() == 0 && survey.equals(Survey.NONE);
+        return survey.equals(Survey.NONE);
     }
 }
