@@ -126,9 +126,9 @@ public final class SupervisedLoop {
         return !isStopped();
     }
 
-    /** Waits until {@link #wake} has been called in this round, but no longer than the timeout. */
-    public void awaitChange(Duration timeout) throws InterruptedException {
-        var unused = changes.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    /** Waits until {@link #wake} has been called in this round, and returns false if the timeout comes first. */
+    public boolean awaitChange(Duration timeout) throws InterruptedException {
+        return changes.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     public void wake() {

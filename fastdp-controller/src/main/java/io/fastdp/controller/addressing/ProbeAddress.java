@@ -70,7 +70,7 @@ public final class ProbeAddress {
     /** Returns the address to the allocator, also one that an earlier agent has allocated. */
     public synchronized void release() {
         address = Optional.empty();
-        var unused = allocator.ask(n -> new AllocatorEvent.Delete(n, AddressAssignments.PROBE));
+        allocator.release(AddressAssignments.PROBE);
     }
 
     private void accept(AllocatorReply reply) {

@@ -28,10 +28,9 @@ import org.slf4j.LoggerFactory;
  * after everything else has succeeded. Not thread-safe.
  */
 final class CacheSession {
-    static final Duration TICK = Duration.ofMillis(250);
-
     private static final Logger LOG = LoggerFactory.getLogger(CacheSession.class);
 
+    private static final Duration BUSY_INTERVAL = Duration.ofMillis(250);
     private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(1);
     private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
     /** Each attachment blocks all changes of links for some milliseconds, so many are spread over several ticks. */
@@ -103,6 +102,11 @@ final class CacheSession {
                         .sorted()
                         .toList(),
                 traffic);
+    }
+
+    /** The time until the next tick, unless containers or queueing disciplines change before. */
+    Duration interval() {
+        return unchecked.isEmpty() ? RENEWAL_INTERVAL : BUSY_INTERVAL;
     }
 
     private void audit() throws NetlinkException {

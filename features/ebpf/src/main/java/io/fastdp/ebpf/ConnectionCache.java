@@ -47,7 +47,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     private long nextExtension = System.nanoTime();
     private boolean isClean;
 
-    private record Loaded(CachePrograms programs, ContainerMap map) {}
+    private record Loaded(CachePrograms programs, ContainerMap map, QdiscEvents qdiscs) {}
 
     /**
      * What the cache needs to know about the agent.
@@ -85,7 +85,10 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     @Override
     public synchronized void listed(List<Attachment> all) {
         containers = all;
-        change(on -> on.map().setContainers(all));
+        change(on -> {
+            on.map().setContainers(all);
+            on.qdiscs().wake();
+        });
     }
 
     private interface Change {
@@ -107,6 +110,7 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
     private synchronized void turnOff() {
         try {
             if (loaded != null) {
+                loaded.qdiscs().wake();
                 CachePrograms.turnOff(loaded.programs().get(Program.CLEAR));
             }
         } catch (NetlinkException e) {
@@ -163,12 +167,12 @@ public final class ConnectionCache implements AttachedContainers.Listener, Close
             ContainerMap map = new ContainerMap(programs);
             CacheSession session = new CacheSession(programs, map, new CacheLinks(route), table);
             try {
-                turnOn(new Loaded(programs, map), network);
+                turnOn(new Loaded(programs, map, qdiscs), network);
                 boolean qdiscsChanged = false;
                 while (loop.nextRound() && isOn() && hasBridgeNetfilter()) {
                     status = session.tick(containers, network.peers().get(), qdiscsChanged);
                     extendEntriesIfDue();
-                    qdiscsChanged = qdiscs.await(CacheSession.TICK);
+                    qdiscsChanged = qdiscs.await(session.interval());
                 }
             } finally {
                 turnOff();

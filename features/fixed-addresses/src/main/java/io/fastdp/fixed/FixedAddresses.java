@@ -18,6 +18,7 @@ import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.kubernetes.api.ApiServerClient;
 import io.fastdp.mesh.Mesh;
+import io.fastdp.mesh.MeshEvent;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.PeerDescription;
@@ -51,6 +52,9 @@ import java.util.stream.Stream;
 public final class FixedAddresses implements Closeable {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+    /** The interval while nothing waits for a timeout, in case a change was missed. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(10);
+
     private static final Duration MIN_INTERVAL = Duration.ofMillis(20);
     private static final Duration LIST_TIMEOUT = Duration.ofSeconds(10);
     /** The longest time from giving a pod its address until its interface exists. */
@@ -102,6 +106,11 @@ public final class FixedAddresses implements Closeable {
         node.problems().watch(gossip.overflow());
         this.channel = node.mesh().channel(AddressUseGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
+        node.mesh().addListener(event -> {
+            if (event instanceof MeshEvent.ViewChanged) {
+                changed();
+            }
+        });
     }
 
     private static Set<AddressUse> untilAttached() {
@@ -121,6 +130,12 @@ public final class FixedAddresses implements Closeable {
         GrantConfirmations confirmations = new GrantConfirmations(transport, () -> view.nodes(), CONFIRMATION_TIMEOUT);
         pods = api.map(client -> new PodAddresses(this, node, client, policies, confirmations));
         pods.ifPresent(node.attachments()::fixAddressesBy);
+        // The thread's own requests renew the allocator's status too.
+        node.allocator().listen(next -> {
+            if (!next.equals(node.allocator().status())) {
+                changed();
+            }
+        });
         loop.start(this::run, error -> {}, () -> LIST_TIMEOUT);
     }
 
@@ -171,8 +186,10 @@ public final class FixedAddresses implements Closeable {
     private void run() throws InterruptedException, ExecutionException, TimeoutException {
         while (loop.nextRound()) {
             update();
-            loop.pause(MIN_INTERVAL);
-            loop.awaitChange(INTERVAL);
+            boolean isIdle = pods.isEmpty() && isComplete() && confirmed.isEmpty();
+            if (loop.awaitChange(isIdle ? IDLE_INTERVAL : INTERVAL)) {
+                loop.pause(MIN_INTERVAL);
+            }
         }
     }
 

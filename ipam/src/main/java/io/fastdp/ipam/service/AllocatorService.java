@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -57,7 +58,7 @@ public final class AllocatorService implements AddressControl, AutoCloseable {
     private final BatchProcessor work;
     private final Thread thread = new Thread(this::run, "fastdp-ipam");
     private volatile AllocatorStatus status;
-    private volatile Consumer<AllocatorStatus> listener = ignored -> {};
+    private final List<Consumer<AllocatorStatus>> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
     private boolean statusIsOld;
     private long statusCost;
@@ -152,7 +153,7 @@ public final class AllocatorService implements AddressControl, AutoCloseable {
      * @param next is called on the allocator's thread, too, and must not block
      */
     public void listen(Consumer<AllocatorStatus> next) {
-        listener = next;
+        listeners.add(next);
         next.accept(status);
     }
 
@@ -208,7 +209,7 @@ public final class AllocatorService implements AddressControl, AutoCloseable {
         }
         statusIsOld = false;
         AllocatorStatus next = work.status();
-        listener.accept(next);
+        listeners.forEach(each -> each.accept(next));
         status = next;
         statusAt = System.nanoTime();
         statusCost = statusAt - begin;
