@@ -65,9 +65,9 @@ final class AgentNetworks {
                 two);
     }
 
-    /** The tunnel of the release whose speed the current one must match. */
-    static Ends releasedTunnel(Node one, Node two) {
-        return connect(launch(Releases.earlierProgram(), List.of(one, two), "--no-openvswitch"), one, two);
+    /** The tunnel of a release whose speed the current one must match. */
+    static Ends releasedTunnel(Path program, Node one, Node two) {
+        return connect(launch(program, List.of(one, two), "--no-openvswitch"), one, two);
     }
 
     /** The same for direct routing. */

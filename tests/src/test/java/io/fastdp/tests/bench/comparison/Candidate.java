@@ -15,6 +15,8 @@ enum Candidate {
     EBPF_VXLAN_SERVICE("fastdp, VXLAN devices, eBPF, through a Service", Style.PRODUCT, Network.CACHED_TUNNEL),
     RELEASED_DIRECT("release 290da586, direct routing", Style.OTHER, Network.RELEASED_DIRECT),
     RELEASED_VXLAN("release 88542840, VXLAN devices", Style.OTHER, Network.RELEASED_TUNNEL),
+    PREVIOUS_VXLAN("release 290da586, VXLAN devices", Style.OTHER, Network.PREVIOUS_TUNNEL),
+    NEW_POD("fastdp, VXLAN devices, while a pod is new", Style.PRODUCT, Network.GUARDED_AT_BRIDGE),
     DIRECT("fastdp, direct routing", Style.PRODUCT, Network.DIRECT_ROUTING),
     VXLAN("fastdp, VXLAN devices", Style.PRODUCT, Network.VXLAN_DEVICES),
     UNGUARDED("fastdp, VXLAN devices, without the source guard", Style.PRODUCT, Network.UNGUARDED),
@@ -64,9 +66,10 @@ enum Candidate {
         return this == EBPF_DIRECT_SERVICE || this == EBPF_VXLAN_SERVICE;
     }
 
-    /** Earlier releases reveal regressions. They run only on request, and stay out of the manual. */
-    boolean isRelease() {
-        return this == RELEASED_DIRECT || this == RELEASED_VXLAN;
+    /** The comparisons with earlier releases reveal regressions. They run only on request, and stay out of the manual. */
+    boolean isForRegressions() {
+        return EnumSet.of(RELEASED_DIRECT, RELEASED_VXLAN, PREVIOUS_VXLAN, NEW_POD)
+                .contains(this);
     }
 
     /** Whether the traffic is the nodes' own, and not that of their pods. */

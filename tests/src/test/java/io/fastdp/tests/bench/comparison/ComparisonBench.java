@@ -6,7 +6,6 @@ import io.fastdp.tests.bench.comparison.BarChart.Bar;
 import io.fastdp.tests.bench.comparison.BarChart.Panel;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
-import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +36,7 @@ class ComparisonBench {
                 Traffic traffic = new Traffic(lab.directory("traffic"))) {
             KubernetesNodes nodes = new KubernetesNodes(lab);
             selection.candidates().forEach(candidate -> paths.put(candidate, nodes.connect(candidate)));
-            lab.nodes().forEach(GuardHooks::awaitIngress);
+            nodes.awaitGuardHooks();
             for (Measure measure : selection.measures()) {
                 nodes.setTunnelOffload(measure.tunnelOffload());
                 results.put(measure, sampleInTurns(measure, traffic));

@@ -1,5 +1,6 @@
 package io.fastdp.tests.bench.comparison;
 
+import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The nodes of all compared networks. Each has what a Kubernetes node has before a network is installed: it forwards
@@ -30,7 +32,7 @@ final class KubernetesNodes {
             printf %s "$0" | "iptables-$backend-restore" --wait --noflush
             """;
 
-    private record Pair(Node first, Ends nodes, Ends pods) {}
+    private record Pair(Node first, Node second, Ends nodes, Ends pods) {}
 
     private final Lab lab;
     private final List<Node> nodes = new ArrayList<>();
@@ -47,7 +49,7 @@ final class KubernetesNodes {
         Pair pair = pairs.computeIfAbsent(candidate.network(), network -> {
             Node one = addNode();
             Node two = addNode();
-            return new Pair(one, Ends.ofNodes(one, two), network.build(one, two));
+            return new Pair(one, two, Ends.ofNodes(one, two), network.build(one, two));
         });
         Ends ends = candidate.isBetweenNodes() ? pair.nodes() : pair.pods();
         // The machine's default may be BBR, whose pacing sets the rate of a short stream. Every kernel offers Reno.
@@ -55,6 +57,13 @@ final class KubernetesNodes {
             end.run("sysctl", "-qw", "net.ipv4.tcp_congestion_control=reno").orFail();
         }
         return candidate.usesService() ? ends.behindService(pair.first()) : ends;
+    }
+
+    /** Waits until the source guard of each node is at the hook that its network is meant to measure. */
+    void awaitGuardHooks() {
+        nodes.forEach(GuardHooks::awaitIngress);
+        Optional.ofNullable(pairs.get(Network.GUARDED_AT_BRIDGE))
+                .ifPresent(pair -> List.of(pair.first(), pair.second()).forEach(GuardHooks::holdAtBridge));
     }
 
     void setTunnelOffload(boolean enabled) {

@@ -3,6 +3,7 @@ package io.fastdp.tests.bench.comparison;
 import static io.fastdp.tests.bench.comparison.AgentNetworks.EBPF;
 
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.SharedPair;
 import java.util.function.BiFunction;
 
@@ -19,7 +20,10 @@ enum Network {
     CACHED_DIRECT((one, two) -> AgentNetworks.direct(one, two, EBPF)),
     CACHED_TUNNEL_ISOLATED((one, two) -> PolicyNetworks.isolated(one, two, AgentNetworks.kernel(one, two, EBPF))),
     CACHED_DIRECT_ISOLATED((one, two) -> PolicyNetworks.isolated(one, two, AgentNetworks.direct(one, two, EBPF))),
-    RELEASED_TUNNEL(AgentNetworks::releasedTunnel),
+    /** Like {@link #VXLAN_DEVICES}, but the benchmark keeps the source guard at the hook that it uses for new pods. */
+    GUARDED_AT_BRIDGE(AgentNetworks::kernel),
+    RELEASED_TUNNEL((one, two) -> AgentNetworks.releasedTunnel(Releases.earlierProgram(), one, two)),
+    PREVIOUS_TUNNEL((one, two) -> AgentNetworks.releasedTunnel(Releases.previousProgram(), one, two)),
     RELEASED_DIRECT(AgentNetworks::releasedDirect),
     SLEEVE(AgentNetworks::sleeve),
     ENCRYPTED_SLEEVE((one, two) -> AgentNetworks.sleeve(one, two, SharedPair.PASSWORD)),

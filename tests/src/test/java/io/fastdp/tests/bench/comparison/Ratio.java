@@ -35,7 +35,7 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
                     Candidate.UNGUARDED,
                     Map.of(Measure.UDP, Goal.atLeast(98), Measure.ROUND_TRIP, Goal.atMost(102))),
             new Ratio(Candidate.ISOLATED, Candidate.VXLAN, Map.of()),
-            new Ratio(Candidate.UNSELECTED, Candidate.VXLAN, Map.of()),
+            new Ratio(Candidate.UNSELECTED, Candidate.VXLAN, Map.of(Measure.ROUND_TRIP, Goal.atMost(106))),
             new Ratio(Candidate.SUBNET, Candidate.VXLAN, Map.of(Measure.UDP, Goal.atLeast(93))),
             DIRECT,
             new Ratio(
@@ -51,6 +51,7 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
             new Ratio(Candidate.EBPF_VXLAN_ISOLATED, Candidate.NODES, Map.of()),
             new Ratio(Candidate.EBPF_VXLAN_SERVICE, Candidate.NODES, Map.of()),
             CACHED_DIRECT,
+            new Ratio(Candidate.EBPF_DIRECT, Candidate.ROUTES, Map.of(Measure.ONE_REQUEST, Goal.atMost(100))),
             new Ratio(Candidate.EBPF_DIRECT_ISOLATED, Candidate.NODES, Map.of()),
             new Ratio(Candidate.EBPF_DIRECT_SERVICE, Candidate.NODES, Map.of()),
             new Ratio(Candidate.EBPF_VXLAN, Candidate.VXLAN, Map.of(Measure.ONE_REQUEST, Goal.atMost(108))),
@@ -63,6 +64,8 @@ record Ratio(Candidate candidate, Candidate reference, Map<Measure, Goal> goals)
                     Candidate.DIRECT,
                     Candidate.RELEASED_DIRECT,
                     goals(Goal.atLeast(100), Measure.ROUND_TRIP, Goal.atMost(100))),
+            new Ratio(Candidate.VXLAN, Candidate.PREVIOUS_VXLAN, Map.of()),
+            new Ratio(Candidate.NEW_POD, Candidate.PREVIOUS_VXLAN, Map.of()),
             new Ratio(Candidate.VXLAN_NODES, Candidate.NODES, Map.of(Measure.UDP, Goal.atLeast(98))),
             new Ratio(Candidate.DIRECT_NODES, Candidate.NODES, Map.of()),
             new Ratio(Candidate.TUNNEL_COPY, Candidate.TUNNEL, Map.of()));

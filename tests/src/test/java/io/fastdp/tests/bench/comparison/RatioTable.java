@@ -15,8 +15,8 @@ final class RatioTable {
         StringBuilder table = new StringBuilder("\n| path | relative to |");
         results.keySet().forEach(measure -> table.append(" %s |".formatted(measure.label())));
         table.append("\n|---|---|").append("--:|".repeat(results.size()));
-        for (Ratio ratio :
-                Ratio.among(Sets.filter(results.values().iterator().next().keySet(), each -> !each.isRelease()))) {
+        for (Ratio ratio : Ratio.among(
+                Sets.filter(results.values().iterator().next().keySet(), each -> !each.isForRegressions()))) {
             table.append("\n| %s | %s |"
                     .formatted(ratio.candidate().label(), ratio.reference().label()));
             results.forEach((measure, samples) -> table.append(cell(ratio.percent(samples))));

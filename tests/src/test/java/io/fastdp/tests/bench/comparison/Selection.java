@@ -23,7 +23,7 @@ record Selection(List<Candidate> candidates, List<Measure> measures, OptionalInt
         boolean withReleases =
                 words.remove("releases") || names(Candidate.values()).stream().anyMatch(words::contains);
         List<Candidate> candidates = take(Candidate.values(), words).stream()
-                .filter(each -> withReleases || !each.isRelease())
+                .filter(each -> withReleases || !each.isForRegressions())
                 .toList();
         List<Measure> measures = take(Measure.values(), words);
         OptionalInt rounds = OptionalInt.empty();

@@ -13,7 +13,9 @@ class SelectionTest {
     void emptyTextSelectsEverythingButEarlierReleases() {
         Selection selection = Selection.parse("");
 
-        assertThat(selection.candidates()).noneMatch(Candidate::isRelease).hasSize(Candidate.values().length - 2);
+        assertThat(selection.candidates())
+                .noneMatch(Candidate::isForRegressions)
+                .hasSize(Candidate.values().length - 4);
         assertThat(Selection.parse("releases").candidates()).containsExactly(Candidate.values());
         assertThat(selection.measures()).containsExactly(Measure.values());
         assertThat(selection.isComplete()).isTrue();

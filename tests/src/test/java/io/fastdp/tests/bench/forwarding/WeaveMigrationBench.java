@@ -1,12 +1,15 @@
 package io.fastdp.tests.bench.forwarding;
 
+import com.google.common.collect.ImmutableMap;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.traffic.PingReport;
@@ -43,6 +46,8 @@ class WeaveMigrationBench {
             pods.get(0).awaitPing(pods.get(1), agents.get(0)::log);
 
             Map<String, List<Double>> silences = new TreeMap<>();
+            Map<String, Path> programs =
+                    ImmutableMap.of("fastdp", Environment.program(), "release 290da586", Releases.previousProgram());
             Node node = nodes.get(0);
             Agent agent = agents.get(0);
             for (int round = 0; round < ROUNDS; round++) {
@@ -52,18 +57,20 @@ class WeaveMigrationBench {
                         pods,
                         agent::stop,
                         () -> WeaveRouter.launch(node, nodes, more));
-                agent = change(
-                        silences,
-                        "migration from Weave Net to fastdp",
-                        pods,
-                        agent::stop,
-                        () -> node.launch(nodes, more.toArray(String[]::new)));
-                agent = change(
-                        silences,
-                        "migration from fastdp to Weave Net",
-                        pods,
-                        () -> node.program("hand-back").orFail(),
-                        () -> WeaveRouter.launch(node, nodes, more));
+                for (Map.Entry<String, Path> program : programs.entrySet()) {
+                    agent = change(
+                            silences,
+                            "migration from Weave Net to " + program.getKey(),
+                            pods,
+                            agent::stop,
+                            () -> Agent.launch(program.getValue(), node, nodes, more.toArray(String[]::new)));
+                    agent = change(
+                            silences,
+                            "migration from " + program.getKey() + " to Weave Net",
+                            pods,
+                            () -> node.program("hand-back").orFail(),
+                            () -> WeaveRouter.launch(node, nodes, more));
+                }
             }
 
             double restart = Math.round(10 * median(silences.get("restart of Weave Net"))) / 10.0;
