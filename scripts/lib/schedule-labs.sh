@@ -170,10 +170,15 @@ run_in_labs() {
 
     # Tests spend much of their time waiting, so four labs run at once: two with openvswitch, each pinned to one CPU, and two on
     # the host kernel. A lab with openvswitch that has finished is replaced by a further one on the host kernel. QEMU needs a CPU
-    # to itself, so it runs first, beside only the work that is pinned to the last CPU.
+    # to itself, so it runs first, beside only the work that is pinned to the last CPU. A single CPU gets half of the labs.
     if [ "$first_cpu" = "$last_cpu" ]; then
         in_lab qemu 0 "$cpus" $qemu_classes
-        qemu_classes=
+        { in_lab auto 0 "$cpus" $openvswitch_classes && on_host 1; } &
+        build_artifacts $host_classes
+        : >"$reports/host-may-start"
+        on_host 0
+        wait
+        return
     fi
     { in_lab auto 0 "$last_cpu" $openvswitch_classes && on_host 2; } &
     build_artifacts $host_classes &
