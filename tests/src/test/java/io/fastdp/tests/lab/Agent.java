@@ -287,8 +287,8 @@ public final class Agent {
     }
 
     /** The resident memory that is no page of a file, and that the kernel therefore cannot reclaim. */
-    public double anonymousMebibytes() throws IOException {
-        return number(Files.readAllLines(Path.of("/proc", String.valueOf(pid()), "status")), "RssAnon:") / 1024.0;
+    public static double anonymousMebibytes(long pid) throws IOException {
+        return number(Files.readAllLines(Path.of("/proc", String.valueOf(pid), "status")), "RssAnon:") / 1024.0;
     }
 
     /** How often each of the agent's threads has gone to sleep, by thread id. */

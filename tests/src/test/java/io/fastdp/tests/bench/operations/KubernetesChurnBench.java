@@ -64,7 +64,11 @@ class KubernetesChurnBench {
         double resident = agent.resourceUsage().residentMebibytes();
         String after = " after the " + half + " " + HALF.toMinutes() + " minutes";
         Figures.record(Subject.AGENT, "Kubernetes churn: resident memory" + after, resident, "MiB");
-        Figures.record(Subject.AGENT, "Kubernetes churn: anonymous memory" + after, agent.anonymousMebibytes(), "MiB");
+        Figures.record(
+                Subject.AGENT,
+                "Kubernetes churn: anonymous memory" + after,
+                Agent.anonymousMebibytes(agent.pid()),
+                "MiB");
         return resident;
     }
 

@@ -113,7 +113,10 @@ class SmallNodeBench {
                 "per s",
                 Map.of(Setup.PLAIN, Goal.atMost(12), Setup.ALL, Goal.atMost(25)));
         each.record(
-                "anonymous memory", each.agent().anonymousMebibytes(), "MiB", Map.of(Setup.PASSWORD, Goal.atMost(48)));
+                "anonymous memory",
+                Agent.anonymousMebibytes(each.agent().pid()),
+                "MiB",
+                Map.of(Setup.PASSWORD, Goal.atMost(48)));
         each.record("resident memory", each.agent().resourceUsage().residentMebibytes(), "MiB", Map.of());
     }
 }

@@ -79,6 +79,7 @@ class Ipv6PodsIT {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
             Agent agent = node.launch(List.of(), RANGE);
+            agent.awaitReady();
             node.fastdp("expose", "10.32.0.1/12").orFail();
             Supplier<String> reports = () -> node.run("grep", "OutMLDv2Reports", "/proc/net/dev_snmp6/weave")
                     .orFail()

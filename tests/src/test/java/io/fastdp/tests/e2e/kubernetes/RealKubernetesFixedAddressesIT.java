@@ -75,7 +75,7 @@ class RealKubernetesFixedAddressesIT {
     }
 
     private static void applyManifest() throws IOException {
-        kubernetes.apply(RealKubernetesIT.manifest("{name: IPALLOC_RANGE6, value: '" + Lab.IPV6_RANGE + "'}"));
+        kubernetes.apply(RealKubernetes.manifest("{name: IPALLOC_RANGE6, value: '" + Lab.IPV6_RANGE + "'}"));
     }
 
     private static void create(String namespace, String name, String addresses, int node) throws IOException {

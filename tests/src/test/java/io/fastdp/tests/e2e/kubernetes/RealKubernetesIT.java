@@ -16,11 +16,6 @@ import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +25,6 @@ import org.junit.jupiter.api.Test;
  */
 @AnyKernel
 class RealKubernetesIT {
-    private static final String MANIFEST = "deploy/fastdp.yaml";
     private static final String SERVICE = "10.96.0.80";
 
     private static final String POD = """
@@ -77,22 +71,7 @@ class RealKubernetesIT {
     }
 
     private void applyManifest() throws IOException {
-        kubernetes.apply(manifest("{name: FIXED_RANGE, value: 10.47.0.0/24}"));
-    }
-
-    /** The manifest with further variables, such as {@code {name: A, value: b}}, and with those that the lab asks for. */
-    static String manifest(String... variables) throws IOException {
-        List<String> all = new ArrayList<>(List.of(variables));
-        if (Environment.routesDirectly()) {
-            all.add("{name: DIRECT_ROUTING, value: '1'}");
-        }
-        if (Environment.cachesConnections()) {
-            all.add("{name: EBPF, value: '1'}");
-        }
-        String next = "- name: INIT_CONTAINER";
-        String added =
-                all.stream().map(each -> "- " + each + "\n" + " ".repeat(12)).collect(Collectors.joining());
-        return Files.readString(Path.of(MANIFEST)).replace(next, added + next);
+        kubernetes.apply(RealKubernetes.manifest("{name: FIXED_RANGE, value: 10.47.0.0/24}"));
     }
 
     @AfterEach
@@ -173,7 +152,7 @@ class RealKubernetesIT {
         run(pod("web", 1) + pod("client", 2));
 
         kubernetes.kubectl("-n", "kube-system", "delete", "daemonset", "weave-net", "--cascade=foreground");
-        kubernetes.apply(manifest("{name: IPALLOC_RANGE, value: 10.200.0.0/16}"));
+        kubernetes.apply(RealKubernetes.manifest("{name: IPALLOC_RANGE, value: 10.200.0.0/16}"));
         kubernetes.kubectl("-n", "kube-system", "rollout", "status", "daemonset/weave-net");
         kubernetes.kubectl("delete", "pod", "web", "client");
         run(pod("web", 1) + pod("client", 2));
@@ -214,7 +193,7 @@ class RealKubernetesIT {
     }
 
     private void deleteManifest() {
-        kubernetes.kubectl("delete", "-f", MANIFEST);
+        kubernetes.kubectl("delete", "-f", RealKubernetes.MANIFEST);
         kubernetes.await("delete", "pod", "-n", "kube-system", "-l", "name=weave-net");
     }
 

@@ -40,7 +40,7 @@ class RealKubernetesRollingUpdateIT {
                 lab,
                 NODES,
                 new ClusterConditions().images(OciImage.archive(), BusyboxImage.create(lab.directory("busybox"))));
-        kubernetes.apply(RealKubernetesIT.manifest());
+        kubernetes.apply(RealKubernetes.manifest());
         awaitRollout();
         List<ContinuousPing> pings = pingBetweenNodes(kubernetes, NODES);
 

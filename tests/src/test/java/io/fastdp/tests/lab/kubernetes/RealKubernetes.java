@@ -25,6 +25,8 @@ import java.util.stream.Collectors;
 
 /** A real Kubernetes cluster in the lab: etcd, the control plane, and a {@link WorkerNode} on each lab node. */
 public final class RealKubernetes {
+    public static final String MANIFEST = "deploy/fastdp.yaml";
+
     /** For one step, on a machine that is busy with other tests. */
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -190,6 +192,21 @@ public final class RealKubernetes {
         Terminal terminal = new Terminal(List.of(), home.resolve("shell").toString(), this::logs);
         terminal.paste(WORKSTATION.formatted(programs, access, home, logins));
         return terminal;
+    }
+
+    /** The manifest with further variables, such as {@code {name: A, value: b}}, and with those that the lab asks for. */
+    public static String manifest(String... variables) throws IOException {
+        List<String> all = new ArrayList<>(List.of(variables));
+        if (Environment.routesDirectly()) {
+            all.add("{name: DIRECT_ROUTING, value: '1'}");
+        }
+        if (Environment.cachesConnections()) {
+            all.add("{name: EBPF, value: '1'}");
+        }
+        String next = "- name: INIT_CONTAINER";
+        String added =
+                all.stream().map(each -> "- " + each + "\n" + " ".repeat(12)).collect(Collectors.joining());
+        return Files.readString(Path.of(MANIFEST)).replace(next, added + next);
     }
 
     /** Creates or changes the objects that a manifest describes. */
