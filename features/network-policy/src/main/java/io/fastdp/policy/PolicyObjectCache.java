@@ -5,6 +5,7 @@ import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.Pod;
+import io.fastdp.policy.model.PodUid;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -54,7 +55,7 @@ final class PolicyObjectCache {
     /** The uids of the pods that have each fixed address, according to their nodes. */
     private Map<InetAddress, Set<String>> fixed = Map.of();
     /** The uids of the pods that are known to be gone, until the watch reports their deletion. */
-    private final Map<NamespacedName, String> gone = new HashMap<>();
+    private final Map<NamespacedName, PodUid> gone = new HashMap<>();
 
     /** Pods whose owned addresses must be recomputed. */
     private Set<NamespacedName> dirty = new LinkedHashSet<>();
@@ -118,9 +119,9 @@ final class PolicyObjectCache {
     /** Removes a pod ahead of the watch, and ignores the changes of it that the watch has yet to report. */
     void forgetPod(NamespacedName name, String uid) {
         Pod pod = pods.get(name);
-        if (pod != null && pod.active() && pod.uid().equals(uid)) {
+        if (pod != null && pod.active() && pod.hasUid(uid)) {
             removePod(name);
-            gone.put(name, uid);
+            gone.put(name, pod.uid());
         }
     }
 
@@ -184,7 +185,7 @@ final class PolicyObjectCache {
                 ? all
                 : all.stream()
                         .filter(name -> Optional.ofNullable(pods.get(name))
-                                .filter(pod -> uids.contains(pod.uid()))
+                                .filter(pod -> uids.contains(pod.uid().toString()))
                                 .isPresent())
                         .toList();
     }
@@ -235,7 +236,7 @@ final class PolicyObjectCache {
                 .pod()
                 .map(pods::get)
                 .filter(Pod::active)
-                .filter(pod -> attachment.uid().isEmpty() || attachment.uid().equals(pod.uid()));
+                .filter(pod -> attachment.uid().isEmpty() || pod.hasUid(attachment.uid()));
     }
 
     /** Recomputes which addresses the changed pods own, and returns the changes since the last call. */

@@ -114,14 +114,14 @@ final class PodPortMapper {
                 .filter(each -> !each.terminating() && each.addresses().stream().anyMatch(addresses::contains))
                 .findFirst()
                 .map(each -> new AttachedContainer(
-                        port, Optional.of(each.name()), each.uid(), addresses, container.floating()));
+                        port, Optional.of(each.name()), each.uid().toString(), addresses, container.floating()));
     }
 
     /** If only the pod's uid is known, it has no name until the API server has listed it. */
     private NamespacedName name(PodId pod) {
         return pod.name().isEmpty()
                 ? pods.values().stream()
-                        .filter(each -> each.uid().equals(pod.uid()))
+                        .filter(each -> each.hasUid(pod.uid()))
                         .map(Pod::name)
                         .findFirst()
                         .orElse(new NamespacedName("", pod.uid()))

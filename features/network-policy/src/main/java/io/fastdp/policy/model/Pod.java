@@ -21,7 +21,7 @@ import java.util.Map;
  */
 public record Pod(
         NamespacedName name,
-        String uid,
+        PodUid uid,
         Map<String, String> labels,
         List<InetAddress> addresses,
         String node,
@@ -37,6 +37,10 @@ public record Pod(
         labels = LABELS.intern(Map.copyOf(labels));
         addresses = PackedAddresses.copyOf(addresses);
         ports = PORTS.intern(List.copyOf(ports));
+    }
+
+    public boolean hasUid(String text) {
+        return uid.equals(PodUid.of(text));
     }
 
     /** The same pod with other addresses. */

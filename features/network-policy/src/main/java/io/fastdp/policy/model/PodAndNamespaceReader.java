@@ -50,7 +50,7 @@ public final class PodAndNamespaceReader {
         ObjectMeta metadata = pod.metadata();
         return new Pod(
                 name(metadata),
-                pod.uidOnNode(),
+                PodUid.of(pod.uidOnNode()),
                 labels(metadata),
                 addresses(pod.status()),
                 pod.spec().nodeName().intern(),
