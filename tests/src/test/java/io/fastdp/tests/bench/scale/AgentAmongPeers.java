@@ -139,16 +139,20 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
         }
     }
 
+    /** The value of {@code --ipalloc-init} that gives each node an equal part of the address range. */
+    String seeds() {
+        return IntStream.rangeClosed(1, nodes)
+                .mapToObj(number -> PeerName.of(number).toString())
+                .collect(Collectors.joining(",", "seed=", ""));
+    }
+
     Agent launch(Node node) {
         return launch(node, Environment.program());
     }
 
     private Agent launch(Node node, Path program) {
-        String seeds = IntStream.rangeClosed(1, nodes)
-                .mapToObj(number -> PeerName.of(number).toString())
-                .collect(Collectors.joining(","));
         List<String> flags = new ArrayList<>(
-                List.of("--no-discovery", "--ipalloc-init=seed=" + seeds, "--ipalloc-range6=" + Lab.IPV6_RANGE));
+                List.of("--no-discovery", "--ipalloc-init=" + seeds(), "--ipalloc-range6=" + Lab.IPV6_RANGE));
         Stream.of(variant.flags.split(" ")).filter(flag -> !flag.isEmpty()).forEach(flags::add);
         Agent agent = Agent.launch(program, node, List.of(), flags.toArray(String[]::new));
         agent.awaitAnswer();

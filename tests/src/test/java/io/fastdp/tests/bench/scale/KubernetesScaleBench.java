@@ -41,7 +41,9 @@ class KubernetesScaleBench {
             for (int policy = 0; policy < POLICIES; policy++) {
                 cluster.allow(workload(policy), workload(policy + POLICIES));
             }
+            AgentAmongPeers among = new AgentAmongPeers(AgentAmongPeers.Variant.SLEEVE, NODES, PODS_PER_NODE);
             Agent agent = cluster.launch(
+                    "IPALLOC_INIT=" + among.seeds(),
                     "IPALLOC_RANGE6=" + Lab.IPV6_RANGE,
                     "WEAVE_NO_FASTDP=1",
                     "CONN_LIMIT=0",
@@ -61,7 +63,7 @@ class KubernetesScaleBench {
                     .inside(() -> new SimulatedPeers(
                             cluster.node(), NODES, PODS_PER_NODE, Optional.of(AgentAmongPeers.IPV6)))) {
                 assertThat(others).isNotNull();
-                new AgentAmongPeers(AgentAmongPeers.Variant.SLEEVE, NODES, PODS_PER_NODE).awaitPods(agent);
+                among.awaitPods(agent);
                 Await.pause(SETTLING);
                 record(cluster, agent);
             }
