@@ -628,6 +628,18 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
+        <dependencies>
+          <dependency>
+            <groupId>org.codehaus.plexus</groupId>
+            <artifactId>plexus-compiler-javac-errorprone</artifactId>
+            <version>2.15.0</version>
+          </dependency>
+          <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_core</artifactId>
+            <version>${error-prone.version}</version>
+          </dependency>
+        </dependencies>
         <configuration>
           <showWarnings>true</showWarnings>
           <parameters>true</parameters>
@@ -659,13 +671,16 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
+              <!-- Tests get all checks but NullAway, which works only on the processor path. Each module would load Error Prone
+                   anew from there, which takes three seconds; as a dependency of the plugin, it is loaded once. -->
+              <compilerId>javac-with-errorprone</compilerId>
+              <annotationProcessorPaths combine.self="override"/>
               <compilerArgs combine.self="override">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-Xlint:all,-processing,-serial</arg>
                 <arg>-Werror</arg>
-                <!-- All but the null checks, which take longest. -->
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:OFF -Xep:EqualsGetClass:OFF</arg>
+                <arg>-Xep:EqualsGetClass:OFF</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -789,6 +804,7 @@
               <execution>
                 <id>default-testCompile</id>
                 <configuration>
+                  <compilerId>javac</compilerId>
                   <compilerArgs combine.self="override">
                     <arg>-Xlint:none</arg>
                   </compilerArgs>
