@@ -6,6 +6,7 @@
 # These start first, so that none of them is left to run alone at the end.
 slowest="TraceIT RealKubernetesIT RealKubernetesIpv6IT RealKubernetesQuickStartIT PolicyTruthTableIT KubernetesPeersIT PolicyEnforcementIT DockerRestartIT"
 slowest="RandomFaultsIT FaultPlansIT FastPathDifferentialIT AddressOwnershipIT $slowest HostRepairIT DoctorIT BootstrapIT"
+slowest="$slowest VxlanDevicesIT SourceGuardLifecycleIT DockerPluginIT CniPluginIT VerifyIT StaleBridgeAddressIT SharedPortsIT"
 
 # The releases from which tests upgrade.
 previous_release=290da586
