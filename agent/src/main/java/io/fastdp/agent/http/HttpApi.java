@@ -42,21 +42,12 @@ public final class HttpApi implements AutoCloseable {
      * Binds the configured listeners and serves them.
      *
      * @param control queried for every request; its methods are called on the HTTP thread
-     * @throws IOException with the line to print if an address cannot be bound; nothing stays open then
-     */
-    public static HttpApi open(LaunchConfig.Listeners options, AgentControl control) throws IOException {
-        return open(options, control, WebPageFindings.NodeCheck.NONE);
-    }
-
-    /**
-     * As the other {@code open}, with the doctor's findings on the web page.
-     *
      * @param nodeCheck called on a thread of its own, and only while a browser shows the page
+     * @throws IOException with the line to print if an address cannot be bound; nothing stays open then
      */
     public static HttpApi open(
             LaunchConfig.Listeners options, AgentControl control, WebPageFindings.NodeCheck nodeCheck)
             throws IOException {
-
         HttpApi api = new HttpApi(
                 new ApiRouter(control, nodeCheck, new ApiAccess(options.restricted())), control, options.metrics());
         try {

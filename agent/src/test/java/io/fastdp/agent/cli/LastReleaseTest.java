@@ -8,6 +8,7 @@ import io.fastdp.agent.cli.launch.KubeadmNetwork;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.base.log.LogOutput;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
@@ -209,7 +210,12 @@ class LastReleaseTest {
         String file = "service-ranges";
         Files.copy(Release.COMMIT_290DA586.folder.resolve(file), folder.resolve(file));
         LaunchConfig.Ipam ipam = new LaunchConfig.Ipam(
-                Optional.of(Cidr.parse("10.32.0.0/12")), Optional.empty(), Optional.empty(), Optional.empty());
+                Optional.of(Cidr.parse("10.32.0.0/12")),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                IsolatedSubnets.NONE);
         ServiceRangeDiscovery discovery = new ServiceRangeDiscovery(ipam, folder + "/", "");
         List<String> routed = new ArrayList<>();
 

@@ -36,10 +36,10 @@ class HttpApiTest {
 
     @Test
     void eachListenerServesItsOwnPages() throws IOException {
-        LaunchConfig.Listeners options =
-                new LaunchConfig.Listeners(Optional.of(ANY_PORT), Optional.of(ANY_PORT), Optional.of(ANY_PORT));
+        LaunchConfig.Listeners options = new LaunchConfig.Listeners(
+                Optional.of(ANY_PORT), Optional.of(ANY_PORT), Optional.of(ANY_PORT), Optional.empty(), false);
 
-        try (HttpApi api = HttpApi.open(options, agent)) {
+        try (HttpApi api = HttpApi.open(options, agent, WebPageFindings.NodeCheck.NONE)) {
             assertThat(ask(api, ListenerRole.CONTROL)).startsWith("HTTP/1.1 200 ");
             assertThat(ask(api, ListenerRole.STATUS)).startsWith("HTTP/1.1 200 ");
             assertThat(ask(api, ListenerRole.METRICS)).startsWith("HTTP/1.1 404 ");
@@ -48,14 +48,14 @@ class HttpApiTest {
 
     @Test
     void metricsAreServedOnOneMorePortWhileThatIsWanted() throws IOException {
-        LaunchConfig.Listeners options =
-                new LaunchConfig.Listeners(Optional.empty(), Optional.empty(), Optional.of(ANY_PORT));
+        LaunchConfig.Listeners options = new LaunchConfig.Listeners(
+                Optional.empty(), Optional.empty(), Optional.of(ANY_PORT), Optional.empty(), false);
         int free;
         try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             free = probe.getLocalPort();
         }
-        try (HttpApi api = HttpApi.open(options, agent);
-                HttpApi without = HttpApi.open(listener(ANY_PORT), agent)) {
+        try (HttpApi api = HttpApi.open(options, agent, WebPageFindings.NodeCheck.NONE);
+                HttpApi without = HttpApi.open(listener(ANY_PORT), agent, WebPageFindings.NodeCheck.NONE)) {
             try (Closeable served = api.serveMetrics(free)) {
                 assertThat(served).isNotNull();
                 new Socket(InetAddress.getLoopbackAddress(), free).close();
@@ -71,12 +71,12 @@ class HttpApiTest {
 
     @Test
     void anAddressInUseIsOneClearLineAndNothingStaysOpen() throws IOException {
-        try (HttpApi first = HttpApi.open(listener(ANY_PORT), agent)) {
+        try (HttpApi first = HttpApi.open(listener(ANY_PORT), agent, WebPageFindings.NodeCheck.NONE)) {
             ListenAddress taken = new ListenAddress.Tcp("127.0.0.1", port(first, ListenerRole.CONTROL));
-            LaunchConfig.Listeners options =
-                    new LaunchConfig.Listeners(Optional.of(ANY_PORT), Optional.of(taken), Optional.empty());
+            LaunchConfig.Listeners options = new LaunchConfig.Listeners(
+                    Optional.of(ANY_PORT), Optional.of(taken), Optional.empty(), Optional.empty(), false);
 
-            assertThatThrownBy(() -> HttpApi.open(options, agent))
+            assertThatThrownBy(() -> HttpApi.open(options, agent, WebPageFindings.NodeCheck.NONE))
                     .isInstanceOf(IOException.class)
                     .hasMessage(
                             "Unable to create status listener socket: listen on " + taken
@@ -88,7 +88,8 @@ class HttpApiTest {
     void aUnixSocketIsServedToItsOwnerAndRemoved() throws IOException {
         Path path = directory.resolve("api.sock");
 
-        try (HttpApi api = HttpApi.open(listener(new ListenAddress.UnixSocket(path)), agent)) {
+        try (HttpApi api =
+                HttpApi.open(listener(new ListenAddress.UnixSocket(path)), agent, WebPageFindings.NodeCheck.NONE)) {
             assertThat(api.address(ListenerRole.CONTROL)).isPresent();
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
                     .isEqualTo("rw-------");
@@ -106,10 +107,10 @@ class HttpApiTest {
         }
         LaunchConfig.Listeners options = listener(new ListenAddress.UnixSocket(path));
 
-        try (HttpApi api = HttpApi.open(options, agent)) {
+        try (HttpApi api = HttpApi.open(options, agent, WebPageFindings.NodeCheck.NONE)) {
             assertThat(api.address(ListenerRole.CONTROL)).isPresent();
             assertThat(ask(path)).startsWith("HTTP/1.1 200 ");
-            assertThatThrownBy(() -> HttpApi.open(options, agent))
+            assertThatThrownBy(() -> HttpApi.open(options, agent, WebPageFindings.NodeCheck.NONE))
                     .hasMessage("Unable to create http listener socket: listen on " + path + ": already in use");
             assertThat(ask(path)).startsWith("HTTP/1.1 200 ");
         }
@@ -119,7 +120,8 @@ class HttpApiTest {
     void anOrdinaryFileIsNeverRemoved() throws IOException {
         Path path = Files.writeString(directory.resolve("precious"), "data");
 
-        assertThatThrownBy(() -> HttpApi.open(listener(new ListenAddress.UnixSocket(path)), agent))
+        assertThatThrownBy(() -> HttpApi.open(
+                        listener(new ListenAddress.UnixSocket(path)), agent, WebPageFindings.NodeCheck.NONE))
                 .hasMessageEndingWith("precious: exists and is no socket");
         assertThat(path).hasContent("data");
     }
@@ -140,7 +142,7 @@ class HttpApiTest {
 
     @Test
     void closingTwiceIsHarmless() throws IOException {
-        HttpApi api = HttpApi.open(listener(ANY_PORT), agent);
+        HttpApi api = HttpApi.open(listener(ANY_PORT), agent, WebPageFindings.NodeCheck.NONE);
         int port = port(api, ListenerRole.CONTROL);
 
         api.close();
@@ -150,7 +152,8 @@ class HttpApiTest {
     }
 
     private static LaunchConfig.Listeners listener(ListenAddress control) {
-        return new LaunchConfig.Listeners(Optional.of(control), Optional.empty(), Optional.empty());
+        return new LaunchConfig.Listeners(
+                Optional.of(control), Optional.empty(), Optional.empty(), Optional.empty(), false);
     }
 
     private static int port(HttpApi api, ListenerRole surface) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.status.AgentControl;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.diagnostics.host.CniDirectories;
 import io.fastdp.kubernetes.Timing;
@@ -147,7 +148,12 @@ class KubernetesIntegrationTest {
                         Optional.empty(),
                         new ServiceRangeDiscovery(
                                 new LaunchConfig.Ipam(
-                                        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        IsolatedSubnets.NONE),
                                 directory + "/",
                                 ""));
         try (Closeable first = companion.start(agent, failure -> {})) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.kubernetes.ServiceRangeDiscovery.Source;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.ipam.address.Cidr;
@@ -21,7 +22,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ServiceRangeDiscoveryTest {
     private static final LaunchConfig.Ipam IPAM = new LaunchConfig.Ipam(
-            Optional.of(Cidr.parse("10.32.0.0/12")), Optional.empty(), Optional.empty(), Optional.empty());
+            Optional.of(Cidr.parse("10.32.0.0/12")),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            IsolatedSubnets.NONE);
     private static final Source TOO_OLD = Optional::empty;
     private static final Source FORBIDDEN = () -> {
         throw ApiException.refused("list servicecidrs", 403, "forbidden", Optional.empty());

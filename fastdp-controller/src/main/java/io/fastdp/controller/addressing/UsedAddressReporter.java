@@ -17,26 +17,15 @@ import org.slf4j.LoggerFactory;
  * Tells the IP address allocator which addresses the bridge and the local containers already use. It builds one claim
  * (a request to reserve a specific address) for each, so that the address is not allocated again even if saved state
  * was lost. This happens at every start, since a container may have received its address while no agent was running.
+ *
+ * @param bridge name of the Linux bridge
+ * @param prefixLength used for an address whose prefix length is unknown
  */
-final class UsedAddressReporter {
+record UsedAddressReporter(String bridge, int prefixLength) {
     /** The identifier that makes the allocator record an address under the address itself. */
     private static final String NO_ID = "_";
 
     private static final Logger LOG = LoggerFactory.getLogger(UsedAddressReporter.class);
-
-    private final String bridge;
-    private final int prefixLength;
-
-    /**
-     * Creates the helper for one bridge.
-     *
-     * @param bridge name of the Linux bridge
-     * @param prefixLength used for an address whose prefix length is unknown
-     */
-    UsedAddressReporter(String bridge, int prefixLength) {
-        this.bridge = bridge;
-        this.prefixLength = prefixLength;
-    }
 
     /** Returns the claims, which request no reply. */
     List<Claim> claims(Collection<IpPrefix> onBridge, Collection<Attachment> attachments) {

@@ -120,12 +120,6 @@ public record LaunchConfig(
             Optional<Cidr> fixedRange,
             IsolatedSubnets isolation) {
 
-        /** Without a fixed range. */
-        public Ipam(
-                Optional<Cidr> range, Optional<Cidr> defaultSubnet, Optional<String> init, Optional<Ipv6Range> ipv6) {
-            this(range, defaultSubnet, init, ipv6, Optional.empty(), IsolatedSubnets.NONE);
-        }
-
         /** Returns the address of the fixed range that this one is, or is derived from. */
         public Optional<Inet4Address> inFixedRange(InetAddress address) {
             return fixedRange.flatMap(fixed -> Ipv6Range.originOf(address, ipv6).filter(fixed::contains));
@@ -146,12 +140,5 @@ public record LaunchConfig(
             Optional<ListenAddress> status,
             Optional<ListenAddress> metrics,
             Optional<Path> cni,
-            boolean restricted) {
-
-        /** HTTP only. */
-        public Listeners(
-                Optional<ListenAddress> control, Optional<ListenAddress> status, Optional<ListenAddress> metrics) {
-            this(control, status, metrics, Optional.empty(), false);
-        }
-    }
+            boolean restricted) {}
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.netlink.MacAddress;
@@ -27,7 +28,9 @@ class ServiceRangesTest {
                         Optional.of(Cidr.parse("10.32.0.0/12")),
                         Optional.empty(),
                         Optional.empty(),
-                        Optional.of(new Ipv6Range(IpPrefix.parse("fd00:32::/64"), ipv6Only, true))));
+                        Optional.of(new Ipv6Range(IpPrefix.parse("fd00:32::/64"), ipv6Only, true)),
+                        Optional.empty(),
+                        IsolatedSubnets.NONE));
     }
 
     @ParameterizedTest

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * <p>IPv6 link-local addresses are a special case, because policies cannot attribute them to pods. The table therefore
  * keeps pods that a policy isolates from using them for connections.
  */
-final class AntiSpoofingTable {
+record AntiSpoofingTable(CompilerSettings settings) {
     private static final int AHEAD_OF_ALL = -300;
     /** Priority of the filter for bridges; at 0 a chain gets no packets if br_netfilter is loaded. */
     private static final int FILTER = -200;
@@ -43,12 +43,6 @@ final class AntiSpoofingTable {
     private static final String FROM_POD = "from-pod";
     private static final String BETWEEN = "between-pods";
     private static final String REFUSE = "refuse-source";
-
-    private final CompilerSettings settings;
-
-    AntiSpoofingTable(CompilerSettings settings) {
-        this.settings = settings;
-    }
 
     /**
      * The table of the family {@code bridge}.

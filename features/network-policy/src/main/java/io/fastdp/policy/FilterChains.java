@@ -37,7 +37,7 @@ import java.util.Set;
  * them apart, the chains set a DSCP bit, called the label, in the first packets of the host's own connections. They
  * clear the bit in all other packets, so that a pod cannot impersonate its node.
  */
-final class FilterChains {
+record FilterChains(CompilerSettings settings) {
     /** After DNAT (-100) and before the host's own filter (0). */
     private static final int EGRESS_PRIORITY = -10;
 
@@ -66,12 +66,6 @@ final class FilterChains {
 
     private static final String GROUPS = "groups";
     private static final String SELVES = "selves";
-
-    private final CompilerSettings settings;
-
-    FilterChains(CompilerSettings settings) {
-        this.settings = settings;
-    }
 
     /** The chain for connections that no rule allows. */
     static String refusal(PolicyType type) {

@@ -1,6 +1,7 @@
 package io.fastdp.tests.page;
 
 import io.fastdp.agent.http.HttpApi;
+import io.fastdp.agent.http.WebPageFindings;
 import io.fastdp.base.log.LogOutput;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.config.ListenAddress;
@@ -67,11 +68,11 @@ public final class DiagnosticsMemory {
      */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ClusterOnPage cluster = ClusterOnPage.of(NODES);
-        LaunchConfig.Listeners listeners =
-                new LaunchConfig.Listeners(Optional.empty(), ListenAddress.parse("127.0.0.1:0"), Optional.empty());
+        LaunchConfig.Listeners listeners = new LaunchConfig.Listeners(
+                Optional.empty(), ListenAddress.parse("127.0.0.1:0"), Optional.empty(), Optional.empty(), false);
         // What an agent has without them, too.
         try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host());
-                HttpApi api = HttpApi.open(listeners, cluster)) {
+                HttpApi api = HttpApi.open(listeners, cluster, WebPageFindings.NodeCheck.NONE)) {
             route.links().list();
             Octets unused = Octets.now(); // loads what measures
             Octets before = Octets.now();

@@ -65,12 +65,6 @@ public record Probe(
         TRUNCATED
     }
 
-    /** Creates an ordinary probe or reply. */
-    public Probe(
-            InetAddress source, InetAddress destination, boolean reply, long token, long sequence, Digests digests) {
-        this(source, destination, reply, token, sequence, digests, Kind.ORDINARY);
-    }
-
     /**
      * The {@linkplain Announcement#digest digests} of the two nodes' addresses, as the kernel of the probe's sender has
      * them.

@@ -146,7 +146,14 @@ class DirectKernelKernelTest {
     }
 
     private static Probe packet(Inet4Address from, Inet4Address to, boolean ipv6) {
-        return new Probe(RANGES.address(from, ipv6), RANGES.address(to, ipv6), false, 1, 2, new Probe.Digests(3, 4));
+        return new Probe(
+                RANGES.address(from, ipv6),
+                RANGES.address(to, ipv6),
+                false,
+                1,
+                2,
+                new Probe.Digests(3, 4),
+                Probe.Kind.ORDINARY);
     }
 
     private static Frame outgoing(boolean ipv6) {

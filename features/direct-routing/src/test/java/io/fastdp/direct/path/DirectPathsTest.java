@@ -31,7 +31,7 @@ class DirectPathsTest {
     private static final Offer OFFER = new Offer(22, MacAddress.of(2), THEIRS, true, false, true, true);
     private static final Digests THEIR_DIGESTS = new Digests(1, 2);
     private static final Digests OUR_DIGESTS = new Digests(3, 4);
-    private static final Probe PROBE = new Probe(THEIRS, OWN, false, TOKEN, 5, THEIR_DIGESTS);
+    private static final Probe PROBE = new Probe(THEIRS, OWN, false, TOKEN, 5, THEIR_DIGESTS, Probe.Kind.ORDINARY);
 
     private final DirectPaths paths = new DirectPaths(SimulatedSegment.RANGES, OWN, TOKEN);
 
@@ -84,7 +84,7 @@ class DirectPathsTest {
         assertThat(paths.direct()).containsOnly(Map.entry(PATH, THEIR_DIGESTS));
         long revision = paths.revision();
 
-        received(new Probe(THEIRS, OWN, false, TOKEN, 9, new Digests(5, 2)));
+        received(new Probe(THEIRS, OWN, false, TOKEN, 9, new Digests(5, 2), Probe.Kind.ORDINARY));
 
         assertThat(paths.direct()).containsOnly(Map.entry(PATH, new Digests(5, 2)));
         assertThat(paths.revision()).isGreaterThan(revision);
@@ -168,12 +168,14 @@ class DirectPathsTest {
     void onlyProbesOfAgreedPeersWithOurTokenAreAnswered() {
         agree();
 
-        assertThat(received(PROBE)).contains(new Probe(OWN, THEIRS, true, OFFER.token(), 5, OUR_DIGESTS));
-        assertThat(received(new Probe(THEIRS, OWN, false, TOKEN + 1, 5, THEIR_DIGESTS)))
+        assertThat(received(PROBE))
+                .contains(new Probe(OWN, THEIRS, true, OFFER.token(), 5, OUR_DIGESTS, Probe.Kind.ORDINARY));
+        assertThat(received(new Probe(THEIRS, OWN, false, TOKEN + 1, 5, THEIR_DIGESTS, Probe.Kind.ORDINARY)))
                 .isEmpty();
-        assertThat(received(new Probe(Cidr.parseAddress("10.40.0.2"), OWN, false, TOKEN, 5, THEIR_DIGESTS)))
+        assertThat(received(new Probe(
+                        Cidr.parseAddress("10.40.0.2"), OWN, false, TOKEN, 5, THEIR_DIGESTS, Probe.Kind.ORDINARY)))
                 .isEmpty();
-        assertThat(received(new Probe(THEIRS, OWN, true, TOKEN, 5, THEIR_DIGESTS)))
+        assertThat(received(new Probe(THEIRS, OWN, true, TOKEN, 5, THEIR_DIGESTS, Probe.Kind.ORDINARY)))
                 .isEmpty();
     }
 

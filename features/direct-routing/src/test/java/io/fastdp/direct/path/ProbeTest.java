@@ -29,7 +29,13 @@ class ProbeTest {
 
     private static Probe probe(String source, String destination, boolean reply) {
         return new Probe(
-                InetAddresses.forString(source), InetAddresses.forString(destination), reply, TOKEN, 7, DIGESTS);
+                InetAddresses.forString(source),
+                InetAddresses.forString(destination),
+                reply,
+                TOKEN,
+                7,
+                DIGESTS,
+                Probe.Kind.ORDINARY);
     }
 
     private static Optional<Probe> decode(String hex) {
@@ -76,7 +82,8 @@ class ProbeTest {
                 true,
                 TOKEN,
                 ByteBuffer.wrap(packet).getLong(38),
-                DIGESTS);
+                DIGESTS,
+                Probe.Kind.ORDINARY);
 
         assertThat(ByteBuffer.wrap(packet).getShort(24)).isEqualTo((short) (packet.length - 20 + 1));
         assertThat(Probe.decode(ByteBuffer.wrap(reply.encode(1400, 1))).map(Probe::kind))
@@ -96,7 +103,13 @@ class ProbeTest {
             int size = i < 2 ? 65_535 : 82 + random.nextInt(1500);
 
             byte[] packet = new Probe(
-                            ends.source(), ends.destination(), false, random.nextLong(), random.nextLong(), DIGESTS)
+                            ends.source(),
+                            ends.destination(),
+                            false,
+                            random.nextLong(),
+                            random.nextLong(),
+                            DIGESTS,
+                            Probe.Kind.ORDINARY)
                     .encode(size, random.nextInt(65_536));
 
             assertThat(packet.length).isEqualTo(size);

@@ -1,6 +1,7 @@
 package io.fastdp.tests.bench.ipam;
 
 import io.fastdp.agent.http.HttpApi;
+import io.fastdp.agent.http.WebPageFindings;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.LaunchConfig;
@@ -47,8 +48,10 @@ final class AddressServer {
                 AllocatorService.of(allocator, store, (name, owner) -> new NoMesh(name), Clock.systemUTC());
         host.start(new AllocatorEvent.Start(Optional.empty(), false));
         HttpApi.open(
-                new LaunchConfig.Listeners(ListenAddress.parse(arguments[0]), Optional.empty(), Optional.empty()),
-                new Answering(host));
+                new LaunchConfig.Listeners(
+                        ListenAddress.parse(arguments[0]), Optional.empty(), Optional.empty(), Optional.empty(), false),
+                new Answering(host),
+                WebPageFindings.NodeCheck.NONE);
         new CountDownLatch(1).await();
     }
 
