@@ -7,10 +7,10 @@ import io.fastdp.controller.endpoints.RemoteEndpoints;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.LocalEndpoint;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
+import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -33,22 +33,25 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
 
     private RemoteEndpoints remote = RemoteEndpoints.NONE;
     private Map<MacAddress, LocalEndpoint> local = Map.of();
+    private NeighbourPaths logged = NeighbourPaths.NONE;
     private Map<PeerName, Path> paths = Map.of();
 
     /** @param tunnel absent if frames go over sleeve */
-    private record Path(Optional<InetSocketAddress> tunnel, boolean held) {
+    private record Path(Optional<VxlanPath> tunnel, boolean held) {
         String describe() {
-            return tunnel.map(to -> "over fastdp to " + InetAddresses.toUriString(to.getAddress()) + ":" + to.getPort())
-                            .orElse("over sleeve")
+            return tunnel.map(to -> "over fastdp to " + to.destination()).orElse("over sleeve")
                     + (held ? ", without a connection" : "");
         }
     }
 
     @Override
     public void accept(ForwardingState state) {
-        Map<PeerName, Path> nextPaths = paths(state);
-        logChanges("Frames to", Maps.difference(paths, nextPaths), nextPaths.size(), Path::describe);
-        paths = nextPaths;
+        if (!state.links().forwardsLike(logged)) {
+            Map<PeerName, Path> nextPaths = paths(state);
+            logChanges("Frames to", Maps.difference(paths, nextPaths), nextPaths.size(), Path::describe);
+            paths = nextPaths;
+        }
+        logged = state.links();
         RemoteEndpoints next = state.endpoints().remote();
         Set<MacAddress> changed = next.changedSince(remote);
         logChanges(
@@ -72,12 +75,7 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
         NeighbourPaths links = state.links();
         Set<PeerName> held = links.kept().keySet();
         for (PeerName peer : links.neighbours()) {
-            links.nextHop(peer)
-                    .ifPresent(way -> all.put(
-                            peer,
-                            new Path(
-                                    way.inKernel().map(path -> new InetSocketAddress(path.remote(), path.udpPort())),
-                                    held.contains(peer))));
+            links.nextHop(peer).ifPresent(way -> all.put(peer, new Path(way.inKernel(), held.contains(peer))));
         }
         return all;
     }
