@@ -291,14 +291,14 @@ public final class Agent {
         return number(Files.readAllLines(Path.of("/proc", String.valueOf(pid), "status")), "RssAnon:") / 1024.0;
     }
 
-    /** How often each of the agent's threads has gone to sleep, by thread id. */
+    /** How often each of the agent's threads has gone to sleep, by the thread's name and id. */
     public Map<String, Long> sleeps() throws IOException {
         Map<String, Long> all = new HashMap<>();
         try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid()), "task"))) {
             for (Path thread : threads.toList()) {
                 try {
                     all.put(
-                            thread.getFileName().toString(),
+                            Files.readString(thread.resolve("comm")).strip() + " " + thread.getFileName(),
                             number(Files.readAllLines(thread.resolve("status")), "voluntary_ctxt_switches:"));
                 } catch (NoSuchFileException e) {
                     // The thread has just ended.

@@ -104,9 +104,14 @@ class SmallNodeBench {
     }
 
     private static void record(Measured each, Map<String, Long> before, double seconds) throws IOException {
-        long wakeUps = each.agent().sleeps().entrySet().stream()
-                .mapToLong(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0L))
-                .sum();
+        long wakeUps = 0;
+        long ofCompiler = 0;
+        for (Map.Entry<String, Long> thread : each.agent().sleeps().entrySet()) {
+            long added = thread.getValue() - before.getOrDefault(thread.getKey(), 0L);
+            wakeUps += added;
+            ofCompiler += thread.getKey().startsWith("C1 Compiler") ? added : 0;
+        }
+        each.record("wake-ups of the JIT compiler", ofCompiler / seconds, "per s", Map.of());
         each.record(
                 "wake-ups",
                 wakeUps / seconds,
