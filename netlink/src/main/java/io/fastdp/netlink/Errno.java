@@ -39,6 +39,7 @@ public record Errno(int number) {
     public static final Errno ENAMETOOLONG = known(36, "ENAMETOOLONG", "name too long");
     public static final Errno ENOSYS = known(38, "ENOSYS", "not available");
     public static final Errno ELOOP = known(40, "ELOOP", "loop");
+    public static final Errno EXFULL = known(54, "EXFULL", "exchange full");
     public static final Errno EPROTO = known(71, "EPROTO", "protocol error");
     public static final Errno ERESTART = known(85, "ERESTART", "restart required");
     public static final Errno EMSGSIZE = known(90, "EMSGSIZE", "message too long");

@@ -56,6 +56,9 @@ public class NetlinkException extends IOException {
         if (errno.equals(Errno.EPERM)) {
             text.append("; CAP_NET_ADMIN and CAP_NET_RAW are needed");
         }
+        if (errno.equals(Errno.EXFULL)) {
+            text.append("; a bridge has at most 1023 ports, so remove containers or unused links from it");
+        }
         if (cause instanceof MalformedMessageException) {
             text.append(": ").append(cause.getMessage());
         }

@@ -40,7 +40,7 @@ class SharedPortsIT {
                         .orFail()
                         .output())
                 .containsPattern(CrowdedBridge.SHARED_PORT);
-        assertThat(crowded.program("doctor").output()).doesNotContain("vethwe");
+        assertThat(crowded.program("doctor").output()).doesNotContain("vethwe", "ENETDOWN");
         crowded.awaitSaved(lab.node(2), pod(2));
         crowded.awaitSaved(lab.node(3), pod(3));
 
@@ -54,6 +54,21 @@ class SharedPortsIT {
         ping.endWithoutLoss(this::logs);
         assertAllConnected();
         assertThat(logs()).doesNotContain("ERRO", "moved from here", "Programming the kernel");
+    }
+
+    @Test
+    @Thorough
+    void fullBridgeRefusesAContainerWithTheReason() {
+        crowded.launch(List.of(), "--no-openvswitch", "--ipalloc-init=consensus=1")
+                .awaitReady();
+        CrowdedBridge.fillCompletely(crowded);
+        lab.addNamespace("late");
+
+        assertThat(crowded.fastdp("attach", "late").errors()).contains("exchange full", "at most 1023 ports");
+        assertThat(crowded.program("ip", "list").orFail().output()).doesNotContain("late");
+
+        crowded.run("ip", "link", "delete", "last1a").orFail();
+        assertThat(crowded.fastdp("attach", "late").orFail().output()).startsWith("10.");
     }
 
     @Test

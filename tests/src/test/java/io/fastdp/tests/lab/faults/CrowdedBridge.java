@@ -1,5 +1,7 @@
 package io.fastdp.tests.lab.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fastdp.tests.lab.Node;
 import java.util.List;
 
@@ -19,6 +21,15 @@ public final class CrowdedBridge {
             node.run("sh", "-c", "seq " + PAIRS + " | sed 's/.*/" + commands + "/' | ip -batch -")
                     .orFail();
         }
+    }
+
+    /** Adds idle ports until the kernel refuses a further one. Their names are {@code last1a}, {@code last2a} and so on. */
+    public static void fillCompletely(Node node) {
+        fill(node);
+        String command = "link add last&a master weave type veth peer name last&b";
+        assertThat(node.run("sh", "-c", "seq 200 | sed 's/.*/" + command + "/' | ip -batch -")
+                        .errors())
+                .contains("Exchange full");
     }
 
     /** The names of the node's shared ports. */
