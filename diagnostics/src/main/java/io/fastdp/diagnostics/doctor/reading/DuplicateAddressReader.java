@@ -142,7 +142,7 @@ public final class DuplicateAddressReader {
     /** Probes the bridge ports that do not belong to pods, such as those of virtual machines. */
     private void probeOtherPorts(Function<MacAddress, Optional<String>> nodes) throws NetlinkException {
         List<Link> ports = route.links().portsOf(bridge.index()).stream()
-                .filter(port -> !port.name().startsWith(DeviceNames.PREFIX))
+                .filter(port -> port.isUp() && !port.name().startsWith(DeviceNames.PREFIX))
                 .toList();
         if (ports.isEmpty()) {
             return;
