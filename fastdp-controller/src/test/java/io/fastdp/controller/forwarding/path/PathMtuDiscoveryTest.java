@@ -180,6 +180,7 @@ class PathMtuDiscoveryTest {
 
         assertThat(neighbour().healthy()).isTrue();
         assertThat(neighbour().size().isSettled()).isTrue();
+        assertThat(neighbour().size().outstanding().count()).isZero();
     }
 
     @Test
