@@ -167,6 +167,11 @@ public final class NetlinkSubscription implements Closeable {
         }
     }
 
+    /** Sends a message whose answer is not awaited. One thread may call this while another receives. */
+    public void send(NetlinkMessage message) throws NetlinkException {
+        transport.send(message.toByteBuffer());
+    }
+
     /** Makes a {@link #receive} that is waiting return empty. */
     public void wake() {
         transport.wake();

@@ -17,6 +17,7 @@ final class LogCodec {
     static final int NFULA_CFG_CMD = 1;
     static final int NFULA_CFG_MODE = 2;
     static final int NFULA_CFG_TIMEOUT = 4;
+    static final int NFULA_CFG_QTHRESH = 5;
     static final int NFULA_CFG_FLAGS = 6;
     static final int NFULNL_CFG_CMD_BIND = 1;
     static final int NFULNL_COPY_PACKET = 2;

@@ -25,6 +25,7 @@ public final class PacketLog implements Closeable {
     private static final int FLUSH_TIMEOUT = 10;
 
     private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
+    private static final int MAX_SNAP_LENGTH = 0xffff;
 
     private final NetlinkSubscription subscription;
     private final AtomicLong lost = new AtomicLong();
@@ -44,7 +45,21 @@ public final class PacketLog implements Closeable {
      *     the same error for both
      */
     public static PacketLog open(NetlinkKernel kernel, int group, int snapLength) throws NetlinkException {
-        AttributeWriter bind = NetfilterMessage.body(0, group)
+        return open(kernel, group, binding(group, snapLength), RECEIVE_BUFFER_BYTES);
+    }
+
+    /**
+     * Opens a group whose packets are read whole, and are in the socket before the rule that logs them has ended.
+     *
+     * @param bufferBytes how much kernel memory the unread packets may take
+     * @throws NetlinkException as for {@link #open}
+     */
+    public static PacketLog openUnbatched(NetlinkKernel kernel, int group, int bufferBytes) throws NetlinkException {
+        return open(kernel, group, binding(group, MAX_SNAP_LENGTH).be32(LogCodec.NFULA_CFG_QTHRESH, 1), bufferBytes);
+    }
+
+    private static AttributeWriter binding(int group, int snapLength) {
+        return NetfilterMessage.body(0, group)
                 .u8(LogCodec.NFULA_CFG_CMD, LogCodec.NFULNL_CFG_CMD_BIND)
                 .nest(
                         LogCodec.NFULA_CFG_MODE,
@@ -53,13 +68,17 @@ public final class PacketLog implements Closeable {
                                 .putU8(0))
                 .be32(LogCodec.NFULA_CFG_TIMEOUT, FLUSH_TIMEOUT)
                 .be16(LogCodec.NFULA_CFG_FLAGS, LogCodec.NFULNL_CFG_F_SEQ);
+    }
+
+    private static PacketLog open(NetlinkKernel kernel, int group, AttributeWriter bind, int bufferBytes)
+            throws NetlinkException {
         String operation = "read packets logged to group " + group;
         try {
             return new PacketLog(NetlinkSubscription.open(
                     operation,
                     kernel,
                     NetlinkProtocol.NETFILTER,
-                    RECEIVE_BUFFER_BYTES,
+                    bufferBytes,
                     List.of(NetlinkMessage.request(LogCodec.CONFIG, 0, bind.toByteBuffer()))));
         } catch (NetlinkException e) {
             throw e.is(Errno.EPERM) ? new NetlinkException(operation, Errno.EBUSY, e) : e;
@@ -67,7 +86,7 @@ public final class PacketLog implements Closeable {
     }
 
     /**
-     * Waits for packets, which come up to 0.1 s late.
+     * Waits for packets, which come up to 0.1 s late unless the group is unbatched.
      *
      * @return the queued ones, a few thousand at most; empty after the timeout or {@link #wake}
      * @throws NetlinkException if the socket failed or was closed

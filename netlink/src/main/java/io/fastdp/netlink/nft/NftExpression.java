@@ -133,7 +133,12 @@ public record NftExpression(String name, ByteBuffer attributes) {
 
     /** Loads a part of the tuple with which the packet's connection was opened; key: {@code enum nft_ct_keys}. */
     static NftExpression original(int key) {
-        return of("ct", to -> to.be32(1, Nft.NFT_REG_1).be32(2, key).u8(3, 0)); // IP_CT_DIR_ORIGINAL
+        return original(key, Nft.NFT_REG_1);
+    }
+
+    /** The same into another register. */
+    static NftExpression original(int key, int register) {
+        return of("ct", to -> to.be32(1, register).be32(2, key).u8(3, 0)); // IP_CT_DIR_ORIGINAL
     }
 
     /**
@@ -264,6 +269,22 @@ public record NftExpression(String name, ByteBuffer attributes) {
     /** Matches up to this many packets per second, with a burst allowance. */
     static NftExpression limit(int perSecond, int burst) {
         return of("limit", to -> to.be64(1, perSecond).be64(2, 1).be32(3, burst));
+    }
+
+    /** Matches up to this many octets per second. */
+    static NftExpression limitOctets(int perSecond) {
+        return of("limit", to -> to.be64(1, perSecond).be64(2, 1).be32(4, 1)); // NFT_LIMIT_PKT_BYTES
+    }
+
+    static NftExpression queue(int number) {
+        return of("queue", to -> to.be16(1, number));
+    }
+
+    /** The NFQUEUE target of iptables in revision 3: {@code struct xt_NFQ_info_v3} with one queue and no flags. */
+    static NftExpression queueTarget(int number) {
+        ByteBuffer info = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+        info.putShort((short) number).putShort((short) 1);
+        return of("target", to -> to.string(1, "NFQUEUE").be32(2, 3).bytes(3, info.array()));
     }
 
     /** Whether it drops or rejects the packet. */

@@ -248,6 +248,11 @@ public record NftRule(List<NftExpression> expressions, String comment) {
             return add(NftExpression.limit(perSecond, burst));
         }
 
+        /** Matches up to this many octets per second; for other packets the rule ends. */
+        public Builder limitOctets(int perSecond) {
+            return add(NftExpression.limitOctets(perSecond));
+        }
+
         /** Sets bits of the packet's mark, or clears them; the others stay. */
         public Builder mark(int bits, boolean set) {
             return markBits(bits, set ? bits : 0);
@@ -390,6 +395,15 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         /** Looks up the verdict for these fields in a map of this table; goes on to the next rule if there is none. */
         public NftRule verdictFrom(String map, PacketField... fields) {
             return load(fields).end(NftExpression.verdictFrom(map));
+        }
+
+        /**
+         * Sends the packet to an NFQUEUE, which drops it if nobody reads the queue.
+         *
+         * @param byTarget whether to use the target of iptables, for a kernel without {@code CONFIG_NFT_QUEUE}
+         */
+        public NftRule queue(int number, boolean byTarget) {
+            return end(byTarget ? NftExpression.queueTarget(number) : NftExpression.queue(number));
         }
 
         /** Sends the frame unchanged through a link; valid only in the family {@code netdev}. */

@@ -126,6 +126,12 @@ public final class PacketField {
         return network(version.destinationOffset(), version.addressLength());
     }
 
+    /** The address to which the packet's connection was opened, before any DNAT. */
+    public static PacketField originalDestination(IpVersion version) {
+        int key = version == IpVersion.IPV4 ? Nft.NFT_CT_DST_IP : Nft.NFT_CT_DST_IP6;
+        return new PacketField(version.addressLength(), register -> NftExpression.original(key, register));
+    }
+
     /** Octets from the Ethernet header on. */
     public static PacketField link(int offset, int length) {
         return payload(Nft.NFT_PAYLOAD_LL_HEADER, offset, length);
