@@ -472,8 +472,9 @@ final class AgentAssembly {
         });
         if (bridge.routerPort().isPresent()) {
             var detector = new AddressMoveDetector(forwarder.loop()::state, programmer, host::search);
+            boolean hasIpv6 = config.ipam().ipv6().isPresent();
             parts.add(NeighbourRelay.start(
-                    kernel, bridge.bridge(), config.datapath().bridge(), ports, detector));
+                    kernel, bridge.bridge(), config.datapath().bridge(), hasIpv6, ports, detector));
         }
     }
 

@@ -76,17 +76,26 @@ public final class NeighbourRelay implements Closeable {
      * Starts the thread.
      *
      * @param bridgeName for errors
+     * @param hasIpv6 whether the network gives containers IPv6 addresses
      * @throws NetlinkException the kernel refused a socket
      */
     public static NeighbourRelay start(
-            NetlinkKernel kernel, LinkIndex bridge, String bridgeName, PeerPorts peers, Listener listener)
+            NetlinkKernel kernel,
+            LinkIndex bridge,
+            String bridgeName,
+            boolean hasIpv6,
+            PeerPorts peers,
+            Listener listener)
             throws NetlinkException {
         RouteNetlink route = RouteNetlink.open(kernel);
         List<NeighbourSocket> sockets = new ArrayList<>();
         NeighbourRelay relay;
         try {
             sockets.add(NeighbourSocket.ofArp(bridge, bridgeName));
-            sockets.add(NeighbourSocket.ofDiscovery(bridge, bridgeName));
+            sockets.add(
+                    hasIpv6
+                            ? NeighbourSocket.tapDiscovery(bridge, bridgeName)
+                            : NeighbourSocket.ofDiscovery(bridge, bridgeName));
             PacketPoll poll = PacketPoll.open(sockets.toArray(NeighbourSocket[]::new));
             relay = new NeighbourRelay(route, sockets, poll, bridge, peers, listener);
         } catch (NetlinkException e) {

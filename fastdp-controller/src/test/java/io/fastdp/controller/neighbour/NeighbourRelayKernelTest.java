@@ -51,6 +51,7 @@ class NeighbourRelayKernelTest {
                 recording,
                 node.link("weave").index(),
                 "weave",
+                true,
                 new PeerPorts(Optional.of(node.link(DeviceNames.ROUTER_PORT).index())),
                 (address, mac, local) -> announced.add(address.getHostAddress() + " " + mac + " " + local)))) {
             assertThat(relay).isNotNull();

@@ -20,7 +20,6 @@ public final class FrameSocket extends PacketSocket {
     private static final int PACKET_ADD_MEMBERSHIP = 1;
     private static final int PACKET_AUXDATA = 8;
     private static final int PACKET_VNET_HDR = 15;
-    private static final int PACKET_IGNORE_OUTGOING = 23;
     private static final int PACKET_MR_PROMISC = 1;
     private static final int MREQ_BYTES = 16;
     private static final int MREQ_TYPE = 4;

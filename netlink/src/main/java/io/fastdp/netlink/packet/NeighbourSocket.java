@@ -17,6 +17,7 @@ public final class NeighbourSocket extends PacketSocket {
     /** With room for options and trailing pads. */
     private static final int LARGEST = 256;
 
+    private static final int ETHER_TYPE = 12;
     /** Offsets in a frame whose IPv6 header has no extensions; the hop limit is behind the next header. */
     private static final int NEXT_HEADER = 20;
 
@@ -47,26 +48,41 @@ public final class NeighbourSocket extends PacketSocket {
         return program.accept()
                 .requireHalf(ICMPV6_TYPE, SOLICITATION << Byte.SIZE, advertisement)
                 .requireHalf(NEXT_HEADER, ICMPV6 << Byte.SIZE | ON_LINK_HOP_LIMIT, refused)
+                .requireHalf(ETHER_TYPE, EtherTypes.IPV6, refused)
                 .done();
     }
 
     /** Opens one for ARP on a link of the calling thread's network namespace. Needs {@code CAP_NET_RAW}. */
     public static NeighbourSocket ofArp(LinkIndex link, String linkName) throws NetlinkException {
-        return open("ARP socket on " + linkName, link, (short) EtherTypes.ARP);
+        return open("ARP socket on " + linkName, link, (short) EtherTypes.ARP, false);
     }
 
     /** Opens a socket for IPv6 neighbour discovery; see {@link #ofArp}. */
     public static NeighbourSocket ofDiscovery(LinkIndex link, String linkName) throws NetlinkException {
-        return open("socket for neighbour discovery on " + linkName, link, (short) EtherTypes.IPV6);
+        return open("socket for neighbour discovery on " + linkName, link, (short) EtherTypes.IPV6, false);
     }
 
-    private static NeighbourSocket open(String name, LinkIndex link, short protocol) throws NetlinkException {
+    /**
+     * Like {@link #ofDiscovery}, for a link that carries IPv6 traffic. The kernel clones every IPv6 packet for a socket of
+     * that protocol, and it drops a cloned first packet of a connection instead of sending it to an NFQUEUE. This socket
+     * causes no clones, but its filter runs for the frames of all protocols.
+     */
+    public static NeighbourSocket tapDiscovery(LinkIndex link, String linkName) throws NetlinkException {
+        return open("socket for neighbour discovery on " + linkName, link, (short) EtherTypes.IPV6, true);
+    }
+
+    private static NeighbourSocket open(String name, LinkIndex link, short protocol, boolean isTap)
+            throws NetlinkException {
         NeighbourSocket socket = new NeighbourSocket(name, descriptor(name, LibC.AF_PACKET, LibC.SOCK_RAW), protocol);
         return NetlinkCalls.closingOnFailure(socket::close, () -> {
             if (protocol == (short) EtherTypes.IPV6) {
                 socket.filter(DISCOVERY);
             }
-            LibC.checked("bind " + name, LibC.bind(socket.fd(), linkAddress(protocol, link.value())));
+            if (isTap) {
+                socket.set("ignore outgoing frames", SOL_PACKET, PACKET_IGNORE_OUTGOING, 1);
+            }
+            LibC.checked(
+                    "bind " + name, LibC.bind(socket.fd(), linkAddress(isTap ? ETH_P_ALL : protocol, link.value())));
             return socket;
         });
     }

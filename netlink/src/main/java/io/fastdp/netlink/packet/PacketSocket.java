@@ -25,6 +25,7 @@ public abstract sealed class PacketSocket implements Closeable
     private static final int SEND_TIMEOUT_MICROS = 20_000;
 
     static final int SOL_PACKET = 263;
+    static final int PACKET_IGNORE_OUTGOING = 23;
     static final int SOCKADDR_LL_BYTES = 20;
     static final int ETH_P_ALL = 3;
     private static final int SLL_PROTOCOL = 2;
