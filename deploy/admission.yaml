@@ -49,7 +49,7 @@ spec:
         (request.userInfo.username.endsWith(':weave-net') ? ['weave-net', 'fastdp-fixed-addresses'] : ['fastdp-secondary'])
     - message: an agent may report events only about pods and network policies
       reason: Forbidden
-      expression: variables.resource != 'events' || variables.after.involvedObject.kind in ['Pod', 'NetworkPolicy']
+      expression: variables.resource != 'events' || variables.after.involvedObject.kind in ['Pod', 'NetworkPolicy', 'ClusterNetworkPolicy']
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -31,6 +31,9 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch]
+  - apiGroups: [policy.networking.k8s.io]
+    resources: [clusternetworkpolicies]
+    verbs: [list, watch]
   # To keep pods out of the Service ranges.
   - apiGroups: [networking.k8s.io]
     resources: [servicecidrs]
@@ -84,6 +87,10 @@ rules:
     resources: [configmaps]
     resourceNames: [kubeadm-config]
     verbs: [get]
+  # To find the cluster's DNS Service, from whose answers cluster policies learn the addresses of domain names.
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [list, watch]
   # RBAC cannot restrict create to a resource name, but admission.yaml does.
   - apiGroups: [""]
     resources: [configmaps]

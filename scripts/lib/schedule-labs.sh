@@ -65,6 +65,11 @@ fetch_programs() {
         FASTDP_CONTAINERD=$("$root/scripts/lib/runtime-programs" containerd 2>"$reports/containerd.log") || echo containerd >>"$reports/broken"
         ;;
     esac
+    case " $* " in *" RealKubernetesClusterPolicyIT "*)
+        export FASTDP_COREDNS
+        FASTDP_COREDNS=$("$root/scripts/lib/runtime-programs" coredns 2>"$reports/coredns.log") || echo coredns >>"$reports/broken"
+        ;;
+    esac
     case " $* " in *" NomadIT "*)
         export FASTDP_NOMAD
         FASTDP_NOMAD=$("$root/scripts/lib/runtime-programs" nomad 2>"$reports/nomad.log") || echo nomad >>"$reports/broken"

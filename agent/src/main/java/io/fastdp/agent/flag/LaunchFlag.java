@@ -138,6 +138,9 @@ public enum LaunchFlag {
             `--allow-mcast=false`, pods cannot send such traffic."""),
     STRICT_POLICIES(Group.FIREWALL, """
             When a network policy changes, also close the existing connections that it no longer allows."""),
+    POLICY_DNS_SERVERS(Group.FIREWALL, Kind.TEXT, "ADDRESS,...", "", """
+            The DNS servers from whose answers cluster policies learn the addresses of `domainNames`. By default, these are
+            the cluster's DNS Service and NodeLocal DNSCache."""),
 
     PLUGIN(Group.RUNTIMES, """
             Serve as Docker's network plugin, and turn Docker support on. With Docker support, the agent watches

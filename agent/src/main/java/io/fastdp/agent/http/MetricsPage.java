@@ -224,7 +224,36 @@ final class MetricsPage {
                 "Packets that policies dropped, by reason.",
                 "reason",
                 counts.dropped());
+        clusterPolicies(counts);
         weaveNpcMetrics(counts);
+    }
+
+    private void clusterPolicies(PolicyStatus.Counts counts) {
+        Map<Labels, Long> denied = new HashMap<>();
+        counts.denied()
+                .forEach((rule, count) -> denied.put(
+                        Labels.of(
+                                "tier",
+                                rule.tier(),
+                                "policy",
+                                rule.policy(),
+                                "direction",
+                                rule.direction(),
+                                "rule",
+                                rule.rule()),
+                        count));
+        metrics.add(Metrics.counter(
+                "fastdp_policy_denied_connections",
+                "Connection attempts that cluster policies denied, by rule.",
+                denied));
+        gauge(
+                "fastdp_policy_name_addresses",
+                "Addresses that rules with domainNames allow.",
+                counts.names().addresses());
+        counter(
+                "fastdp_policy_name_evictions",
+                "Addresses of domainNames that were forgotten early, because their table was full.",
+                counts.names().evictions());
     }
 
     private void weaveNpcMetrics(PolicyStatus.Counts counts) {

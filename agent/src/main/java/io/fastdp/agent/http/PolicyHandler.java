@@ -12,7 +12,10 @@ import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.explain.InvalidQueryException;
 import io.fastdp.policy.explain.PolicyQueries;
 import io.fastdp.policy.explain.PolicyReport;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.ClusterPolicyReader;
 import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -79,19 +82,20 @@ final class PolicyHandler {
     }
 
     /** Parses a list as printed by {@code kubectl get networkpolicies -o json}. */
-    private static List<NetworkPolicy> policies(String json) {
-        List<NetworkPolicy> items;
+    private static List<Policy> policies(String json) {
+        List<Policy> items;
         try {
             ObjectList list =
                     JsonField.parse(json.getBytes(StandardCharsets.UTF_8)).asLenient(ObjectList.class);
             items = list.itemsAs(JsonField.class).stream()
-                    .map(item -> PolicyReader.read(item.members()))
+                    .map(PolicyHandler::policy)
                     .toList();
         } catch (IOException e) {
             throw new IllegalArgumentException("parameter \"policies\" is not valid JSON: " + e.getMessage(), e);
         }
-        for (NetworkPolicy each : items) {
-            if (each.name().name().isEmpty() || each.name().namespace().isEmpty()) {
+        for (Policy each : items) {
+            if (each.name().name().isEmpty()
+                    || (each instanceof NetworkPolicy && each.name().isClusterScoped())) {
                 throw new IllegalArgumentException("a policy in \"policies\" lacks a name or a namespace");
             }
         }
@@ -99,6 +103,12 @@ final class PolicyHandler {
             throw new IllegalArgumentException("parameter \"policies\" has no \"items\"");
         }
         return items;
+    }
+
+    private static Policy policy(JsonField item) {
+        return item.get("kind").value().equals(ClusterPolicy.KIND)
+                ? ClusterPolicyReader.read(item.members())
+                : PolicyReader.read(item.members());
     }
 
     private static ApiResponse render(PolicyReport answer, boolean json) {

@@ -12,6 +12,7 @@ import io.fastdp.agent.status.AgentCounters.Upcalls;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.StatusBuilder;
 import io.fastdp.policy.blocked.BlockedPort;
+import io.fastdp.policy.blocked.DenyRule;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.sleeve.forwarder.SleeveCounters.Traffic;
 import java.time.Duration;
@@ -102,7 +103,14 @@ class MetricsPageTest {
                 2,
                 3,
                 new PolicyStatus.Counts(
-                        61, 62, 63, 64, Map.of("refuse-ingress", 65L), Map.of(new BlockedPort("TCP", 5432), 66L)));
+                        61,
+                        62,
+                        63,
+                        64,
+                        Map.of("refuse-ingress", 65L),
+                        Map.of(new BlockedPort("TCP", 5432), 66L),
+                        Map.of(new DenyRule("Admin", "nodes", "egress", "all"), 67L),
+                        new PolicyStatus.Names(68, 69)));
     }
 
     @Test

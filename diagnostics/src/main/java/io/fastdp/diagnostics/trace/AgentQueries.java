@@ -218,8 +218,9 @@ final class AgentQueries {
     private static Optional<String> blocked(String direction, PolicyExplanation.Side side) {
         return side.allowed()
                 ? Optional.empty()
-                : Optional.of(reason(direction, side) + " "
-                        + LogMessageFormatter.singleLine(String.join(", ", side.isolatedBy())));
+                : Optional.of((reason(direction, side) + " "
+                                + LogMessageFormatter.singleLine(String.join(", ", side.isolatedBy())))
+                        .strip());
     }
 
     private static String reason(String direction, PolicyExplanation.Side side) {

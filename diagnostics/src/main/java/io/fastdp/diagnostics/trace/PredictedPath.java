@@ -238,7 +238,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
                 return routed("", false);
             }
             if (host.own().contains(destination)) {
-                return path.passes(filter.at(Hook.INPUT, host.bridge(), "", false));
+                return egressPolicies() && path.passes(filter.at(Hook.INPUT, host.bridge(), "", false));
             }
             if (host.refusal().isPresent()) {
                 return path.stop(DecisionSteps.unrouted(host, destination));
@@ -272,7 +272,7 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
             }
             Hop hop = host.hop().get();
             boolean stays = hop.device().equals(host.bridge());
-            if (stays && !policies(isOwn)) {
+            if (!(stays ? policies(isOwn) : isOwn || egressPolicies())) {
                 return false;
             }
             if (!path.passes(
@@ -319,6 +319,11 @@ record PredictedPath(List<TraceStep> steps, Verdict arrives, Verdict answered) {
         private boolean passesFilter() {
             // Network policies are evaluated first.
             return policies(false) && path.passes(filter.acrossBridge());
+        }
+
+        /** For a packet that leaves the pod network, the policies are a step only if they block it. */
+        private boolean egressPolicies() {
+            return context.policies().blockedHere().isEmpty() || policies(false);
         }
 
         private boolean policies(boolean own) {

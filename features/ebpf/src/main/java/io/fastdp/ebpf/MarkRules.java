@@ -42,6 +42,7 @@ final class MarkRules {
     private static final int TCP = 6;
     private static final PacketField TCP_FLAGS = PacketField.transport(13, 1);
     private static final int RST = 4;
+    private static final FieldValue DNS_PORT = FieldValue.be16(53);
     private static final PacketField TCP_NUMBERS = PacketField.transport(4, 8);
     private static final FieldValue NOTICE_NUMBERS = FieldValue.of(Longs.toByteArray(0x6661_7374_6470_2121L));
     private static final String NOTICE = "drop-notice";
@@ -59,6 +60,11 @@ final class MarkRules {
         List<NftRule> marks = List.of(
                 tcp().anyBit(TCP_FLAGS, u8(RST), true)
                         .markConnection(CONNECTION, false)
+                        .accept(),
+                // Rules with domainNames must see every DNS answer.
+                NftRule.builder().equal(PacketField.SOURCE_PORT, DNS_PORT, true).accept(),
+                NftRule.builder()
+                        .equal(PacketField.DESTINATION_PORT, DNS_PORT, true)
                         .accept(),
                 tcp().markConnection(CONNECTION, true).goOn(),
                 NftRule.builder()

@@ -38,6 +38,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
 
     private static final String PODS = "pods";
     private static final String ISOLATED = "isolated";
+    private static final String LIMITED = "limited";
     private static final String SOURCES = "sources";
     private static final String UNROUTED = "unrouted6";
     private static final String FROM_POD = "from-pod";
@@ -49,8 +50,13 @@ record AntiSpoofingTable(CompilerSettings settings) {
      *
      * @param pods the containers that belong to pods
      * @param isolated those of them that a policy selects, or that are unknown
+     * @param limited those of the isolated ones that may be denied connections to their own node
      */
-    Table table(TableName id, Collection<AttachedContainer> pods, Set<AttachedContainer> isolated) {
+    Table table(
+            TableName id,
+            Collection<AttachedContainer> pods,
+            Set<AttachedContainer> isolated,
+            Set<AttachedContainer> limited) {
         List<SetSpec> sets = new ArrayList<>(List.of(
                 links(PODS, pods),
                 links(ISOLATED, isolated),
@@ -62,7 +68,10 @@ record AntiSpoofingTable(CompilerSettings settings) {
         for (IpVersion family : IpVersion.values()) {
             sets.add(sources(family, pods));
         }
-        List<Chain> chains = new ArrayList<>(chains());
+        if (!limited.isEmpty()) {
+            sets.add(links(LIMITED, limited));
+        }
+        List<Chain> chains = new ArrayList<>(chains(!limited.isEmpty()));
         // The hook costs every frame time, so it exists only while it can drop one.
         if (!isolated.isEmpty() || !settings.allowMulticast()) {
             chains.add(Chain.at(NftHook.FORWARD, FILTER, "unrouted", forwarded()));
@@ -86,7 +95,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
         return SetSpec.of(SOURCES + family.number(), keys, FieldType.INTERFACE_INDEX, FieldType.address(family));
     }
 
-    private List<Chain> chains() {
+    private List<Chain> chains(boolean hasLimited) {
         return List.of(
                 Chain.at(
                         NftHook.PREROUTING,
@@ -99,7 +108,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
                                         new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, false),
                                         Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)),
                                 Rule.of(NftVerdict.goTo(FROM_POD), Match.in(PODS, Field.INCOMING_LINK)))),
-                Chain.of(FROM_POD, fromPod()),
+                Chain.of(FROM_POD, fromPod(hasLimited)),
                 Chain.of(BETWEEN, betweenPods()),
                 FilterChains.refusing(REFUSE, "source", List.of()));
     }
@@ -118,7 +127,7 @@ record AntiSpoofingTable(CompilerSettings settings) {
         return rules;
     }
 
-    private List<Rule> fromPod() {
+    private List<Rule> fromPod(boolean hasLimited) {
         Match arp = Match.is(Field.ETHER_TYPE, EtherTypes.ARP);
         List<Rule> rules = new ArrayList<>(List.of(
                 Rule.of(NftVerdict.ACCEPT, arp, Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.ARP_SENDER)),
@@ -136,6 +145,13 @@ record AntiSpoofingTable(CompilerSettings settings) {
         for (IpVersion family : IpVersion.values()) {
             rules.add(Rule.of(
                     NftVerdict.ACCEPT, Match.in(SOURCES + family.number(), Field.INCOMING_LINK, Field.source(family))));
+        }
+        if (hasLimited) {
+            // The forward hook does not see the frames for the node itself.
+            rules.add(Rule.of(
+                    NftVerdict.goTo(BETWEEN),
+                    Match.in(UNROUTED, Field.IPV6_SOURCE),
+                    Match.in(LIMITED, Field.INCOMING_LINK)));
         }
         rules.add(Rule.of(NftVerdict.ACCEPT, Match.in(UNROUTED, Field.IPV6_SOURCE)));
         rules.add(Rule.of(NftVerdict.goTo(REFUSE)));

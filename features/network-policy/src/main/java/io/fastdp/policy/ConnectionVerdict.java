@@ -1,5 +1,6 @@
 package io.fastdp.policy;
 
+import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PolicyType;
 import java.util.List;
@@ -16,6 +17,10 @@ public record ConnectionVerdict(Side egress, Side ingress) {
         return egress.reason().allowed && ingress.reason().allowed;
     }
 
+    public Side side(PolicyType type) {
+        return type == PolicyType.EGRESS ? egress : ingress;
+    }
+
     /** The reason for the verdict at one end. */
     public enum Reason {
         NO_POD(true, "is not a pod"),
@@ -24,6 +29,8 @@ public record ConnectionVerdict(Side egress, Side ingress) {
         NOT_ISOLATED(true, "is not isolated"),
         RULE(true, "is isolated, and a rule allows it"),
         NO_RULE(false, "is isolated, and no rule allows it"),
+        ACCEPTED(true, "is the subject of an Accept rule"),
+        DENIED(false, "is the subject of a Deny rule"),
         UNKNOWN_POD(false, "belongs to a pod that the API server has not reported yet");
 
         private final boolean allowed;
@@ -45,15 +52,25 @@ public record ConnectionVerdict(Side egress, Side ingress) {
      * @param pod the pod that has the address
      * @param isolating the policies that isolate the pod in this direction
      * @param rule the first rule that allows the connection
+     * @param matches the rules of cluster policies that match, at most one for each tier
      */
     public record Side(
             PolicyType type,
             Reason reason,
             Optional<NamespacedName> pod,
             List<NamespacedName> isolating,
-            Optional<RuleName> rule) {
+            Optional<RuleName> rule,
+            List<ClusterMatch> matches) {
         public Side {
             isolating = List.copyOf(isolating);
+            matches = List.copyOf(matches);
+        }
+
+        /** The rule of a cluster policy that accepts or denies the connection. */
+        public Optional<ClusterMatch> deciding() {
+            return matches.stream()
+                    .filter(each -> each.action() != ClusterRule.Action.PASS)
+                    .findFirst();
         }
 
         @Override
@@ -66,6 +83,7 @@ public record ConnectionVerdict(Side egress, Side ingress) {
                 text.append("; isolated by ").append(isolating);
             }
             rule.ifPresent(each -> text.append("; allowed by ").append(each));
+            matches.forEach(each -> text.append("; ").append(each.outcome()));
             return text.toString();
         }
     }

@@ -32,6 +32,9 @@ import java.util.Set;
  * each other. kube-proxy in IPVS mode forwards packets through the output hook. The chains recognise those by their
  * non-local source, and evaluate them too.
  *
+ * <p>While the cluster has a ClusterNetworkPolicy, {@link TierChains} evaluates the connections of local pods instead of
+ * the verdict maps, and also those to their own node.
+ *
  * <p>The chains also mark this host's own connections to pods on other nodes. Such a connection has the host's bridge
  * address as its source, but so does a connection that the host only forwards with SNAT. To let the other node tell
  * them apart, the chains set a DSCP bit, called the label, in the first packets of the host's own connections. They
@@ -47,7 +50,6 @@ record FilterChains(CompilerSettings settings) {
     static final int TCP = 6;
     private static final int TCP_SYN = 2;
     private static final int TCP_ACK = 16;
-    private static final int OWN_ADDRESS = 2; // RTN_LOCAL of linux/rtnetlink.h
 
     /** For pods that policies isolate in the other direction only. */
     static final String OPEN = "open";
@@ -88,24 +90,29 @@ record FilterChains(CompilerSettings settings) {
      * @param own names of the sets of addresses that only pods of this node can have
      * @param network names of the sets of the addresses of all pods, if they are known
      * @param pods a network that contains every IPv4 address in those sets and in the verdict maps, if they are known
+     * @param hasTiers whether the table has the chains of {@link TierChains}
      */
     List<Chain> chains(
             Collection<IpVersion> families,
             Map<IpVersion, String> own,
             Map<IpVersion, String> network,
-            Optional<IpPrefix> pods) {
+            Optional<IpPrefix> pods,
+            boolean hasTiers,
+            NameChains names) {
         List<Chain> chains = new ArrayList<>();
         for (PolicyType type : PolicyType.values()) {
             int priority = type == PolicyType.EGRESS ? EGRESS_PRIORITY : INGRESS_PRIORITY;
             Rule evaluate = Rule.of(NftVerdict.jump(opened(type)));
             // A packet returns from the jump only if it fell off the end of a pod's chain.
             Rule undecided = Rule.of(NftVerdict.goTo(unknown(type)));
-            List<Rule> forward = new ArrayList<>(established());
+            List<Rule> forward = new ArrayList<>(type == PolicyType.EGRESS ? names.inForward() : List.of());
+            forward.addAll(established());
             forward.addAll(List.of(evaluate, undecided));
             chains.add(Chain.at(NftHook.FORWARD, priority, type.toString(), forward));
-            Match isOwn = Match.is(Field.SOURCE_TYPE, OWN_ADDRESS);
+            Match isOwn = Match.is(Field.SOURCE_TYPE, Field.OWN_ADDRESS);
             List<Rule> output = new ArrayList<>();
             pods.ifPresent(all -> output.add(withoutPod(type, all)));
+            output.addAll(type == PolicyType.EGRESS ? names.inOutput() : List.of());
             output.addAll(established());
             if (type == PolicyType.EGRESS) {
                 // The set spares packets to other hosts a route lookup.
@@ -116,7 +123,7 @@ record FilterChains(CompilerSettings settings) {
             }
             output.addAll(List.of(Rule.of(NftVerdict.ACCEPT, isOwn), evaluate, undecided));
             chains.add(Chain.at(NftHook.OUTPUT, priority, type + "-ipvs", output));
-            List<Rule> opened = dispatch(type, families, own);
+            List<Rule> opened = dispatch(type, families, own, hasTiers);
             if (type == PolicyType.INGRESS) {
                 for (IpVersion family : IpVersion.values()) {
                     opened.add(Rule.of(new RuleAction.Label(Field.service(family), false), labelled(family, true)));
@@ -124,6 +131,11 @@ record FilterChains(CompilerSettings settings) {
             }
             opened.add(Rule.of(NftVerdict.ACCEPT));
             chains.add(Chain.of(opened(type), opened));
+            if (hasTiers) {
+                chains.add(Chain.of(
+                        lookup(type),
+                        families.stream().map(family -> lookup(type, family)).toList()));
+            }
             chains.add(refusing(refusal(type), type.toString(), exceptions(type, families)));
             chains.add(refusing(unknown(type), type + " of an unknown pod", List.of()));
         }
@@ -165,7 +177,7 @@ record FilterChains(CompilerSettings settings) {
      * Rules that accept the packets of tracked connections, except a SYN. Conntrack calls a SYN established if it still
      * has the entry of an earlier connection between the same ports.
      */
-    private static List<Rule> established() {
+    static List<Rule> established() {
         Match established = new Match.Bits(Field.CONNECTION_STATE, Field.ESTABLISHED, true);
         return List.of(
                 Rule.of(NftVerdict.ACCEPT, new Match.IsNot(Field.PROTOCOL, TCP), established),
@@ -178,26 +190,19 @@ record FilterChains(CompilerSettings settings) {
         return new Match.Bits(Field.TCP_FLAGS, flag, is);
     }
 
-    private List<Rule> dispatch(PolicyType type, Collection<IpVersion> families, Map<IpVersion, String> own) {
+    private List<Rule> dispatch(
+            PolicyType type, Collection<IpVersion> families, Map<IpVersion, String> own, boolean hasTiers) {
         List<Rule> rules = new ArrayList<>();
-        for (IpVersion family : IpVersion.values()) {
-            if (families.contains(family)) {
-                if (family == IpVersion.IPV6) {
-                    rules.addAll(neighbourDiscovery(NftVerdict.ACCEPT));
-                }
-                // Multicast destinations are in no verdict map, so ingress needs no such rule.
-                if (type == PolicyType.EGRESS && settings.allowMulticast()) {
-                    rules.add(Rule.of(
-                            NftVerdict.ACCEPT,
-                            // Saves the interval set lookup for nearly all packets.
-                            new Match.Between(
-                                    Field.destinationFirstOctet(family), family == IpVersion.IPV4 ? 224 : 255, 255),
-                            Match.in(GROUPS + family.number(), Field.destination(family))));
-                }
-                Field pod = field(type, family);
-                rules.add(Rule.of(new RuleAction.Dispatch(List.of(pod), map(type, family))));
+        for (IpVersion family : families) {
+            rules.addAll(exemptions(type, family));
+            Field pod = field(type, family);
+            Match isLocal = Match.in(SELVES + family.number(), pod, pod);
+            if (hasTiers) {
+                rules.add(Rule.of(NftVerdict.goTo(TierChains.entry(type)), isLocal));
+            } else {
+                rules.add(lookup(type, family));
                 // On older kernels a lookup can miss an element while a transaction replaces it.
-                rules.add(Rule.of(NftVerdict.goTo(unknown(type)), Match.in(SELVES + family.number(), pod, pod)));
+                rules.add(Rule.of(NftVerdict.goTo(unknown(type)), isLocal));
             }
         }
         own.forEach((family, set) ->
@@ -205,7 +210,34 @@ record FilterChains(CompilerSettings settings) {
         return rules;
     }
 
-    private static Field field(PolicyType type, IpVersion family) {
+    /** The chain that only looks a local pod up in the verdict maps. */
+    static String lookup(PolicyType type) {
+        return type + "-lookup";
+    }
+
+    private static Rule lookup(PolicyType type, IpVersion family) {
+        return Rule.of(new RuleAction.Dispatch(List.of(field(type, family)), map(type, family)));
+    }
+
+    /** Rules that accept the packets to which no policy applies. */
+    List<Rule> exemptions(PolicyType type, IpVersion family) {
+        List<Rule> rules = new ArrayList<>();
+        if (family == IpVersion.IPV6) {
+            rules.addAll(neighbourDiscovery(NftVerdict.ACCEPT));
+        }
+        // Multicast destinations are in no verdict map, so ingress needs no such rule.
+        if (type == PolicyType.EGRESS && settings.allowMulticast()) {
+            rules.add(Rule.of(
+                    NftVerdict.ACCEPT,
+                    // Saves the interval set lookup for nearly all packets.
+                    new Match.Between(Field.destinationFirstOctet(family), family == IpVersion.IPV4 ? 224 : 255, 255),
+                    Match.in(GROUPS + family.number(), Field.destination(family))));
+        }
+        return rules;
+    }
+
+    /** The field with the address of the pod whose policies apply. */
+    static Field field(PolicyType type, IpVersion family) {
         return type == PolicyType.EGRESS ? Field.source(family) : Field.destination(family);
     }
 
@@ -239,6 +271,11 @@ record FilterChains(CompilerSettings settings) {
         return type == PolicyType.EGRESS ? List.of(invalid(), nonSyn(RESET)) : List.of(invalid());
     }
 
+    /** Rules that give a verdict to the packets that cannot start a connection. */
+    static List<Rule> ifStray(NftVerdict verdict) {
+        return List.of(new Rule(invalid().matches(), new RuleAction.Decide(verdict)), nonSyn(verdict));
+    }
+
     /** Also packets of healthy connections can be invalid, so these are never reset. */
     private static Rule invalid() {
         return Rule.of(NftVerdict.goTo(STRAY), new Match.Bits(Field.CONNECTION_STATE, Field.INVALID, true));
@@ -253,8 +290,12 @@ record FilterChains(CompilerSettings settings) {
     }
 
     /** Rules for packets that are not logged as a blocked connection. */
+    static List<Rule> unloggedRefusals(PolicyType type) {
+        return List.of(invalid(), nonSyn(type == PolicyType.EGRESS ? RESET : STRAY));
+    }
+
     private static List<Rule> exceptions(PolicyType type, Collection<IpVersion> families) {
-        List<Rule> rules = new ArrayList<>(List.of(invalid(), nonSyn(type == PolicyType.EGRESS ? RESET : STRAY)));
+        List<Rule> rules = new ArrayList<>(unloggedRefusals(type));
         rules.addAll(hairpin(families));
         return rules;
     }
@@ -263,10 +304,12 @@ record FilterChains(CompilerSettings settings) {
     private static List<Rule> hairpin(Collection<IpVersion> families) {
         return families.stream()
                 .sorted()
-                .map(family -> Rule.of(
-                        NftVerdict.ACCEPT,
-                        Match.in(SELVES + family.number(), Field.source(family), Field.destination(family))))
+                .map(family -> Rule.of(NftVerdict.ACCEPT, isHairpin(family)))
                 .toList();
+    }
+
+    static Match isHairpin(IpVersion family) {
+        return Match.in(SELVES + family.number(), Field.source(family), Field.destination(family));
     }
 
     /** The set that matches hairpin packets: each address paired with itself, as source and destination. */

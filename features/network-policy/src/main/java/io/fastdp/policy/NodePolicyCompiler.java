@@ -1,20 +1,25 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.TierCompiler.Subject;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.PolicyType;
-import io.fastdp.policy.table.Chain;
 import io.fastdp.policy.table.Ranges;
 import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.Table;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -26,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +42,8 @@ import java.util.stream.Stream;
  * isolate the pod, the entry leads to a chain for that combination of policies, which all pods with the same
  * combination share. That chain in turn jumps to the chain of each policy.
  *
+ * <p>If the cluster has a ClusterNetworkPolicy, {@link TierCompiler} adds the chains that evaluate both kinds in order.
+ *
  * <p>Unchanged parts of the result are the same Java objects as in the previous result, so comparing results is cheap.
  */
 final class NodePolicyCompiler {
@@ -43,17 +51,10 @@ final class NodePolicyCompiler {
      * The content of the tables, except for the sets whose elements depend on pods.
      *
      * @param families the IP families of the addresses that local pods have or can get
-     * @param policies those that isolate a pod of this node
-     * @param podSets the pod sets that the chains refer to, by name
+     * @param names the patterns of {@code domainNames} whose sets the chains refer to
      * @param guard the anti-spoofing table, unless it is disabled
      */
-    record Plan(
-            Set<IpVersion> families,
-            Set<NamespacedName> policies,
-            Map<String, SetSpec> sets,
-            Map<String, Chain> chains,
-            Map<String, PodSetDefinition> podSets,
-            Optional<Table> guard) {}
+    record Plan(Set<IpVersion> families, TableParts filter, Set<DomainName> names, Optional<Table> guard) {}
 
     /** The inputs from the node, besides the cluster's objects. */
     record NodeInputs(
@@ -61,14 +62,18 @@ final class NodePolicyCompiler {
             Set<NamespacedName> refused,
             List<Range> own,
             List<Range> network,
-            List<NodeSourceAddress> nodes) {}
+            List<NodeSourceAddress> nodes,
+            NameResolution resolution) {}
 
     private final CompilerSettings settings;
     private final FilterChains filter;
     private final AntiSpoofingTable guard;
     private final PodFilter.Compiler isolations = new PodFilter.Compiler();
 
-    NodePolicyCompiler(CompilerSettings settings) {
+    private final TierCompiler tiers;
+
+    NodePolicyCompiler(CompilerSettings settings, ClusterNodes nodes) {
+        this.tiers = new TierCompiler(nodes);
         this.settings = settings;
         this.filter = new FilterChains(settings);
         this.guard = new AntiSpoofingTable(settings);
@@ -90,10 +95,10 @@ final class NodePolicyCompiler {
         private final NodeInputs now;
         private final List<ActivePod> local;
         private final Set<IpVersion> families;
-        private final Set<NamespacedName> policies = new HashSet<>();
-        private final Map<String, SetSpec> sets = new HashMap<>();
-        private final Map<String, Chain> chains = new HashMap<>();
-        private final Map<String, PodSetDefinition> podSets = new HashMap<>();
+        private final TableParts table = new TableParts();
+        private final List<Subject> subjects = new ArrayList<>();
+        /** The containers whose policies are not known, and which get no connections. */
+        private final Set<AttachedContainer> unknown = new HashSet<>();
         /** By the name of the map. */
         private final Map<String, SortedMap<FieldValue, NftVerdict>> verdicts = new HashMap<>();
 
@@ -119,36 +124,99 @@ final class NodePolicyCompiler {
         }
 
         private Plan plan() {
-            Set<AttachedContainer> isolated = new HashSet<>();
             for (AttachedContainer each : cluster.attachments()) {
                 if (cluster.isUnknown(each) || (!now.complete() && each.pod().isPresent())) {
                     setVerdicts(each.addresses(), Run::unknown);
-                    isolated.add(each);
+                    unknown.add(each);
                 } else if (cluster.podOf(each).isEmpty()) {
                     setVerdicts(each.addresses(), type -> NftVerdict.ACCEPT);
                 }
             }
-            for (ActivePod member : local) {
-                List<AttachedContainer> attached =
-                        cluster.attachments(member.pod().name());
-                if (!now.complete()) {
-                    setVerdicts(member.addresses(), Run::unknown);
-                    isolated.addAll(attached);
-                    continue;
-                }
-                List<NetworkPolicy> among = cluster.policies(member.pod().name().namespace());
-                PodFilter isolation = isolations.of(member, among, families, now.nodes(), now.refused());
-                setVerdicts(member.addresses(), type -> isolation.side(type).verdict());
-                if (!isolation.policies().isEmpty()) {
-                    isolated.addAll(attached);
-                    policies.addAll(isolation.policies());
-                    use(isolation.egress());
-                    use(isolation.ingress());
-                }
+            local.forEach(this::addPod);
+            isolations.sweep(table.chains().keySet());
+            NameChains names = new NameChains(
+                    now.resolution(), families, addresses(each -> each.has(ClusterPolicy::hasDomainNames)));
+            names.addTo(table);
+            Map<IpVersion, String> network = addFixedParts(names);
+            if (hasTiers()) {
+                addTiers(network, names);
+            } else {
+                tiers.evictUnused();
             }
-            isolations.sweep(chains.keySet());
-            addFixedParts();
-            return new Plan(families, policies, Map.copyOf(sets), Map.copyOf(chains), podSets, guard(isolated));
+            Set<DomainName> patterns = cluster.clusterPolicies().stream()
+                    .filter(policy -> table.policies().contains(policy.name()))
+                    .flatMap(policy -> policy.destinations(DomainName.class))
+                    .collect(Collectors.toSet());
+            return new Plan(families, table, patterns, guard());
+        }
+
+        private void addPod(ActivePod member) {
+            if (!now.complete()) {
+                setVerdicts(member.addresses(), Run::unknown);
+                unknown.addAll(cluster.attachments(member.pod().name()));
+                return;
+            }
+            List<NetworkPolicy> among = cluster.policies(member.pod().name().namespace());
+            PodFilter isolation = isolations.of(member, among, families, now.nodes(), now.refused());
+            setVerdicts(member.addresses(), type -> isolation.side(type).verdict());
+            table.policies().addAll(isolation.policies());
+            use(isolation.egress());
+            use(isolation.ingress());
+            if (cluster.lacksNamespace(member)) {
+                setVerdicts(member.addresses(), Run::unknown);
+                unknown.addAll(cluster.attachments(member.pod().name()));
+            } else {
+                subjects.add(new Subject(
+                        member,
+                        isolation,
+                        cluster.clusterPolicies().stream()
+                                .filter(policy -> member.matches(policy.subjects()))
+                                .toList()));
+            }
+        }
+
+        private boolean hasTiers() {
+            return !cluster.clusterPolicies().isEmpty();
+        }
+
+        private boolean isDenied(Subject subject, PolicyType type) {
+            return subject.has(policy -> policy.denies(type) || now.refused().contains(policy.name()));
+        }
+
+        private boolean isDenied(Subject subject) {
+            return isDenied(subject, PolicyType.EGRESS) || isDenied(subject, PolicyType.INGRESS);
+        }
+
+        /** The addresses of some subjects, in a fixed order. */
+        private List<InetAddress> addresses(Predicate<Subject> which) {
+            return subjects.stream()
+                    .filter(which)
+                    .flatMap(each -> each.pod().addresses().stream())
+                    .sorted(Comparator.comparing(FieldValue::address))
+                    .toList();
+        }
+
+        private void addTiers(Map<IpVersion, String> network, NameChains names) {
+            List<InetAddress> known = new ArrayList<>();
+            List<InetAddress> limited = new ArrayList<>(addresses(each -> isDenied(each, PolicyType.EGRESS)));
+            for (IpVersion family : families) {
+                verdicts(PolicyType.EGRESS, family)
+                        .forEach((address, verdict) -> (verdict.equals(unknown(PolicyType.EGRESS)) ? limited : known)
+                                .add(IpAddresses.exact(address.octets())));
+                table.add(TableParts.addresses(TierChains.denySubjects(family), addresses(this::isDenied), family));
+                table.add(TableParts.addresses(TierChains.nodeSubjects(family), limited, family));
+            }
+            tiers.addTo(table, new TierCompiler.Inputs(subjects, known, families, network, now.refused()));
+            TierChains fixed = new TierChains(filter, families);
+            for (PolicyType type : PolicyType.values()) {
+                fixed.chains(type, type == PolicyType.EGRESS ? names.beforeRefusal() : List.of())
+                        .forEach(table::add);
+                table.counters().add(TierChains.denial(type));
+            }
+            // The hook costs every received packet time, so it exists only while it can drop one.
+            if (!limited.isEmpty()) {
+                fixed.toOwnNode().forEach(table::add);
+            }
         }
 
         private void setVerdicts(Collection<InetAddress> addresses, Function<PolicyType, NftVerdict> by) {
@@ -171,30 +239,25 @@ final class NodePolicyCompiler {
         /** Adds the chains of a pod's isolation, which pods with the same policies share. */
         private void use(PodFilter.Side side) {
             side.target()
-                    .filter(chain -> chains.put(chain.name(), chain) == null)
-                    .ifPresent(chain -> {
-                        for (PolicyChain each : side.policyChains()) {
-                            chains.put(each.chain().name(), each.chain());
-                            podSets.putAll(each.podSets());
-                            each.ranges().forEach(set -> sets.putIfAbsent(set.name(), set));
-                        }
-                    });
+                    .filter(chain -> table.chains().put(chain.name(), chain) == null)
+                    .ifPresent(chain -> side.policyChains().forEach(table::add));
         }
 
-        private void addFixedParts() {
+        /** Returns the names of the sets of the pod network. */
+        private Map<IpVersion, String> addFixedParts(NameChains names) {
             Map<IpVersion, String> ownSets = new EnumMap<>(IpVersion.class);
             for (IpVersion family : families) {
-                add(FilterChains.groups(family));
+                table.add(FilterChains.groups(family));
                 for (PolicyType type : PolicyType.values()) {
-                    add(SetSpec.ofMap(
+                    table.add(SetSpec.ofMap(
                             FilterChains.map(type, family), verdicts(type, family), FieldType.address(family)));
                 }
-                add(FilterChains.selves(
+                table.add(FilterChains.selves(
                         family, verdicts(PolicyType.INGRESS, family).keySet()));
                 List<Range> own = own(family);
                 if (!own.isEmpty()) {
                     SetSpec set = PolicyChain.ranges("own" + family.number(), own, FieldType.address(family));
-                    add(set);
+                    table.add(set);
                     ownSets.put(family, set.name());
                 }
             }
@@ -204,15 +267,18 @@ final class NodePolicyCompiler {
                     .forEach((family, ranges) -> {
                         SetSpec set =
                                 PolicyChain.ranges("network" + family.number(), ranges, FieldType.address(family));
-                        add(set);
+                        table.add(set);
                         network.put(family, set.name());
                     });
             filter.chains(
                             families,
                             ownSets,
                             network,
-                            network.containsKey(IpVersion.IPV4) ? Optional.of(ipv4OfPods()) : Optional.empty())
-                    .forEach(chain -> chains.put(chain.name(), chain));
+                            network.containsKey(IpVersion.IPV4) ? Optional.of(ipv4OfPods()) : Optional.empty(),
+                            hasTiers(),
+                            names)
+                    .forEach(table::add);
+            return network;
         }
 
         /** A local container may have an address outside the network's range. */
@@ -223,10 +289,6 @@ final class NodePolicyCompiler {
             return Ranges.enclosing(Stream.concat(bounds, known)
                     .filter(address -> address.ipVersion() == IpVersion.IPV4)
                     .toList());
-        }
-
-        private void add(SetSpec set) {
-            sets.put(set.name(), set);
         }
 
         /** The node's addresses without those that pods of other nodes still have. */
@@ -249,13 +311,26 @@ final class NodePolicyCompiler {
                     .toList();
         }
 
-        private Optional<Table> guard(Set<AttachedContainer> isolated) {
+        private Optional<Table> guard() {
+            if (!settings.antiSpoofing()) {
+                return Optional.empty();
+            }
             List<AttachedContainer> pods = cluster.attachments().stream()
                     .filter(each -> each.pod().isPresent())
                     .toList();
-            return settings.antiSpoofing()
-                    ? Optional.of(guard.table(PolicyState.GUARD, pods, isolated))
-                    : Optional.empty();
+            Set<AttachedContainer> isolated = new HashSet<>(unknown);
+            Set<AttachedContainer> limited = new HashSet<>(hasTiers() ? unknown : Set.of());
+            for (Subject each : subjects) {
+                List<AttachedContainer> attached =
+                        cluster.attachments(each.pod().pod().name());
+                if (!each.filter().policies().isEmpty() || isDenied(each)) {
+                    isolated.addAll(attached);
+                }
+                if (isDenied(each, PolicyType.EGRESS)) {
+                    limited.addAll(attached);
+                }
+            }
+            return Optional.of(guard.table(PolicyState.GUARD, pods, isolated, limited));
         }
     }
 }

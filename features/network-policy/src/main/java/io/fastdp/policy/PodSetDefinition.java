@@ -2,6 +2,7 @@ package io.fastdp.policy;
 
 import io.fastdp.policy.model.PodSelector;
 import io.fastdp.policy.model.PortName;
+import io.fastdp.policy.table.ContentHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -17,6 +18,11 @@ sealed interface PodSetDefinition {
 
     /** Strings that identify this definition, from which the set's name is hashed. */
     List<String> parts();
+
+    /** The name of its sets, without their family. */
+    default String name() {
+        return prefix() + "-" + ContentHash.of(parts());
+    }
 
     /** The addresses of pods that match any of the selectors, which are sorted by their text. */
     record Selected(List<PodSelector> any) implements PodSetDefinition {

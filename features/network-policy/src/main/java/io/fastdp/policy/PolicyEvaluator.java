@@ -1,20 +1,31 @@
 package io.fastdp.policy;
 
+import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.policy.ConnectionVerdict.Miss;
 import io.fastdp.policy.ConnectionVerdict.Reason;
 import io.fastdp.policy.ConnectionVerdict.RuleName;
 import io.fastdp.policy.ConnectionVerdict.Side;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.ClusterPolicy.Tier;
+import io.fastdp.policy.model.ClusterRule;
+import io.fastdp.policy.model.ClusterRule.Action;
+import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.IpBlock;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.NodeSelector;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PodSelector;
+import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyPeer;
 import io.fastdp.policy.model.PolicyRule;
 import io.fastdp.policy.model.PolicyRule.NamedPort;
 import io.fastdp.policy.model.PolicyRule.PortRange;
 import io.fastdp.policy.model.PolicyType;
+import io.fastdp.policy.names.LearntAddresses;
+import io.fastdp.policy.table.Ranges.Range;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -34,31 +46,40 @@ public final class PolicyEvaluator {
     private final Scope scope;
     /** Hypothetical policies that replace the cluster's, by namespace. */
     private final Map<String, List<NetworkPolicy>> assumed;
+    /** In the order of evaluation, including hypothetical ones. */
+    private final List<ClusterPolicy> clusterPolicies;
 
     /**
      * The inputs besides the cluster's pods, namespaces and policies.
      *
      * @param node the name of this node
-     * @param nodes the names of nodes by their addresses
      * @param sources other nodes by all their addresses
+     * @param network the pod network
      * @param isComplete whether all objects have been listed
      */
     record Scope(
             String node,
-            Map<InetAddress, String> nodes,
+            ClusterNodes nodes,
             Map<InetAddress, NodeSourceAddress> sources,
+            List<Range> network,
+            LearntAddresses learnt,
             boolean isComplete) {
         Optional<String> nodeAt(InetAddress address) {
-            return Optional.ofNullable(nodes.get(address))
+            return nodes.nodeAt(address)
                     .or(() -> Optional.ofNullable(sources.get(address)).map(NodeSourceAddress::node));
         }
     }
 
     PolicyEvaluator(PolicyObjectCache cluster, Scope scope) {
-        this(cluster, scope, Map.of());
+        this(cluster, scope, Map.of(), cluster.clusterPolicies());
     }
 
-    private PolicyEvaluator(PolicyObjectCache cluster, Scope scope, Map<String, List<NetworkPolicy>> assumed) {
+    private PolicyEvaluator(
+            PolicyObjectCache cluster,
+            Scope scope,
+            Map<String, List<NetworkPolicy>> assumed,
+            List<ClusterPolicy> clusterPolicies) {
+        this.clusterPolicies = clusterPolicies;
         this.cluster = cluster;
         this.scope = scope;
         this.assumed = assumed;
@@ -74,18 +95,31 @@ public final class PolicyEvaluator {
      */
     public PolicyEvaluator ofForwarded() {
         return new PolicyEvaluator(
-                cluster, new Scope(scope.node(), scope.nodes(), Map.of(), scope.isComplete()), assumed);
+                cluster,
+                new Scope(scope.node(), scope.nodes(), Map.of(), scope.network(), scope.learnt(), scope.isComplete()),
+                assumed,
+                clusterPolicies);
     }
 
     /** An evaluator that assumes these additional policies; one with an existing name replaces that policy. */
-    public PolicyEvaluator with(Collection<NetworkPolicy> more) {
+    public PolicyEvaluator with(Collection<? extends Policy> more) {
         Map<String, Map<NamespacedName, NetworkPolicy>> all = new HashMap<>();
-        for (NetworkPolicy each : more) {
-            all.computeIfAbsent(each.name().namespace(), this::byName).put(each.name(), each);
+        Map<NamespacedName, ClusterPolicy> ofCluster = new HashMap<>();
+        clusterPolicies.forEach(each -> ofCluster.put(each.name(), each));
+        for (Policy each : more) {
+            if (each instanceof NetworkPolicy policy) {
+                all.computeIfAbsent(policy.name().namespace(), this::byName).put(policy.name(), policy);
+            } else if (each instanceof ClusterPolicy policy) {
+                ofCluster.put(policy.name(), policy);
+            }
         }
         Map<String, List<NetworkPolicy>> lists = new HashMap<>(assumed);
         all.forEach((namespace, policies) -> lists.put(namespace, List.copyOf(policies.values())));
-        return new PolicyEvaluator(cluster, scope, lists);
+        return new PolicyEvaluator(
+                cluster,
+                scope,
+                lists,
+                ofCluster.values().stream().sorted(ClusterPolicy.ORDER).toList());
     }
 
     private Map<NamespacedName, NetworkPolicy> byName(String namespace) {
@@ -127,6 +161,47 @@ public final class PolicyEvaluator {
                 .toList();
     }
 
+    /** The cluster policies that have rules for a pod in one direction, in the order of evaluation. */
+    public List<ClusterPolicy> applying(NamespacedName pod, PolicyType type) {
+        Optional<ActivePod> member = cluster.activePod(pod);
+        return clusterPolicies.stream()
+                .filter(policy -> !policy.rules(type).isEmpty()
+                        && member.filter(it -> it.matches(policy.subjects())).isPresent())
+                .toList();
+    }
+
+    /** Whether an address belongs to a local container whose policies are not known yet. */
+    public boolean isUnknown(InetAddress address) {
+        return cluster.isUnknown(address);
+    }
+
+    /** The policies of both kinds that apply to the pod with an address, in either direction. */
+    public Set<NamespacedName> policiesAt(InetAddress address) {
+        Set<NamespacedName> names = new TreeSet<>();
+        cluster.at(address).map(ActivePod::pod).ifPresent(pod -> {
+            for (PolicyType type : PolicyType.values()) {
+                isolating(pod, type).forEach(policy -> names.add(policy.name()));
+                applying(pod.name(), type).forEach(policy -> names.add(policy.name()));
+            }
+        });
+        return names;
+    }
+
+    /** Whether a rule with {@code domainNames} applies to a pod. */
+    public boolean hasNameRules(NamespacedName pod) {
+        return applying(pod, PolicyType.EGRESS).stream().anyMatch(ClusterPolicy::hasDomainNames);
+    }
+
+    /** The name for which DNS gave an address to a pod. This node sees only the answers to its own pods with rules by name. */
+    public Optional<String> domainNameOf(NamespacedName pod, InetAddress address) {
+        return scope.learnt().nameOf(pod, address);
+    }
+
+    /** The addresses that DNS gave to such a pod for a name, with the latest first. */
+    public List<InetAddress> addressesOf(NamespacedName pod, DomainName name) {
+        return scope.learnt().addressesOf(pod, name.pattern());
+    }
+
     /** For a policy that does not allow a connection, which conditions of each rule match. */
     public List<Miss> misses(NetworkPolicy policy, PolicyType type, AttemptedConnection flow) {
         InetAddress other = type == PolicyType.EGRESS ? flow.destination() : flow.source();
@@ -164,36 +239,95 @@ public final class PolicyEvaluator {
         InetAddress own = isSource ? flow.source() : flow.destination();
         InetAddress other = isSource ? flow.destination() : flow.source();
         Optional<ActivePod> subject = cluster.at(own);
-        if (subject.isEmpty()) {
+        if (subject.isEmpty() || cluster.isUnknown(own)) {
             return side(type, cluster.isUnknown(own) ? Reason.UNKNOWN_POD : Reason.NO_POD, subject);
         }
-        ActivePod member = subject.get();
-        List<NetworkPolicy> isolating = isolating(member.pod(), type);
-        List<NamespacedName> names = isolating.stream().map(NetworkPolicy::name).toList();
-        if (own.equals(other)) {
-            return new Side(type, Reason.SAME_POD, Optional.of(member.pod().name()), names, Optional.empty());
-        }
-        if (scope.nodeAt(other).filter(member.pod().node()::equals).isPresent()) {
+        Pod pod = subject.get().pod();
+        boolean isOwnNode = scope.nodeAt(other).filter(pod.node()::equals).isPresent();
+        if (isOwnNode && !isSource) {
             return side(type, Reason.OWN_NODE, subject);
         }
-        if (isolating.isEmpty()) {
-            return side(type, Reason.NOT_ISOLATED, subject);
+        List<NetworkPolicy> isolating = isolating(pod, type);
+        List<ClusterMatch> matches = clusterMatches(pod.name(), type, flow, !isolating.isEmpty());
+        Action action = matches.isEmpty()
+                ? Action.PASS
+                : matches.get(matches.size() - 1).action();
+        Optional<RuleName> rule = Optional.empty();
+        Reason reason;
+        if (action != Action.PASS) {
+            reason = action == Action.ACCEPT ? Reason.ACCEPTED : Reason.DENIED;
+        } else if (own.equals(other)) {
+            reason = Reason.SAME_POD;
+        } else if (isOwnNode) {
+            reason = Reason.OWN_NODE;
+        } else if (isolating.isEmpty()) {
+            reason = Reason.NOT_ISOLATED;
+        } else {
+            rule = isolating.stream()
+                    .flatMap(policy -> policy.rules(type).orElse(List.of()).stream()
+                            .filter(each -> allowsPeer(each, type, other) && allowsPort(each, flow))
+                            .map(each -> new RuleName(policy.name(), type, each.index())))
+                    .findFirst();
+            reason = rule.isPresent() ? Reason.RULE : Reason.NO_RULE;
         }
-        Optional<RuleName> rule = isolating.stream()
-                .flatMap(policy -> policy.rules(type).orElse(List.of()).stream()
-                        .filter(each -> allowsPeer(each, type, other) && allowsPort(each, flow))
-                        .map(each -> new RuleName(policy.name(), type, each.index())))
-                .findFirst();
-        return new Side(
-                type,
-                rule.isPresent() ? Reason.RULE : Reason.NO_RULE,
-                Optional.of(member.pod().name()),
-                names,
-                rule);
+        // Where a cluster policy or the exemption of the node decides, the pod's isolation plays no part.
+        List<NamespacedName> names = action != Action.PASS || reason == Reason.OWN_NODE
+                ? List.of()
+                : isolating.stream().map(NetworkPolicy::name).toList();
+        return new Side(type, reason, Optional.of(pod.name()), names, rule, matches);
     }
 
     private static Side side(PolicyType type, Reason reason, Optional<ActivePod> pod) {
-        return new Side(type, reason, pod.map(each -> each.pod().name()), List.of(), Optional.empty());
+        return new Side(type, reason, pod.map(each -> each.pod().name()), List.of(), Optional.empty(), List.of());
+    }
+
+    /** The first match of each tier that the connection reaches. */
+    private List<ClusterMatch> clusterMatches(
+            NamespacedName pod, PolicyType type, AttemptedConnection flow, boolean isIsolated) {
+        List<ClusterPolicy> applying = applying(pod, type);
+        List<ClusterMatch> matches = new ArrayList<>();
+        for (Tier tier : isIsolated ? List.of(Tier.ADMIN) : List.of(Tier.values())) {
+            if (matches.stream().allMatch(each -> each.action() == Action.PASS)) {
+                applying.stream()
+                        .filter(policy -> policy.tier() == tier)
+                        .flatMap(policy -> policy.rules(type).stream()
+                                .flatMap(rule -> match(pod, policy, type, rule, flow).stream()))
+                        .findFirst()
+                        .ifPresent(matches::add);
+            }
+        }
+        return matches;
+    }
+
+    private Optional<ClusterMatch> match(
+            NamespacedName pod, ClusterPolicy policy, PolicyType type, ClusterRule rule, AttemptedConnection flow) {
+        InetAddress other = type == PolicyType.EGRESS ? flow.destination() : flow.source();
+        PolicyRule conditions = rule.match();
+        boolean hasPort = allowsPort(conditions, flow);
+        boolean isMatch = hasPort
+                && (allowsPeer(conditions, type, other)
+                        || conditions.peers().stream()
+                                .anyMatch(peer -> peer instanceof DomainName name
+                                        && scope.learnt().allows(name, pod, other)));
+        boolean mayHavePort = hasPort
+                || (type == PolicyType.EGRESS && conditions.ports().stream().anyMatch(NamedPort.class::isInstance));
+        return isMatch || (mayHavePort && rule.deniesUnknownPeers() && isUnknownPeer(other))
+                ? Optional.of(new ClusterMatch(
+                        policy.tier(),
+                        policy.name().name(),
+                        type,
+                        conditions.index(),
+                        rule.name(),
+                        rule.action(),
+                        !isMatch))
+                : Optional.empty();
+    }
+
+    private boolean isUnknownPeer(InetAddress address) {
+        return cluster.at(address).flatMap(ActivePod::namespace).isEmpty()
+                && scope.network().stream().anyMatch(range -> range.contains(FieldValue.address(address)))
+                && scope.nodes().bridgeAt(address).isEmpty()
+                && scope.nodes().nodeAt(address).filter(scope.node()::equals).isEmpty();
     }
 
     private boolean allowsPeer(PolicyRule rule, PolicyType type, InetAddress peer) {
@@ -209,6 +343,9 @@ public final class PolicyEvaluator {
             NodeSourceAddress node =
                     type == PolicyType.INGRESS ? scope.sources().get(address) : null;
             return node == null ? block.contains(address) : node.isIn(block);
+        }
+        if (peer instanceof NodeSelector selector) {
+            return scope.nodes().matches(selector, address);
         }
         return peer instanceof PodSelector selector
                 && cluster.at(address).filter(pod -> pod.matches(selector)).isPresent();

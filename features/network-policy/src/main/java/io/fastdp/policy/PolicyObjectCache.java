@@ -1,11 +1,13 @@
 package io.fastdp.policy;
 
 import com.google.common.collect.Sets;
+import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.Namespace;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PodUid;
+import io.fastdp.policy.model.Policy;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -41,6 +43,10 @@ final class PolicyObjectCache {
     private final Map<String, Map<NamespacedName, NetworkPolicy>> policies = new HashMap<>();
     /** Sorted copies for readers. The same list is returned until a policy changes. */
     private final Map<String, List<NetworkPolicy>> policyLists = new HashMap<>();
+
+    private final Map<NamespacedName, ClusterPolicy> clusterPolicies = new HashMap<>();
+    /** The same in the order of evaluation; null after a change. */
+    private @Nullable List<ClusterPolicy> ordered;
 
     private final Map<Integer, AttachedContainer> attachments = new TreeMap<>();
     private final Map<InetAddress, AttachedContainer> attached = new HashMap<>();
@@ -82,7 +88,15 @@ final class PolicyObjectCache {
     }
 
     /** Returns false if the policy has not changed. */
-    boolean put(NetworkPolicy policy) {
+    boolean put(Policy policy) {
+        if (policy instanceof ClusterPolicy cluster) {
+            ordered = null;
+            return !cluster.equals(clusterPolicies.put(cluster.name(), cluster));
+        }
+        return put((NetworkPolicy) policy);
+    }
+
+    private boolean put(NetworkPolicy policy) {
         String namespace = policy.name().namespace();
         Map<NamespacedName, NetworkPolicy> all = policies.computeIfAbsent(namespace, name -> new TreeMap<>());
         if (policy.equals(all.get(policy.name()))) {
@@ -94,6 +108,9 @@ final class PolicyObjectCache {
     }
 
     void removePolicy(NamespacedName name) {
+        if (clusterPolicies.remove(name) != null) {
+            ordered = null;
+        }
         Map<NamespacedName, NetworkPolicy> all = policies.getOrDefault(name.namespace(), Map.of());
         if (all.containsKey(name)) {
             all.remove(name);
@@ -343,7 +360,13 @@ final class PolicyObjectCache {
     /** Whether the address belongs to a local container whose policies are not known yet. */
     boolean isUnknown(InetAddress address) {
         AttachedContainer here = attached.get(address);
-        return here != null && isUnknown(here);
+        return (here != null && isUnknown(here))
+                || at(address).filter(this::lacksNamespace).isPresent();
+    }
+
+    /** Whether cluster policies cannot be applied to a pod, because the labels of its namespace are not known yet. */
+    boolean lacksNamespace(ActivePod member) {
+        return member.namespace().isEmpty() && !clusterPolicies.isEmpty();
     }
 
     /** Whether policies may isolate a container whose pod the API server has not listed. */
@@ -352,7 +375,9 @@ final class PolicyObjectCache {
                 && attachment
                         .pod()
                         .map(NamespacedName::namespace)
-                        .filter(name -> !namespaces.containsKey(name) || policies.containsKey(name))
+                        .filter(name -> !namespaces.containsKey(name)
+                                || policies.containsKey(name)
+                                || !clusterPolicies.isEmpty())
                         .isPresent();
     }
 
@@ -364,5 +389,15 @@ final class PolicyObjectCache {
 
     List<NetworkPolicy> policies() {
         return policies.values().stream().flatMap(all -> all.values().stream()).toList();
+    }
+
+    /** The cluster policies in the order of evaluation. */
+    List<ClusterPolicy> clusterPolicies() {
+        if (ordered == null) {
+            ordered = clusterPolicies.values().stream()
+                    .sorted(ClusterPolicy.ORDER)
+                    .toList();
+        }
+        return ordered;
     }
 }

@@ -10,10 +10,14 @@ import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.NodePolicyCompiler.NodeInputs;
 import io.fastdp.policy.NodePolicyCompiler.Plan;
 import io.fastdp.policy.PolicyObjectCache.PodChange;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PodAndNamespaceReader;
+import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyError;
-import io.fastdp.policy.model.PolicyReader;
+import io.fastdp.policy.names.DnsAnswer;
+import io.fastdp.policy.names.LearntAddresses;
 import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.Table;
@@ -27,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +55,7 @@ public final class PolicyState {
     public enum Kind {
         NAMESPACE,
         POD,
+        /** NetworkPolicy and ClusterNetworkPolicy objects, of which only the first have a namespace. */
         POLICY;
 
         /** Paths of the fields that are read, beside name, namespace and uid. */
@@ -75,9 +82,11 @@ public final class PolicyState {
         }
     }
 
+    private final CompilerSettings settings;
     private final String node;
     private final PolicyObjectCache cluster = new PolicyObjectCache();
-    private final Map<InetAddress, String> nodes = new HashMap<>();
+    private final ClusterNodes nodes;
+    private final LearntAddresses learnt = new LearntAddresses();
     private final Set<Kind> listed = EnumSet.noneOf(Kind.class);
     private final NodePolicyCompiler compiler;
     private final PodSets podSets;
@@ -85,6 +94,9 @@ public final class PolicyState {
     private List<Range> own = List.of();
     private List<Range> network = List.of();
     private List<NodeSourceAddress> sources = List.of();
+    private NameResolution resolution = NameResolution.NONE;
+    /** The patterns of all {@code domainNames}; null after a change of policies. */
+    private @Nullable Set<DomainName> patterns;
     /** Pod changes since the last compilation. */
     private List<PodChange> changes = new ArrayList<>();
     /** Whether the plan must be compiled again for another reason than a change of pods. */
@@ -98,8 +110,14 @@ public final class PolicyState {
 
     public PolicyState(CompilerSettings settings) {
         node = settings.node();
-        compiler = new NodePolicyCompiler(settings);
+        this.settings = settings;
+        nodes = new ClusterNodes(node);
+        compiler = new NodePolicyCompiler(settings, nodes);
         podSets = new PodSets(pod -> pod.node().equals(node));
+    }
+
+    public CompilerSettings settings() {
+        return settings;
     }
 
     /** An object was added or changed. */
@@ -108,7 +126,10 @@ public final class PolicyState {
         switch (kind) {
             case NAMESPACE -> cluster.put(PodAndNamespaceReader.namespace(ObjectMeta.of(object)));
             case POD -> cluster.put(PodAndNamespaceReader.pod(object.asLenient(PodObject.class)));
-            case POLICY -> outdated |= cluster.put(PolicyReader.read(fields));
+            case POLICY -> {
+                outdated |= cluster.put(Policy.read(fields));
+                patterns = null;
+            }
         }
     }
 
@@ -122,6 +143,7 @@ public final class PolicyState {
             case POD -> cluster.removePod(name);
             case POLICY -> {
                 cluster.removePolicy(name);
+                patterns = null;
                 outdated = true;
             }
         }
@@ -194,13 +216,75 @@ public final class PolicyState {
         return valid.size() == sources.size() ? sources : valid;
     }
 
-    /**
-     * Sets the addresses of a node; none if it was deleted. Only the evaluator needs them: without those of this node,
-     * {@link PolicyEvaluator#ended} treats connections between a pod and its own node as refused.
-     */
+    /** Sets the addresses of a node that has no labels. */
     public void node(String name, Collection<InetAddress> addresses) {
-        nodes.values().removeIf(name::equals);
-        addresses.forEach(address -> nodes.put(address, name));
+        node(name, Map.of(), addresses);
+    }
+
+    /** Sets the labels and addresses of a node, which are empty if it was deleted. Returns whether the tables may change. */
+    public boolean node(String name, Map<String, String> labels, Collection<InetAddress> addresses) {
+        boolean matters = nodes.put(name, labels, addresses) && selectsNodes();
+        outdated |= matters;
+        return matters;
+    }
+
+    /** Sets the addresses of the other nodes' bridges, with their names. Returns whether the tables may change. */
+    public boolean bridges(Map<InetAddress, String> all) {
+        boolean matters = nodes.setBridges(all) && !cluster.clusterPolicies().isEmpty();
+        outdated |= matters;
+        return matters;
+    }
+
+    /**
+     * Sets the addresses of all interfaces of this host. Only the evaluator needs them, to recognise connections between a
+     * pod and its own node.
+     */
+    public void hostAddresses(Set<InetAddress> all) {
+        nodes.setHostAddresses(all);
+    }
+
+    /** Whether a policy has a {@code nodes} peer. */
+    public boolean selectsNodes() {
+        return cluster.clusterPolicies().stream().anyMatch(ClusterPolicy::selectsNodes);
+    }
+
+    /** Whether a policy has {@code domainNames}. */
+    public boolean hasDomainNames() {
+        return !patterns().isEmpty();
+    }
+
+    private Set<DomainName> patterns() {
+        if (patterns == null) {
+            patterns = cluster.clusterPolicies().stream()
+                    .flatMap(policy -> policy.destinations(DomainName.class))
+                    .collect(Collectors.toSet());
+        }
+        return patterns;
+    }
+
+    /** Sets how the addresses of domain names are learnt. Returns whether that is a change. */
+    public boolean nameResolution(NameResolution how) {
+        boolean isChange = !resolution.equals(how);
+        resolution = how;
+        outdated |= isChange;
+        return isChange;
+    }
+
+    /** Takes over the addresses in the previous agent's sets of domain names. Call it before the first compilation. */
+    public void adoptNames(Collection<SetSpec> found, long now) {
+        learnt.setPatterns(patterns());
+        learnt.adopt(found, now);
+    }
+
+    /** Records an answer to a pod, unless the pod is gone. */
+    public void learn(DnsAnswer answer, long now) {
+        cluster.at(answer.client())
+                .ifPresent(client -> learnt.learn(client.pod().name(), answer, now));
+    }
+
+    /** The addresses of domain names. Each compilation includes their present sets. */
+    public LearntAddresses learnt() {
+        return learnt;
     }
 
     /** The tables of this node. */
@@ -220,21 +304,24 @@ public final class PolicyState {
         podSets.update(changes);
         if (outdated || plan == null) {
             plan = compiler.compile(
-                    cluster, podsOfPlan(), new NodeInputs(isComplete(), refused, own, network, validSources()));
-            podSets.keep(plan.podSets(), cluster.activePods());
+                    cluster,
+                    podsOfPlan(),
+                    new NodeInputs(isComplete(), refused, own, network, validSources(), resolution));
+            podSets.keep(plan.filter().podSets(), cluster.activePods());
+            learnt.setPatterns(patterns());
             outdated = false;
         }
         Set<InetAddress> released = released();
         changes = new ArrayList<>();
         List<Table> tables = new ArrayList<>();
-        tables.add(table(plan, podSets.specs(plan.families())));
+        tables.add(table(plan));
         plan.guard().ifPresent(tables::add);
         return new Desired(tables, released);
     }
 
-    /** The policies that isolate a pod of this node, as of the last compilation. */
+    /** The policies that apply to a pod of this node, as of the last compilation. */
     public Set<NamespacedName> inUse() {
-        return plan == null ? Set.of() : Set.copyOf(plan.policies());
+        return plan == null ? Set.of() : Set.copyOf(plan.filter().policies());
     }
 
     private void settle() {
@@ -280,10 +367,11 @@ public final class PolicyState {
                         || !cluster.attachments(member.pod().name()).isEmpty());
     }
 
-    private static Table table(Plan plan, Collection<SetSpec> podSets) {
-        Map<String, SetSpec> sets = new HashMap<>(plan.sets());
-        podSets.forEach(set -> sets.put(set.name(), set));
-        return new Table(FILTER, FilterChains.counters(), sets, plan.chains());
+    private Table table(Plan of) {
+        Map<String, SetSpec> sets = new HashMap<>(of.filter().sets());
+        podSets.specs(of.families()).forEach(set -> sets.put(set.name(), set));
+        learnt.specs(of.names(), of.families()).forEach(set -> sets.put(set.name(), set));
+        return new Table(FILTER, of.filter().counters(), sets, of.filter().chains());
     }
 
     private Set<InetAddress> released() {
@@ -310,12 +398,13 @@ public final class PolicyState {
             each.listed().forEach(address -> sourcesNow.put(address, each));
             sourcesNow.put(each.bridgeAddress(), each);
         }
-        return new PolicyEvaluator(cluster, new PolicyEvaluator.Scope(node, nodes, sourcesNow, isComplete()));
+        return new PolicyEvaluator(
+                cluster, new PolicyEvaluator.Scope(node, nodes, sourcesNow, network, learnt, isComplete()));
     }
 
     /** The errors in the cluster's policies. */
     public List<PolicyError> problems() {
-        return cluster.policies().stream()
+        return Stream.<Policy>concat(cluster.clusterPolicies().stream(), cluster.policies().stream())
                 .flatMap(policy -> policy.problems().stream())
                 .toList();
     }

@@ -1,5 +1,7 @@
 package io.fastdp.policy;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
@@ -46,8 +48,11 @@ final class Nodes {
 
     void locate(Map<String, List<String>> addresses) {
         addresses.forEach((name, all) -> nodes.values()
-                .forEach(node ->
-                        node.state().node(name, all.stream().map(Nodes::address).toList())));
+                .forEach(node -> node.state()
+                        .node(
+                                name,
+                                SimulatedCluster.nodeLabels(name),
+                                all.stream().map(Nodes::address).toList())));
     }
 
     List<PolicyState> states() {
@@ -98,7 +103,7 @@ final class Nodes {
         if (ends.sourceNode().equals(ends.destinationNode()) && ends.fromPod() != ends.toPod()) {
             // Packets between a pod and its own node are not forwarded.
             return ends.fromPod()
-                    ? Optional.empty()
+                    ? pass(ends.sourceNode(), NftHook.INPUT, packet.with(Field.DESTINATION_TYPE, RTN_LOCAL))
                     : pass(ends.sourceNode(), NftHook.OUTPUT, packet.with(Field.SOURCE_TYPE, RTN_LOCAL));
         }
         Optional<String> refusal = Optional.empty();
@@ -131,7 +136,11 @@ final class Nodes {
     }
 
     private Optional<String> pass(String node, NftHook hook, Packet packet) {
-        return new PacketFilter(tables(node)).refusal(NftFamily.INET, hook, packet);
+        Optional<String> refusal = new PacketFilter(tables(node)).refusal(NftFamily.INET, hook, packet);
+        assertThat(refusal.isEmpty() ? packet.mark() : 0)
+                .as("the mark of an accepted packet")
+                .isZero();
+        return refusal;
     }
 
     static Packet packet(AttemptedConnection flow) {
@@ -139,6 +148,7 @@ final class Nodes {
         Packet packet = new Packet()
                 .with(ipv4 ? Field.IPV4_SOURCE : Field.IPV6_SOURCE, FieldValue.address(flow.source()))
                 .with(ipv4 ? Field.IPV4_DESTINATION : Field.IPV6_DESTINATION, FieldValue.address(flow.destination()))
+                .with(Field.DESTINATION_TYPE, RTN_UNICAST)
                 .with(Field.IPV4_SERVICE, 0)
                 .with(Field.PROTOCOL, flow.protocol())
                 .with(Field.DESTINATION_PORT, flow.port());

@@ -39,6 +39,8 @@ class PacketInFlightTest {
     private final PolicyState state = new PolicyState(CompilerSettings.of("here"));
     private final SimulatedCluster world = new SimulatedCluster(Map.of(), event -> event.applyTo(state));
 
+    private boolean hasClusterPolicies;
+
     @BeforeEach
     void addPods() {
         for (Kind kind : Kind.values()) {
@@ -60,6 +62,15 @@ class PacketInFlightTest {
                     "phase",
                     "Running"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    @Tag("slow")
+    void orderedRulesKeepTheirVerdictAtEveryMomentOfAChange(int seed) {
+        hasClusterPolicies = true;
+        state.network(List.of(FilterChains.range("10.1.0.0/24")));
+        verdictThatAChangeKeepsHoldsAtEveryMomentOfIt(seed);
     }
 
     @ParameterizedTest
@@ -91,7 +102,8 @@ class PacketInFlightTest {
     }
 
     private void change() {
-        switch (random.nextInt(6)) {
+        switch (random.nextInt(hasClusterPolicies ? 8 : 6)) {
+            case 6, 7 -> world.putPolicy(objects.clusterPolicy(random.nextInt(3)));
             case 0, 1 ->
                 world.changePod(objects.pick(world.pods().stream().sorted().toList()), "labels", objects.labels());
             case 2 ->

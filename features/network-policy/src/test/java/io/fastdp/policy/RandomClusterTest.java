@@ -34,6 +34,19 @@ class RandomClusterTest {
     private final Nodes nodes = new Nodes(NODES);
     private final SimulatedCluster world = new SimulatedCluster(Map.of(), nodes::tell);
     private int names;
+    private boolean hasClusterPolicies;
+
+    /** Addresses of the pod network without a pod are unknown peers here, and two of them belong to bridges. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void tablesAndEvaluatorHaveTheSameVerdictsWithClusterPolicies(int seed) {
+        hasClusterPolicies = true;
+        nodes.states().forEach(state -> {
+            state.network(List.of(FilterChains.range("10.1.0.0/24"), FilterChains.range("fd00::/64")));
+            state.bridges(Map.of(Nodes.address("10.1.0.20"), "n4", Nodes.address("fd00::20"), "n4"));
+        });
+        tablesAndEvaluatorHaveTheSameVerdicts(seed);
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
@@ -67,7 +80,8 @@ class RandomClusterTest {
     private void change() {
         List<String> pods = world.pods().stream().sorted().toList();
         String pod = pods.get(random.nextInt(pods.size()));
-        switch (random.nextInt(12)) {
+        switch (random.nextInt(hasClusterPolicies ? 16 : 12)) {
+            case 12, 13, 14, 15 -> world.putPolicy(objects.clusterPolicy(random.nextInt(4)));
             case 0 -> addPod();
             case 1 -> {
                 if (pods.size() > 6) {
@@ -145,7 +159,7 @@ class RandomClusterTest {
         if (random.nextInt(8) == 0) {
             return ipv6 ? OUTSIDE.get(1) : random.nextBoolean() ? OUTSIDE.get(0) : OUTSIDE.get(2);
         }
-        return (ipv6 ? "fd00::" : "10.1.0.") + random.nextInt(20);
+        return (ipv6 ? "fd00::" : "10.1.0.") + random.nextInt(hasClusterPolicies ? 21 : 20);
     }
 
     /** Whether the evaluator knows a pod with this address, which determines the path of a packet. */

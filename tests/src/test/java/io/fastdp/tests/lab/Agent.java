@@ -113,6 +113,11 @@ public final class Agent {
 
     /** Starts {@code kube-launch} with the DaemonSet's variables and further ones, and returns before it runs. */
     public static Agent startInPod(Node node, String apiServer, String... variables) {
+        return startInPod(Environment.program(), node, apiServer, variables);
+    }
+
+    /** The same with another release's program. */
+    public static Agent startInPod(Path program, Node node, String apiServer, String... variables) {
         List<String> command = new ArrayList<>(List.of(
                 "env",
                 "INIT_CONTAINER=true",
@@ -123,7 +128,7 @@ public final class Agent {
                 "DB_PREFIX=" + node.lab().directory(node.name()).resolve("weave")));
         command.addAll(List.of(variables));
         command.addAll(List.of(
-                Environment.program().toString(),
+                program.toString(),
                 "kube-launch",
                 "--name=" + node.peerName(),
                 "--cni-socket=" + node.lab().directory(node.name()).resolve("cni.sock")));

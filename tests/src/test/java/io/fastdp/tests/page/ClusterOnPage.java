@@ -350,7 +350,9 @@ public final class ClusterOnPage implements StubAgent {
                         0,
                         0,
                         Map.of("refuse-ingress", 1893L, "refuse-egress", 12L),
-                        Map.of(new BlockedPort("TCP", 5432), 230L, new BlockedPort("UDP", 53), 4L)));
+                        Map.of(new BlockedPort("TCP", 5432), 230L, new BlockedPort("UDP", 53), 4L),
+                        Map.of(),
+                        PolicyStatus.Names.NONE));
     }
 
     private List<Finding> findings() {

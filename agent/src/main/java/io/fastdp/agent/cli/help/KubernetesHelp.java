@@ -18,7 +18,9 @@ public final class KubernetesHelp {
                     .subcommand("check", """
                             Show which connections on this node would be blocked if you applied the policies in a
                             file.""")
-                    .argument("SOURCE, DESTINATION", "A pod as `NAMESPACE/NAME` or `NAME`, or an IP address.")
+                    .argument(
+                            "SOURCE, DESTINATION",
+                            "A pod as `NAMESPACE/NAME` or `NAME`, or an IP address. If the source has rules by name, the destination can be a domain name that it has looked up.")
                     .argument("PORT", """
                             A port such as `80` or `53/udp`, the name of a port of the destination pod, or `icmp`.""")
                     .argument("FILE", "A manifest in YAML or JSON, or `-` for standard input.")

@@ -1,5 +1,6 @@
 package io.fastdp.agent.cli.kubernetes;
 
+import com.google.common.base.Splitter;
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.cli.launch.FlagException;
 import io.fastdp.agent.cli.launch.FlagParser;
@@ -26,14 +27,18 @@ import io.fastdp.kubernetes.api.NodeList;
 import io.fastdp.kubernetes.peers.ListedPeer;
 import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.enforcement.PolicyOptions;
+import io.fastdp.policy.model.AddressParser;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -205,8 +210,15 @@ public final class KubeLaunchCommand {
         return services;
     }
 
-    private static PolicyOptions policies(FlagValues values) {
-        return new PolicyOptions(values.on(LaunchFlag.ALLOW_MCAST), values.on(LaunchFlag.STRICT_POLICIES));
+    private static PolicyOptions policies(FlagValues values) throws FlagException {
+        Set<InetAddress> servers = new HashSet<>();
+        for (String each :
+                Splitter.on(',').trimResults().omitEmptyStrings().split(values.text(LaunchFlag.POLICY_DNS_SERVERS))) {
+            servers.add(AddressParser.address(each)
+                    .orElseThrow(() -> FlagException.fatal("--policy-dns-servers: \"" + each
+                            + "\" is not an IP address: list addresses without ports, separated by commas")));
+        }
+        return new PolicyOptions(values.on(LaunchFlag.ALLOW_MCAST), values.on(LaunchFlag.STRICT_POLICIES), servers);
     }
 
     /** Resolves a peer name conflict caused by a cloned machine id: the second node takes a random name. */

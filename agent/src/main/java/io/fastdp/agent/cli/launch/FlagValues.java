@@ -78,7 +78,7 @@ public final class FlagValues {
         return set.containsKey(flag);
     }
 
-    String text(LaunchFlag flag) {
+    public String text(LaunchFlag flag) {
         List<String> values = set.get(flag);
         if (values != null) {
             return values.get(values.size() - 1);

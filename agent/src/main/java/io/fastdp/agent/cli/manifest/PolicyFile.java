@@ -5,6 +5,8 @@ import io.fastdp.base.json.Json;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.netlink.IoReason;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.ClusterPolicyReader;
 import io.fastdp.policy.model.PolicyReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The NetworkPolicy objects of a Kubernetes manifest in YAML or JSON, which {@code fastdp policy} evaluates before they
+ * The NetworkPolicy and ClusterNetworkPolicy objects of a Kubernetes manifest in YAML or JSON, which {@code fastdp policy} evaluates before they
  * are applied. Immutable.
  *
  * @param policies JSON trees with the name, namespace and spec of each policy
@@ -120,6 +122,10 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             }
             Map<?, ?> metadata = object.get("metadata") instanceof Map<?, ?> map ? map : Map.of();
             String name = text(metadata, "name", "", line);
+            if (own.equals(ClusterPolicy.KIND) && version.startsWith(ClusterPolicy.GROUP + "/")) {
+                policies.add(clusterPolicy(object, name, version, line));
+                return;
+            }
             if (!own.matches("(?i)network.?polic(y|ies)|netpol")
                     || CUSTOM_VERSION.matcher(version).matches()) {
                 skipped.add(((own.equals(KIND) ? own + " of " + version : own) + " " + name).strip());
@@ -157,6 +163,32 @@ public record PolicyFile(List<Map<String, Object>> policies, List<String> skippe
             } catch (JsonFieldException e) {
                 throw new IOException(
                         line + ": Kubernetes would refuse the " + KIND + " " + name + ": " + e.getMessage(), e);
+            }
+            return policy;
+        }
+
+        private Map<String, Object> clusterPolicy(Map<?, ?> object, String name, String version, int line)
+                throws IOException {
+            if (!ClusterPolicy.VERSIONS.contains(version.substring(version.indexOf('/') + 1))) {
+                throw new IOException(line + ": there is no " + ClusterPolicy.KIND + " in " + version
+                        + ": write apiVersion: " + ClusterPolicy.GROUP + "/" + ClusterPolicy.VERSIONS.get(0));
+            }
+            JsonField whole = JsonField.root(tree(object, "", line, 0));
+            Map<String, Object> policy = Map.of(
+                    "kind",
+                    ClusterPolicy.KIND,
+                    "metadata",
+                    Map.of("name", name),
+                    "spec",
+                    whole.get("spec").value());
+            try {
+                PolicyValidator.validateClusterPolicy(
+                        whole, ClusterPolicyReader.read(policy).problems().isEmpty());
+            } catch (JsonFieldException e) {
+                throw new IOException(
+                        line + ": Kubernetes would refuse the " + ClusterPolicy.KIND + " " + name + ": "
+                                + e.getMessage(),
+                        e);
             }
             return policy;
         }

@@ -44,6 +44,11 @@ final class PolicyValidator {
             "finalizers",
             "managedFields");
 
+    /** The limit of a cluster policy on its rules of one direction, and on each list in a rule. */
+    private static final int MAX_ITEMS = 25;
+
+    private static final int MAX_RULE_NAME = 100;
+
     private PolicyValidator() {}
 
     /** @throws JsonFieldException for the first field that the API server would refuse */
@@ -66,6 +71,71 @@ final class PolicyValidator {
         for (JsonField rule : spec.get("egress").listOrEmpty()) {
             rule.get("to").listOrEmpty().forEach(PolicyValidator::peer);
         }
+    }
+
+    /**
+     * The same for a cluster policy.
+     *
+     * @param isReadable whether the reader has found no error in it; otherwise the agent reports those errors first
+     */
+    static void validateClusterPolicy(JsonField policy, boolean isReadable) {
+        policy.rejectUnknown(Set.of("apiVersion", "kind", "metadata", "spec", "status"));
+        metadata(policy.get("metadata"));
+        JsonField spec = policy.get("spec");
+        spec.rejectUnknown(Set.of("tier", "priority", "subject", "ingress", "egress"));
+        if (isReadable) {
+            requirePodSelector(spec.get("subject"));
+            limited(spec.get("ingress")).forEach(rule -> clusterRule(rule, "from"));
+            limited(spec.get("egress")).forEach(rule -> clusterRule(rule, "to"));
+        }
+    }
+
+    private static void clusterRule(JsonField rule, String peers) {
+        if (rule.get("name").optional(JsonField::string).orElse("").length() > MAX_RULE_NAME) {
+            throw rule.get("name").invalid("is longer than " + MAX_RULE_NAME + " characters");
+        }
+        boolean onlyPods = true;
+        for (JsonField peer : limited(rule.get(peers))) {
+            requirePodSelector(peer);
+            limited(peer.get("networks"));
+            limited(peer.get("domainNames"));
+            onlyPods &= peer.has("pods") || peer.has("namespaces");
+        }
+        if (rule.has("protocols") && rule.get("protocols").list().isEmpty()) {
+            throw rule.get("protocols").invalid("is empty: leave it out to match all traffic");
+        }
+        for (JsonField entry : limited(rule.get("protocols"))) {
+            if (!entry.has("destinationNamedPort")) {
+                portNumbers(entry.get(entry.keys().get(0)).get("destinationPort"));
+            } else if (!onlyPods) {
+                throw entry.invalid("has a named port, which only pods and namespaces have");
+            }
+        }
+    }
+
+    private static void portNumbers(JsonField port) {
+        if (port.isMissing()) {
+            throw port.invalid("is missing: for all ports, write a range from 1 to 65535");
+        }
+        JsonField range = port.get("range");
+        if (!range.isMissing()
+                && range.get("start").intValue() == range.get("end").intValue()) {
+            throw range.invalid("has one port: write it as a number");
+        }
+    }
+
+    private static void requirePodSelector(JsonField parent) {
+        JsonField pods = parent.get("pods");
+        if (!pods.isMissing() && !pods.has("podSelector")) {
+            throw pods.get("podSelector").invalid("is missing: write {} for all pods");
+        }
+    }
+
+    private static List<JsonField> limited(JsonField list) {
+        if (list.listOrEmpty().size() > MAX_ITEMS) {
+            throw list.invalid("has more than " + MAX_ITEMS + " entries");
+        }
+        return list.listOrEmpty();
     }
 
     /** Rules must be valid even if {@code policyTypes} does not list their direction. */

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -321,7 +322,7 @@ class KubeLaunchCommandTest {
         launched.clear();
         LaunchConfig config = launch("--strict-policies");
 
-        assertThat(enforced).contains(new PolicyOptions(false, true));
+        assertThat(enforced).contains(new PolicyOptions(false, true, Set.of()));
         assertThat(config.withoutEffect())
                 .hasSize(2)
                 .allMatch(line -> line.contains("has no effect yet: network policies need neither"));

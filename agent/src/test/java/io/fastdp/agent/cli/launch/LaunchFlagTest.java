@@ -77,6 +77,7 @@ class LaunchFlagTest {
             plugin-socket TEXT "/run/docker/plugins/weave.sock"
             plugin-v2 SWITCH "false"
             plugin-v2-multicast SWITCH "false"
+            policy-dns-servers TEXT ""
             port NUMBER "6783"
             print-peer-name SWITCH "false"
             proc-path TEXT "/proc"

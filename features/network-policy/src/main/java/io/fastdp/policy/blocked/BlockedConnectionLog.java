@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Deduplicates, logs and counts the connections that network policies block. The first attempt between two endpoints is
@@ -25,10 +24,13 @@ final class BlockedConnectionLog {
     static final int MAX_PAIRS = 100;
     /** The maximum number of ports with their own counter; others share port 0. */
     static final int MAX_PORTS = 200;
+    /** The maximum number of Deny rules with their own counter. */
+    static final int MAX_RULES = 200;
 
     private final Consumer<String> log;
     private final Map<Pair, Attempts> pairs = new LinkedHashMap<>();
     private final Map<BlockedPort, Long> total = new HashMap<>();
+    private final Map<DenyRule, Long> denied = new HashMap<>();
     private long minuteStart;
     private long others;
 
@@ -72,9 +74,8 @@ final class BlockedConnectionLog {
      * Records a dropped packet.
      *
      * @param now in ns
-     * @param explain names the endpoints and the reason
      */
-    void add(DroppedPacket packet, long now, Function<DroppedPacket, String> explain) {
+    void add(DroppedPacket packet, long now, DropExplainer explain) {
         if (pairs.isEmpty() && others == 0) {
             minuteStart = now;
         }
@@ -90,13 +91,17 @@ final class BlockedConnectionLog {
         } else if (pairs.size() == MAX_PAIRS) {
             others++;
         } else {
-            Attempts first = new Attempts(linePrefix(packet) + explain.apply(packet));
+            Attempts first = new Attempts(linePrefix(packet) + explain.text(packet));
             first.isActive = true;
             first.ports.add(packet.sourcePort());
             pairs.put(pair, first);
             log.accept(first.line);
         }
         count(packet);
+        explain.denial(packet).map(DenyRule::of).ifPresent(rule -> {
+            boolean isCounted = denied.containsKey(rule) || denied.size() < MAX_RULES;
+            denied.merge(isCounted ? rule : DenyRule.OTHERS, 1L, Long::sum);
+        });
     }
 
     private void count(DroppedPacket packet) {
@@ -144,5 +149,10 @@ final class BlockedConnectionLog {
     /** The number of attempts by protocol and port. */
     Map<BlockedPort, Long> total() {
         return total;
+    }
+
+    /** The number of attempts that cluster policies denied, by rule. */
+    Map<DenyRule, Long> denied() {
+        return denied;
     }
 }

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +42,7 @@ public final class BlockedPacketReader implements Closeable {
      *
      * @param isEnforcing whether this agent enforces policies
      */
-    public void poll(boolean isEnforcing, Function<DroppedPacket, String> explain) {
+    public void poll(boolean isEnforcing, DropExplainer explain) {
         if (!isEnforcing) {
             close();
             return;
@@ -91,6 +90,11 @@ public final class BlockedPacketReader implements Closeable {
     /** The number of blocked connections, as far as they were logged. */
     public Map<BlockedPort, Long> total() {
         return connections.total();
+    }
+
+    /** Those of them that cluster policies denied, by rule. */
+    public Map<DenyRule, Long> denied() {
+        return connections.denied();
     }
 
     @Override

@@ -3,10 +3,13 @@ package io.fastdp.policy.enforcement;
 import io.fastdp.policy.NodeSourceAddress;
 import io.fastdp.policy.PolicyState;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Tracks which bridge address belongs to which other Kubernetes node, so that network policies can match that node's
@@ -38,7 +41,9 @@ final class NodeSourceTracker {
 
     /** Recomputes the pairs; returns whether they changed, so that the tables must be rewritten. */
     boolean refresh() {
-        List<NodeSourceAddress> now = host.bridges().entrySet().stream()
+        Map<InetAddress, String> bridges = host.bridges();
+        boolean bridgesMatter = state.bridges(bridges);
+        List<NodeSourceAddress> now = bridges.entrySet().stream()
                 .filter(bridge -> !bridge.getKey().isLinkLocalAddress())
                 .map(bridge -> new NodeSourceAddress(
                         bridge.getValue(),
@@ -49,10 +54,17 @@ final class NodeSourceTracker {
                 .filter(source -> !source.listed().isEmpty())
                 .toList();
         if (now.equals(reported)) {
-            return false;
+            return bridgesMatter;
         }
         reported = now;
         state.sources(now);
         return true;
+    }
+
+    /** Passes the addresses of this host's interfaces to the evaluator. */
+    void readHostAddresses() throws SocketException {
+        state.hostAddresses(NetworkInterface.networkInterfaces()
+                .flatMap(NetworkInterface::inetAddresses)
+                .collect(Collectors.toSet()));
     }
 }

@@ -9,9 +9,11 @@ import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyEvaluator;
+import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.blocked.BlockedPacketReader;
 import io.fastdp.policy.conntrack.ConntrackCleaner;
 import io.fastdp.policy.conntrack.ConntrackReader;
+import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
 import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.model.NamespacedName;
 import java.io.IOException;
@@ -70,19 +72,21 @@ public final class PolicyAgent implements PolicyControl {
         NetlinkKernel kernel = host.kernel();
         TaskQueue inbox = TaskQueue.open(kernel);
         PolicyTables tables = new RetryingPolicyTables(kernel, System::nanoTime);
+        PolicyState state = new PolicyState(settings(node, options, kernel));
+        ConntrackCleaner cleaner = ConntrackCleaner.of(kernel, host.network()::clearCache);
         PolicyEnforcer enforcer = new PolicyEnforcer(
-                settings(node, options, kernel),
+                state,
                 host.network(),
                 tables,
-                ConntrackCleaner.of(kernel, host.network()::clearCache),
+                new TableWriter(state, tables, cleaner, System::nanoTime),
+                new ForbiddenConnectionTerminator(cleaner, options.strict(), System::nanoTime),
+                new NameLearner(state, tables, kernel, inbox::put, options.dnsServers(), System::nanoTime),
                 new NpcHandover(host.firewall(), inbox::put),
                 new PolicyErrorReporter(
                         node,
                         warning -> api.warn(warning, Instant.now()),
                         task -> Threads.start("fastdp-event", task),
-                        System::nanoTime),
-                options,
-                System::nanoTime);
+                        System::nanoTime));
         PolicyAgent agent = new PolicyAgent(inbox, enforcer, new ConntrackReader(kernel));
         agent.begin(host, new PolicyWatches(watch, inbox, enforcer), tables);
         return agent;

@@ -1,30 +1,24 @@
 package io.fastdp.policy.enforcement;
 
+import com.google.common.base.Suppliers;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
-import io.fastdp.netlink.route.IpPrefix;
-import io.fastdp.policy.AttemptedConnection;
-import io.fastdp.policy.CompilerSettings;
-import io.fastdp.policy.ConnectionVerdict;
-import io.fastdp.policy.ConnectionVerdict.Reason;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.blocked.BlockReason;
 import io.fastdp.policy.blocked.BlockedPort;
-import io.fastdp.policy.blocked.DroppedPacket;
-import io.fastdp.policy.conntrack.ConntrackCleaner;
+import io.fastdp.policy.blocked.DenyRule;
+import io.fastdp.policy.blocked.DropExplainer;
 import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PodAndNamespaceReader;
-import io.fastdp.policy.table.Ranges.Range;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +30,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state machine of network policy enforcement on a node. It decides whether this agent enforces policies, is idle
@@ -46,8 +37,7 @@ import org.slf4j.LoggerFactory;
  * to one thread; blocks on netlink.
  *
  * <p>After a restart, the nftables tables of the previous agent process stay in force until the API server has listed
- * all policies, pods, namespaces and nodes. While the cluster has no policies, the agent watches only NetworkPolicy
- * objects.
+ * all policies, pods, namespaces and nodes. While the cluster has no policies, the agent watches only for new ones.
  */
 final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     /**
@@ -55,27 +45,9 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
      */
     private static final Duration POD_LISTING_TIMEOUT = Duration.ofSeconds(2);
 
-    /**
-     * The number of periodic checks between two refreshes of the node's address ranges. Refreshes can be rare, because
-     * addresses are assigned long after a node got their range.
-     */
-    private static final int CHECKS_PER_NETWORK_REFRESH = 10;
-
-    private static final int TCP = 6;
-    private static final Logger LOG = LoggerFactory.getLogger(PolicyEnforcer.class);
-
-    private enum Phase {
-        /** The API server or the host has not answered yet. */
-        WAITING,
-        /** The cluster has no policies. */
-        IDLE,
-        /** Another controller enforces them. */
-        OTHER,
-        ENFORCING
-    }
-
     private final String node;
-    private final PolicyHost.Network host;
+    private final PodNetworkTracker network;
+    private final NameLearner names;
     private final PolicyState state;
     private final PolicyTables tables;
     private final TableWriter writer;
@@ -92,44 +64,37 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     private boolean wasQueried;
 
     private Optional<Boolean> knowsController = Optional.empty();
-    private List<IpPrefix> own = List.of();
-    private int checksUntilNetworkRefresh;
-    /** This node's addresses according to the API server. */
-    private Collection<InetAddress> addresses = List.of();
-
     private Phase phase = Phase.WAITING;
     /** Whether something has changed since the kernel was updated. */
     private boolean isDirty = true;
 
     private boolean hasTables = true;
-    private boolean hasForeignChanges;
     private final PolicyErrorReporter errors;
     /** All policies with their uids. */
     private final Map<NamespacedName, String> policies = new HashMap<>();
 
-    private long repairs;
-
     PolicyEnforcer(
-            CompilerSettings settings,
+            PolicyState state,
             PolicyHost.Network host,
             PolicyTables tables,
-            ConntrackCleaner connections,
+            TableWriter writer,
+            ForbiddenConnectionTerminator forbidden,
+            NameLearner names,
             NpcHandover handover,
-            PolicyErrorReporter errors,
-            PolicyOptions options,
-            LongSupplier nanoClock) {
-        this.node = settings.node();
-        this.host = host;
-        this.state = new PolicyState(settings);
+            PolicyErrorReporter errors) {
+        this.node = state.settings().node();
+        this.network = new PodNetworkTracker(host, state);
+        this.state = state;
         this.tables = tables;
-        this.forbidden = new ForbiddenConnectionTerminator(connections, options.strict(), nanoClock);
-        this.writer = new TableWriter(state, tables, connections, nanoClock);
+        this.forbidden = forbidden;
+        this.writer = writer;
+        this.names = names;
         this.containers = new PodPortMapper(state);
         this.others = new NodeSourceTracker(host, state);
         this.handover = handover;
         this.errors = errors;
         this.preconditions = new EnforcementPreconditions(host, tables, errors);
-        this.needsPods = !options.allowMulticast(); // multicast must be blocked even if there are no policies
+        this.needsPods = !state.settings().allowMulticast(); // multicast must be blocked even if there are no policies
     }
 
     /** Adds or updates an object. */
@@ -172,7 +137,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     /**
      * Handles a policy that cannot be read. Its last version stays in force; without one, all pods of its namespace are
-     * isolated.
+     * isolated. Of a cluster policy, not even the Deny rules are known then, and it is only reported.
      */
     void unreadable(NamespacedName policy, String why) {
         if (policies.containsKey(policy)) {
@@ -189,21 +154,26 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         lists.away(kind, reason);
     }
 
-    /** Replaces the addresses of a node; none if it is gone. */
-    void node(String name, Collection<InetAddress> all, Collection<InetAddress> internal) {
-        if (name.equals(node)) {
-            addresses = all;
-        }
-        state.node(name, all);
+    /** Records why the API server refuses to list cluster policies; the reason is blank if it no longer does. */
+    void clusterPoliciesForbidden(String reason) {
+        lists.clusterPoliciesForbidden(reason);
+    }
+
+    /** Replaces the labels and addresses of a node; none if it is gone. */
+    void node(String name, Map<String, String> labels, Collection<InetAddress> all, Collection<InetAddress> internal) {
+        isDirty |= state.node(name, labels, all);
         others.put(name, internal);
     }
 
-    /**
-     * Records that the node list has arrived, or that the API server keeps failing to send it. Enforcement does not
-     * wait in that case.
-     */
-    void nodesAnswered() {
-        isDirty |= lists.stopAwaitingNodes();
+    /** Records that the node list has arrived, or that the API server keeps failing to send it. */
+    void nodesAnswered(boolean isListed) {
+        isDirty |= lists.nodesAnswered(isListed);
+    }
+
+    /** Applies what the API server has said about the DNS Service. */
+    void updateNames(Consumer<NameLearner> change) {
+        isDirty = true;
+        change.accept(names);
     }
 
     /** Replaces the list of containers on the bridge. */
@@ -232,22 +202,12 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     /** Handles nftables change notifications, to detect changes by other programs. */
     void onNftEvents(List<NftEvent> events) {
-        for (NftEvent event : events) {
-            if (event instanceof NftEvent.EventsLost) {
-                hasForeignChanges = true;
-            } else if (event instanceof NftEvent.Changed changed
-                    && changed.requester() != tables.portId()
-                    && (changed.tables().contains(PolicyState.FILTER)
-                            || changed.tables().contains(PolicyState.GUARD))) {
-                hasForeignChanges = true;
-                LOG.warn("{} has changed the network policy tables", changed.program());
-            }
-        }
+        writer.onNftEvents(events);
     }
 
     /** Whether the kernel must be updated. */
     boolean isDirty() {
-        return isDirty || hasForeignChanges;
+        return isDirty || writer.hasForeignChanges() || (isEnforcing() && names.isDirty());
     }
 
     /** The periodic check: polls the parts that send no notifications, and retries what is due. */
@@ -261,10 +221,8 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
             if (forbidden.isDue()) {
                 forbidden.end(evaluator(), containers::isKnown);
             }
-            if (--checksUntilNetworkRefresh <= 0) {
-                checksUntilNetworkRefresh = CHECKS_PER_NETWORK_REFRESH;
-                isDirty |= !host.ownNetworks().equals(own);
-            }
+            isDirty |= network.isStale();
+            isDirty |= names.check();
             handover.setHooks(NpcHandover.HookState.NPC_REMOVED);
         } else if (phase == Phase.OTHER) {
             isDirty |= handover.setHooks(NpcHandover.HookState.TO_NPC) && hasTables;
@@ -295,14 +253,8 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
      * @throws NetlinkException the kernel is unchanged, and the call must be repeated
      */
     void sync() throws NetlinkException {
-        if (hasForeignChanges && phase == Phase.ENFORCING) {
-            isDirty = true;
-            if (tables.repair()) {
-                repairs++;
-                LOG.warn("Restored the network policy tables");
-            }
-        }
-        hasForeignChanges = false;
+        isDirty |= isEnforcing() && isDirty();
+        writer.repair(isEnforcing());
         if (isDirty) {
             phase = next();
             isDirty = false;
@@ -324,7 +276,10 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
             }
             needsPods = true;
         }
-        if (!state.isComplete() || lists.awaitsNodes() || !areContainersListed) {
+        if (!state.isComplete()
+                || lists.awaitsNodes(state.selectsNodes())
+                || names.awaitsDnsService()
+                || !areContainersListed) {
             return Phase.WAITING;
         }
         if (handover.other().isPresent()) {
@@ -340,6 +295,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     }
 
     private void withdraw() throws NetlinkException {
+        names.close();
         if (hasTables) {
             tables.delete();
             hasTables = false;
@@ -347,14 +303,10 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     }
 
     private void enforce() throws NetlinkException {
-        List<IpPrefix> networks = host.ownNetworks();
-        if (!networks.equals(own)) {
-            own = networks;
-            state.own(own.stream().map(Range::of).toList());
-            state.network(host.podNetworks().stream().map(Range::of).toList());
-        }
+        network.refresh();
         others.refresh();
         preconditions.check();
+        names.prepare();
         hasTables = true;
         writer.write();
         forbidden.changed();
@@ -366,15 +318,15 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         return needsPods || wasQueried;
     }
 
+    boolean needsDnsService() {
+        return names.needsDnsService();
+    }
+
     /** An evaluator with the present knowledge, including all addresses of this host. */
     PolicyEvaluator evaluator() throws SocketException {
-        isDirty |= !wasQueried;
+        isDirty |= !needsPods();
         wasQueried = true;
-        Set<InetAddress> all = new HashSet<>(addresses);
-        NetworkInterface.networkInterfaces()
-                .flatMap(NetworkInterface::inetAddresses)
-                .forEach(all::add);
-        state.node(node, all);
+        others.readHostAddresses();
         return state.evaluator();
     }
 
@@ -393,10 +345,17 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         return phase == Phase.IDLE;
     }
 
-    /** Explains to the operator why a packet was dropped. */
-    String whyBlocked(DroppedPacket packet) {
-        return BlockReason.text(
-                packet, state.evaluator(), containers.pod(packet.incoming().value()), writer.refused());
+    /** Explains why packets were dropped, by the present policies. */
+    DropExplainer explainer() {
+        return new BlockReason(Suppliers.memoize(this::evaluatorForLog), containers::pod, writer.refused());
+    }
+
+    private PolicyEvaluator evaluatorForLog() {
+        try {
+            return evaluator();
+        } catch (SocketException e) {
+            return state.evaluator(); // with the addresses that this host had before
+        }
     }
 
     @Override
@@ -416,10 +375,8 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         Set<NamespacedName> isolating = new HashSet<>();
         boolean isUnknown = false;
         for (InetAddress address : itsAddresses) {
-            ConnectionVerdict ofItself = state.evaluator().explain(new AttemptedConnection(address, address, TCP, 0));
-            isUnknown |= ofItself.egress().reason() == Reason.UNKNOWN_POD;
-            isolating.addAll(ofItself.egress().isolating());
-            isolating.addAll(ofItself.ingress().isolating());
+            isUnknown |= state.evaluator().isUnknown(address);
+            isolating.addAll(state.evaluator().policiesAt(address));
         }
         if (isUnknown && lists.outages().isEmpty() && waited.compareTo(POD_LISTING_TIMEOUT) < 0) {
             return false;
@@ -444,16 +401,23 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
      * @param faults number of failed attempts
      * @param dropped packets by reason
      * @param blocked connections by destination
+     * @param denied connections by rule
      */
     PolicyStatus status(
-            String fault, long faults, int waiting, Map<String, Long> dropped, Map<BlockedPort, Long> blocked) {
+            String fault,
+            long faults,
+            int waiting,
+            Map<String, Long> dropped,
+            Map<BlockedPort, Long> blocked,
+            Map<DenyRule, Long> denied) {
         List<String> troubles = errors.summary();
         List<String> doubts = new ArrayList<>();
         writer.refused()
                 .forEach(policy -> doubts.add("the kernel rejects the rules of network policy " + policy
                         + ": pods that it isolates have no connections"));
-        lists.outages().forEach(why -> doubts.add("network policies may be stale: " + why));
+        doubts.addAll(lists.doubts());
         troubles.addAll(doubts);
+        troubles.addAll(isEnforcing() ? names.problems() : List.of());
         if (!handover.lastError().isEmpty()) {
             troubles.add(handover.lastError());
         }
@@ -472,15 +436,17 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
                 new PolicyStatus.Counts(
                         writer.changes(),
                         writer.refusals(),
-                        repairs + preconditions.repairs(),
+                        writer.repairs() + preconditions.repairs(),
                         faults,
                         dropped,
-                        blocked));
+                        blocked,
+                        denied,
+                        names.counts()));
     }
 
     private String summary() {
         return switch (phase) {
-            case WAITING -> "waiting for " + lists.missing(needsPods);
+            case WAITING -> "waiting for " + lists.missing(needsPods, state.selectsNodes(), names.awaitsDnsService());
             case IDLE -> "the cluster has none";
             case OTHER ->
                 "enforced by " + PolicyAgent.OTHER_CONTROLLER + " of pod "
@@ -491,6 +457,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     @Override
     public void close() {
+        names.close();
         tables.close();
     }
 }

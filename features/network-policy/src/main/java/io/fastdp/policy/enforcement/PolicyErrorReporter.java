@@ -4,7 +4,9 @@ import io.fastdp.kubernetes.api.ApiBackoff;
 import io.fastdp.kubernetes.api.ApiException;
 import io.fastdp.kubernetes.api.WarningEvent;
 import io.fastdp.policy.PolicyState;
+import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.NamespacedName;
+import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.table.ContentHash;
 import java.util.ArrayDeque;
@@ -22,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports errors in NetworkPolicy objects. Each error that affects a local pod is logged once and recorded once as a
+ * Reports errors in policies. Each error that affects a local pod is logged once and recorded once as a
  * Kubernetes event on the policy. Confined to one thread.
  */
 final class PolicyErrorReporter {
@@ -158,7 +160,13 @@ final class PolicyErrorReporter {
             waiting.add(new WarningEvent(
                     name + "." + ContentHash.of(List.of(uid, problem.field(), problem.text())),
                     new WarningEvent.Subject(
-                            "networking.k8s.io/v1", "NetworkPolicy", policy.namespace(), policy.name(), uid),
+                            policy.isClusterScoped()
+                                    ? ClusterPolicy.GROUP + "/" + ClusterPolicy.VERSIONS.get(0)
+                                    : "networking.k8s.io/v1",
+                            Policy.kindOf(policy),
+                            policy.namespace(),
+                            policy.name(),
+                            uid),
                     "NotEnforced",
                     prefix + problem.text(),
                     node));

@@ -77,8 +77,8 @@ final class PolicyLoop implements Runnable {
             attempt(this::check);
             attempt(this::sync);
             attempt(() -> admissions.process(enforcer));
-            attempt(() ->
-                    status.set(enforcer.status(fault, faults, admissions.count(), drops.total(), blocked.total())));
+            attempt(() -> status.set(enforcer.status(
+                    fault, faults, admissions.count(), drops.total(), blocked.total(), blocked.denied())));
         }
         blocked.close();
         port.close();
@@ -95,7 +95,7 @@ final class PolicyLoop implements Runnable {
         if (now - checkDue >= 0) {
             checkDue = now + CHECK_INTERVAL;
             enforcer.check();
-            blocked.poll(enforcer.isEnforcing(), enforcer::whyBlocked);
+            blocked.poll(enforcer.isEnforcing(), enforcer.explainer());
             port.reconcile(enforcer.isEnforcing(), enforcer.isIdle(), enforcer.hadController());
         }
         if (now - countDue >= 0) {
@@ -118,6 +118,9 @@ final class PolicyLoop implements Runnable {
         enforcer.sync();
         if (enforcer.needsPods()) {
             watches.watchPods();
+        }
+        if (enforcer.needsDnsService()) {
+            watches.watchDnsService();
         }
         schedule.succeeded();
         if (!fault.isEmpty()) {

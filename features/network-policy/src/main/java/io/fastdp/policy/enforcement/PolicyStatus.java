@@ -1,6 +1,7 @@
 package io.fastdp.policy.enforcement;
 
 import io.fastdp.policy.blocked.BlockedPort;
+import io.fastdp.policy.blocked.DenyRule;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
  * @param doubts the subset of {@code problems} that may make the actual filtering differ from the current policies,
  *     such as an outage of the API server
  * @param policies the number of network policies in the cluster
- * @param isolating the number of policies that isolate a pod of this node
+ * @param isolating the number of policies that apply to a pod of this node
  * @param errors the number of errors in all policies
  * @param waiting the number of new pods that cannot start until their policies are enforced
  * @param counts counters since the agent started
@@ -77,6 +78,7 @@ public record PolicyStatus(
      * @param faults attempts that failed for another reason
      * @param dropped packets, by the reason for which policies dropped them
      * @param blocked blocked connection attempts by destination port; incomplete if the log's rate limit was exceeded
+     * @param denied those of them that a cluster policy denied, by rule
      */
     public record Counts(
             long changes,
@@ -84,13 +86,26 @@ public record PolicyStatus(
             long repairs,
             long faults,
             Map<String, Long> dropped,
-            Map<BlockedPort, Long> blocked) {
-        public static final Counts NONE = new Counts(0, 0, 0, 0, Map.of(), Map.of());
+            Map<BlockedPort, Long> blocked,
+            Map<DenyRule, Long> denied,
+            Names names) {
+        public static final Counts NONE = new Counts(0, 0, 0, 0, Map.of(), Map.of(), Map.of(), Names.NONE);
 
         public Counts {
             dropped = Map.copyOf(dropped);
             blocked = Map.copyOf(blocked);
+            denied = Map.copyOf(denied);
         }
+    }
+
+    /**
+     * The addresses of {@code domainNames}.
+     *
+     * @param addresses how many are allowed now
+     * @param evictions how many were forgotten early, because the table was full
+     */
+    public record Names(int addresses, long evictions) {
+        public static final Names NONE = new Names(0, 0);
     }
 
     /** The status at startup. */

@@ -7,8 +7,10 @@ import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.kernel.KernelTables;
+import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.Table;
 import java.io.Closeable;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +27,15 @@ interface PolicyTables extends Closeable {
 
     /** As {@link KernelTables#write}. */
     void write(List<Table> wanted) throws NetlinkException;
+
+    /** As {@link KernelTables#update}. */
+    void update(Collection<SetSpec> sets) throws NetlinkException;
+
+    /** As {@link KernelTables#sets}. */
+    List<SetSpec> sets(String prefix) throws NetlinkException;
+
+    /** As {@link KernelTables#probeQueues}. */
+    boolean probeQueues();
 
     /** As {@link KernelTables#repair}. */
     boolean repair() throws NetlinkException;

@@ -5,8 +5,10 @@ import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.policy.kernel.KernelTables;
+import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.Table;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +59,23 @@ final class RetryingPolicyTables implements PolicyTables {
         if (tables != null) {
             tables.write(wanted);
         }
+    }
+
+    @Override
+    public void update(Collection<SetSpec> sets) throws NetlinkException {
+        if (tables != null) {
+            tables.update(sets);
+        }
+    }
+
+    @Override
+    public List<SetSpec> sets(String prefix) throws NetlinkException {
+        return tables == null ? List.of() : tables.sets(prefix);
+    }
+
+    @Override
+    public boolean probeQueues() {
+        return tables != null && tables.probeQueues();
     }
 
     @Override

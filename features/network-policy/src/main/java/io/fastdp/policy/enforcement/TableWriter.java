@@ -2,6 +2,7 @@ package io.fastdp.policy.enforcement;
 
 import io.fastdp.base.retry.RetryTimer;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.nft.NftEvent;
 import io.fastdp.netlink.nft.RefusedChangeException;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Desired;
@@ -11,6 +12,7 @@ import io.fastdp.policy.model.NamespacedName;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -37,6 +39,8 @@ final class TableWriter {
     private Set<NamespacedName> reported = Set.of();
     private long changes;
     private long refusals;
+    private boolean hasForeignChanges;
+    private long repairs;
 
     TableWriter(PolicyState state, PolicyTables tables, ConntrackCleaner connections, LongSupplier nanoClock) {
         this.state = state;
@@ -126,6 +130,38 @@ final class TableWriter {
         refused = Set.of();
         reported = Set.of();
         return true;
+    }
+
+    /** Handles nftables change notifications, to detect changes by other programs. */
+    void onNftEvents(List<NftEvent> events) {
+        for (NftEvent event : events) {
+            if (event instanceof NftEvent.EventsLost) {
+                hasForeignChanges = true;
+            } else if (event instanceof NftEvent.Changed changed
+                    && changed.requester() != tables.portId()
+                    && changed.tables().stream().anyMatch(PolicyState.TABLES::contains)) {
+                hasForeignChanges = true;
+                LOG.warn("{} has changed the network policy tables", changed.program());
+            }
+        }
+    }
+
+    boolean hasForeignChanges() {
+        return hasForeignChanges;
+    }
+
+    /** Undoes the changes by other programs if this agent enforces the policies, and otherwise ignores them. */
+    void repair(boolean isEnforcing) throws NetlinkException {
+        if (hasForeignChanges && isEnforcing && tables.repair()) {
+            repairs++;
+            LOG.warn("Restored the network policy tables");
+        }
+        hasForeignChanges = false;
+    }
+
+    /** How often the tables were restored. */
+    long repairs() {
+        return repairs;
     }
 
     /** The policies whose tables the kernel refuses. */

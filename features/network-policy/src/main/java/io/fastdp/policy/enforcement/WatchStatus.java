@@ -17,7 +17,9 @@ import java.util.Set;
 final class WatchStatus {
     private final Set<Kind> listed = EnumSet.noneOf(Kind.class);
     private final Map<Kind, String> away = new EnumMap<>(Kind.class);
-    private boolean awaitsNodes = true;
+    private boolean hasNodesAnswer;
+    private boolean hasNodes;
+    private String clusterPolicyRefusal = "";
 
     /** Records that a kind was listed; returns whether this was its first list. */
     boolean add(Kind kind) {
@@ -28,15 +30,33 @@ final class WatchStatus {
         return listed.contains(kind);
     }
 
-    /** Stops waiting for the node list; returns whether it was still awaited. */
-    boolean stopAwaitingNodes() {
-        boolean was = awaitsNodes;
-        awaitsNodes = false;
-        return was;
+    /** Records that the node list has arrived, or keeps failing. Returns whether that is news. */
+    boolean nodesAnswered(boolean isListed) {
+        boolean isNews = !hasNodesAnswer || (isListed && !hasNodes);
+        hasNodesAnswer = true;
+        hasNodes |= isListed;
+        return isNews;
     }
 
-    boolean awaitsNodes() {
-        return awaitsNodes;
+    /** @param areNeeded whether a policy selects nodes, so that not even a failure ends the wait */
+    boolean awaitsNodes(boolean areNeeded) {
+        return areNeeded ? !hasNodes : !hasNodesAnswer;
+    }
+
+    /** @param reason why the API server refuses to list cluster policies; blank if it does not */
+    void clusterPoliciesForbidden(String reason) {
+        clusterPolicyRefusal = reason;
+    }
+
+    /** Why the policies in force may differ from those of the cluster, as lines for the operator. */
+    List<String> doubts() {
+        List<String> doubts = new ArrayList<>();
+        outages().forEach(why -> doubts.add("network policies may be stale: " + why));
+        if (!clusterPolicyRefusal.isEmpty()) {
+            doubts.add("ClusterNetworkPolicy objects cannot be read, so they may not be enforced: "
+                    + clusterPolicyRefusal);
+        }
+        return doubts;
     }
 
     /** @param reason why the watch fails; blank if it has recovered */
@@ -54,7 +74,7 @@ final class WatchStatus {
     }
 
     /** What enforcement is waiting for, as text for the operator. */
-    String missing(boolean needsPods) {
+    String missing(boolean needsPods, boolean needsNodes, boolean awaitsDnsService) {
         List<String> kinds = new ArrayList<>();
         for (Kind kind : Kind.values()) {
             boolean isWanted = needsPods || kind == Kind.POLICY;
@@ -63,8 +83,11 @@ final class WatchStatus {
                         + (away.containsKey(kind) ? " (" + away.get(kind) + ")" : ""));
             }
         }
-        if (needsPods && awaitsNodes) {
+        if (needsPods && awaitsNodes(needsNodes)) {
             kinds.add("node list");
+        }
+        if (awaitsDnsService) {
+            kinds.add("DNS Service");
         }
         return kinds.isEmpty() ? "the host" : "the API server: " + String.join(", ", kinds);
     }

@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.fastdp.base.text.Abridged;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.model.AddressParser;
+import io.fastdp.policy.model.DomainName;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
 import java.net.InetAddress;
@@ -52,6 +53,24 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
             throw new InvalidQueryException("pod " + pod.name() + " has terminated");
         }
         return new ConnectionEndpoint(Optional.of(pod), pod.addresses());
+    }
+
+    /** As {@link #find}. For a source with rules by name, the text may also be a domain name that it has looked up. */
+    static ConnectionEndpoint findDestination(String text, ConnectionEndpoint source, PolicyEvaluator evaluator) {
+        Optional<DomainName> domain = DomainName.parse(text)
+                .filter(name -> AddressParser.address(text).isEmpty());
+        Optional<NamespacedName> client = source.pod().map(Pod::name).filter(evaluator::hasNameRules);
+        if (domain.isEmpty()
+                || client.isEmpty()
+                || !evaluator.pods(pod -> isNamed(pod.name(), text)).isEmpty()) {
+            return find(text, evaluator);
+        }
+        List<InetAddress> addresses = evaluator.addressesOf(client.get(), domain.get());
+        if (addresses.isEmpty()) {
+            throw new InvalidQueryException("no pod is named \"" + text + "\", and node " + evaluator.node()
+                    + " has seen no DNS answer for that name to " + client.get() + ": let the pod look it up first");
+        }
+        return new ConnectionEndpoint(at(addresses.get(0), evaluator).pod(), addresses);
     }
 
     /** The end with an address, whether it is a pod or not. */

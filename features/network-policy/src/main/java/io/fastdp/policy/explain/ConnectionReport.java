@@ -1,5 +1,6 @@
 package io.fastdp.policy.explain;
 
+import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
@@ -8,6 +9,7 @@ import io.fastdp.policy.ConnectionVerdict.Side;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.explain.PortArgument.Port;
+import io.fastdp.policy.model.ClusterRule;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
 import java.net.InetAddress;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Builds the report of {@code fastdp policy explain}: whether network policies allow a connection, which policies
@@ -44,7 +47,12 @@ final class ConnectionReport {
             implements JsonRecord {}
 
     private record Decision(
-            Verdict verdict, String reason, List<NamespacedName> isolatedBy, Optional<String> rule, List<String> misses)
+            Verdict verdict,
+            String reason,
+            List<NamespacedName> isolatedBy,
+            Optional<String> rule,
+            List<String> misses,
+            @JsonMember(omitEmpty = true) List<ClusterRuleReport> clusterRules)
             implements JsonRecord {}
 
     private ConnectionReport(
@@ -76,11 +84,12 @@ final class ConnectionReport {
             PolicyEvaluator evaluator,
             PolicyStatus status,
             Predicate<InetAddress> isServiceAddress) {
+        ConnectionEndpoint from = ConnectionEndpoint.find(source, evaluator);
         ConnectionReport report = new ConnectionReport(
                 evaluator,
                 status,
-                ConnectionEndpoint.find(source, evaluator),
-                ConnectionEndpoint.find(destination, evaluator),
+                from,
+                ConnectionEndpoint.findDestination(destination, from, evaluator),
                 PortArgument.parse(port));
         return report.isOutside(report.destination) && isServiceAddress.test(report.flow.destination())
                 ? report.ofService()
@@ -100,7 +109,7 @@ final class ConnectionReport {
     }
 
     private PolicyReport answer() {
-        ConnectionVerdict found = evaluator.explain(flow);
+        ConnectionVerdict found = exemptSamePod(evaluator.explain(flow));
         Verdict verdict = verdict(found);
         String connection = ConnectionEndpoint.shown(
                         source.pod().map(pod -> pod.name().toString()), flow.source()) + " to "
@@ -123,12 +132,28 @@ final class ConnectionReport {
                 new Explanation(verdict, from, to, port.toString(), egress, ingress, notes, Optional.empty()));
     }
 
+    /** The evaluator takes a pod's connection to itself for one through a Service, because no other kind passes the node. */
+    private ConnectionVerdict exemptSamePod(ConnectionVerdict found) {
+        if (!flow.source().equals(flow.destination())) {
+            return found;
+        }
+        UnaryOperator<Side> exempt = side -> {
+            if (side.reason() != Reason.DENIED) {
+                return side;
+            }
+            notes.add("Through a Service, its " + side.type() + " is "
+                    + side.deciding().orElseThrow().outcome() + ".");
+            return new Side(side.type(), Reason.SAME_POD, side.pod(), List.of(), Optional.empty(), List.of());
+        };
+        return new ConnectionVerdict(exempt.apply(found.egress()), exempt.apply(found.ingress()));
+    }
+
     /** The agent does not watch Services, so it does not know the pod that the policies will see. */
     private PolicyReport ofService() {
         String reason = destination.name() + " is the address of a Service, and policies see the pod behind it";
         String advice =
                 "Give that pod and its target port, or run 'kubectl fastdp policy explain SOURCE svc/NAME PORT'.";
-        Decision open = new Decision(Verdict.UNKNOWN, reason, List.of(), Optional.empty(), List.of());
+        Decision open = new Decision(Verdict.UNKNOWN, reason, List.of(), Optional.empty(), List.of(), List.of());
         return new PolicyReport(
                 new TextPage()
                         .line(Verdict.UNKNOWN + ": " + reason)
@@ -165,6 +190,9 @@ final class ConnectionReport {
     /** Explains one end of the connection: appends text to the page, and returns the JSON fields. */
     private Decision side(Side side, ConnectionEndpoint end, TextPage page) {
         String reason = reason(side, end);
+        side.matches().stream()
+                .filter(each -> each.action() == ClusterRule.Action.PASS)
+                .forEach(each -> page.line(1, side.type() + ": " + each.outcome()));
         page.line(1, side.type() + ": " + reason);
         List<String> misses = new ArrayList<>();
         if (side.reason() == Reason.NO_RULE) {
@@ -175,13 +203,21 @@ final class ConnectionReport {
         }
         misses.forEach(line -> page.line(2, line));
         Verdict verdict = side.reason().allowed() ? Verdict.ALLOWED : Verdict.BLOCKED;
-        return new Decision(verdict, reason, side.isolating(), side.rule().map(Object::toString), misses);
+        return new Decision(
+                verdict,
+                reason,
+                side.isolating(),
+                side.rule().map(Object::toString).or(() -> side.deciding().map(Object::toString)),
+                misses,
+                side.matches().stream().map(ClusterRuleReport::of).toList());
     }
 
     private String reason(Side side, ConnectionEndpoint end) {
         return switch (side.reason()) {
             case RULE -> "allowed by " + side.rule().orElseThrow();
             case NO_RULE -> "blocked, no rule matches. " + end.name() + " is isolated by";
+            case ACCEPTED -> "allowed, " + side.deciding().orElseThrow().outcome();
+            case DENIED -> "blocked, " + side.deciding().orElseThrow().outcome();
             case NOT_ISOLATED -> "allowed, no policy isolates " + end.name();
             case SAME_POD -> "allowed, a pod always reaches itself";
             case OWN_NODE -> "allowed, a pod and its own node always reach each other";
@@ -204,14 +240,31 @@ final class ConnectionReport {
         notes.addAll(status.doubts());
         noteNode(found.egress(), source);
         noteNode(found.ingress(), destination);
-        if (isOutside(destination)) {
+        noteNames(found.egress());
+        if (isOutside(destination) && domainName().isEmpty()) {
             notes.add("Policies see the pod behind a Service: if " + destination.name()
                     + " is a Service address, give that pod and its target port instead.");
         }
-        if (isIsolated(found.ingress()) && isOutside(source)) {
+        if (found.ingress().deciding().isEmpty() && isIsolated(found.ingress()) && isOutside(source)) {
             notes.add("If " + source.name()
                     + " comes in through another node, by a NodePort or a load balancer, policies may see that node's"
                     + " address instead.");
+        }
+    }
+
+    private Optional<String> domainName() {
+        return source.pod().flatMap(pod -> evaluator.domainNameOf(pod.name(), flow.destination()));
+    }
+
+    private void noteNames(Side egress) {
+        if (domainName().isPresent()) {
+            notes.add(source.name() + " was given this address for "
+                    + domainName().get() + ".");
+        } else if (!egress.reason().allowed()
+                && isOutside(destination)
+                && egress.pod().filter(evaluator::hasNameRules).isPresent()) {
+            notes.add("Rules with domainNames allow an address once the cluster's DNS server has given it to a pod"
+                    + (isElsewhere(source) ? ". Only the node of " + source.name() + " knows those addresses." : "."));
         }
     }
 
@@ -226,7 +279,9 @@ final class ConnectionReport {
     }
 
     private static boolean isIsolated(Side side) {
-        return side.reason() == Reason.RULE || side.reason() == Reason.NO_RULE;
+        return side.reason() == Reason.RULE
+                || side.reason() == Reason.NO_RULE
+                || side.deciding().isPresent();
     }
 
     private boolean isOutside(ConnectionEndpoint end) {

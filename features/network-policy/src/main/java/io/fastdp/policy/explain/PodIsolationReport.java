@@ -1,9 +1,12 @@
 package io.fastdp.policy.explain;
 
+import com.google.common.collect.Streams;
 import com.google.common.net.InetAddresses;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.enforcement.PolicyStatus;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.ClusterPolicy.Tier;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.Pod;
 import io.fastdp.policy.model.PolicyType;
@@ -12,8 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Builds the report of {@code fastdp policy}: the network policies that isolate each pod of this node. Stateless. */
+/** Builds the report of {@code fastdp policy}: the policies that apply to each pod of this node. Stateless. */
 final class PodIsolationReport {
     private record Listing(String node, String status, Optional<String> obstacle, List<Isolation> pods)
             implements JsonRecord {}
@@ -49,10 +53,17 @@ final class PodIsolationReport {
                 page.toString(), new Listing(evaluator.node(), status.summary(), status.obstacle(), pods));
     }
 
+    /** In the order of evaluation. */
     private static List<String> names(PolicyEvaluator evaluator, Pod pod, PolicyType type) {
-        return evaluator.isolating(pod, type).stream()
-                .map(policy -> policy.name().name())
+        List<ClusterPolicy> cluster = evaluator.applying(pod.name(), type);
+        Stream<String> namespaced = evaluator.isolating(pod, type).stream()
+                .map(policy -> policy.name().name());
+        return Streams.concat(names(cluster, Tier.ADMIN), namespaced, names(cluster, Tier.BASELINE))
                 .toList();
+    }
+
+    private static Stream<String> names(List<ClusterPolicy> policies, Tier tier) {
+        return policies.stream().filter(each -> each.tier() == tier).map(each -> each.name() + " (" + tier + ")");
     }
 
     private static void line(TextPage page, String direction, List<String> policies) {

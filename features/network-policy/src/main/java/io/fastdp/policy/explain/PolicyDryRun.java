@@ -2,14 +2,16 @@ package io.fastdp.policy.explain;
 
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.policy.AttemptedConnection;
+import io.fastdp.policy.ClusterMatch;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Side;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.explain.PortArgument.Port;
+import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.NamespacedName;
-import io.fastdp.policy.model.NetworkPolicy;
 import io.fastdp.policy.model.Pod;
+import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyType;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -26,7 +28,7 @@ import java.util.stream.Collectors;
  * The dry run of {@code fastdp policy check}: finds the existing connections that new or changed network policies would
  * block. Immutable.
  */
-record PolicyDryRun(List<NetworkPolicy> policies) {
+record PolicyDryRun(List<Policy> policies) {
     /** The maximum number of connections in the text; the JSON lists all. */
     private static final int SHOWN = 40;
 
@@ -39,8 +41,10 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
      *
      * @param source its pod with the address, or the address
      * @param connections number of such connections
-     * @param direction that of the first end without a matching rule
+     * @param direction that of the first end that blocks them
      * @param isolatedBy the policies that isolate that end
+     * @param reason why that end blocks them, for people
+     * @param deniedBy the rule of a cluster policy that blocks them
      */
     record BlockedFlow(
             String source,
@@ -48,22 +52,29 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
             Port port,
             int connections,
             PolicyType direction,
-            List<NamespacedName> isolatedBy)
+            List<NamespacedName> isolatedBy,
+            String reason,
+            Optional<ClusterRuleReport> deniedBy)
             implements JsonRecord {}
 
     private record Outcome(
             Verdict verdict, int connections, List<BlockedFlow> blocked, boolean complete, List<String> problems)
             implements JsonRecord {}
 
-    /** The addresses of all pods in the policies' namespaces. */
+    /** The addresses of all pods in the policies' namespaces, or of all pods if there is a cluster policy. */
     Set<InetAddress> affectedAddresses(PolicyEvaluator evaluator) {
         Set<String> namespaces =
                 policies.stream().map(policy -> policy.name().namespace()).collect(Collectors.toSet());
         Set<InetAddress> addresses = new HashSet<>();
         evaluator
-                .pods(pod -> pod.active() && namespaces.contains(pod.name().namespace()))
+                .pods(pod -> pod.active()
+                        && (hasClusterPolicy() || namespaces.contains(pod.name().namespace())))
                 .forEach(pod -> addresses.addAll(pod.addresses()));
         return addresses;
+    }
+
+    private boolean hasClusterPolicy() {
+        return policies.stream().anyMatch(ClusterPolicy.class::isInstance);
     }
 
     /**
@@ -98,7 +109,9 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
                         new Port(flow.protocol(), flow.port()),
                         each.getValue(),
                         blocked.get().type(),
-                        blocked.get().isolating()));
+                        blocked.get().isolating(),
+                        reason(blocked.get()),
+                        blocked.get().deciding().map(ClusterRuleReport::of)));
             }
         }
         return next;
@@ -154,7 +167,9 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
             problems.forEach(problem -> page.line(1, problem));
         }
         page.line(open + ": " + summary(count, evaluated));
-        sorted.stream().limit(SHOWN).forEach(cut -> page.line(1, line(cut)).line(2, reason(cut)));
+        sorted.stream()
+                .limit(SHOWN)
+                .forEach(cut -> page.line(1, line(cut)).line(2, cut.direction() + ": " + cut.reason()));
         if (cuts.size() > SHOWN) {
             page.line(1, "and between " + (cuts.size() - SHOWN) + " more pairs (--json names them)");
         }
@@ -163,6 +178,11 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
         }
         if (!cuts.isEmpty()) {
             page.line("Established connections continue; new connections like these are refused.");
+            if (policies.stream().anyMatch(each -> each instanceof ClusterPolicy it && it.hasDomainNames())) {
+                page.line(
+                        "The agent knows which names a pod has looked up only if the pod already has rules with domainNames."
+                                + " Such a rule may still allow some of these.");
+            }
         }
         return new PolicyReport(page.toString(), new Outcome(verdict, evaluated, sorted, !isTruncated, problems));
     }
@@ -177,11 +197,13 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
     }
 
     private String namespaces() {
-        return policies.stream()
-                .map(policy -> policy.name().namespace())
-                .distinct()
-                .sorted()
-                .collect(Collectors.joining(", "));
+        return hasClusterPolicy()
+                ? "all namespaces"
+                : policies.stream()
+                        .map(policy -> policy.name().namespace())
+                        .distinct()
+                        .sorted()
+                        .collect(Collectors.joining(", "));
     }
 
     private static String line(BlockedFlow cut) {
@@ -189,8 +211,12 @@ record PolicyDryRun(List<NetworkPolicy> policies) {
                 + (cut.connections() == 1 ? "" : ": " + cut.connections() + " connections");
     }
 
-    private static String reason(BlockedFlow cut) {
-        return cut.direction() + ": no rule matches, isolated by "
-                + cut.isolatedBy().stream().map(NamespacedName::toString).collect(Collectors.joining(", "));
+    private static String reason(Side side) {
+        return side.deciding()
+                .map(ClusterMatch::outcome)
+                .orElseGet(() -> "no rule matches, isolated by "
+                        + side.isolating().stream()
+                                .map(NamespacedName::toString)
+                                .collect(Collectors.joining(", ")));
     }
 }

@@ -6,7 +6,7 @@ import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.explain.PolicyDryRun.BlockedFlow;
-import io.fastdp.policy.model.NetworkPolicy;
+import io.fastdp.policy.model.Policy;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ public final class PolicyQueries {
      * Explains whether a connection is possible.
      *
      * @param source {@code namespace/name} or {@code name} of a pod, or an address
-     * @param destination the same
+     * @param destination the same, or a domain name
      * @param port {@code 80}, {@code 80/udp}, {@code udp/80}, the destination's name for it, or {@code icmp}
      */
     public CompletionStage<PolicyReport> connection(String source, String destination, String port) {
@@ -69,8 +69,8 @@ public final class PolicyQueries {
      *
      * @param changed each policy replaces an existing one with its name
      */
-    public CompletionStage<PolicyReport> change(List<NetworkPolicy> changed) {
-        PolicyDryRun change = new PolicyDryRun(changed);
+    public CompletionStage<PolicyReport> change(List<? extends Policy> changed) {
+        PolicyDryRun change = new PolicyDryRun(List.copyOf(changed));
         return ask(change::affectedAddresses)
                 .thenCompose(policies::tracked)
                 .thenCompose(tracked -> cuts(change, List.copyOf(tracked.entrySet()), 0, new ArrayList<>())

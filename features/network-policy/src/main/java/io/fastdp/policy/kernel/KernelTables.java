@@ -1,5 +1,6 @@
 package io.fastdp.policy.kernel;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.FieldValue;
@@ -28,6 +29,7 @@ import io.fastdp.policy.table.TableDiff;
 import java.io.Closeable;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,8 @@ public final class KernelTables implements Closeable {
     private final NftNetlink nft;
     /** Whether the kernel can send TCP resets. */
     private boolean canReset;
+    /** Whether it queues packets only through the target of iptables. */
+    private boolean queuesByTarget;
     /** The tables written last; empty until the first write, so that the tables of an earlier agent remain. */
     private Optional<List<Table>> written = Optional.empty();
     /** Whether the kernel has {@link #written}, apart from changes by other programs. */
@@ -61,21 +65,41 @@ public final class KernelTables implements Closeable {
         return tables;
     }
 
-    /** Probes for TCP reset support by creating such a rule and deleting it in the same transaction. */
     private void probeResets() {
-        TableChanges trial = new TableChanges(new TableName(NftFamily.INET, "fastdp-trial"));
-        NftRule reset =
-                new RuleEncoder(true).encode(NftFamily.INET, Rule.of(new RuleAction.Reset(Field.IPV4_DESTINATION)));
+        // If this fails, a module may still be loaded later.
+        canReset = accepts(NftFamily.INET, new RuleEncoder(true), new RuleAction.Reset(Field.IPV4_DESTINATION));
+    }
+
+    /** Probes whether rules can send packets to a queue. It must have succeeded before such rules are written. */
+    public boolean probeQueues() {
+        RuleAction hold = new RuleAction.Hold();
+        if (accepts(NftFamily.INET, new RuleEncoder(canReset, false), hold)) {
+            queuesByTarget = false;
+            return true;
+        }
+        // Older kernels load the target's module only for a table of one IP version.
+        RuleEncoder byTarget = new RuleEncoder(canReset, true);
+        queuesByTarget = accepts(NftFamily.IP, byTarget, hold) && accepts(NftFamily.INET, byTarget, hold);
+        return queuesByTarget;
+    }
+
+    /** Tries an action by creating such a rule and deleting it in the same transaction. */
+    private boolean accepts(NftFamily family, RuleEncoder encoder, RuleAction action) {
+        TableChanges trial = new TableChanges(new TableName(family, "fastdp-trial"));
         try {
             nft.commit(List.of(
                     trial.addTable(),
-                    trial.addChain(NftChain.of("reset")),
-                    trial.appendRule("reset", reset),
+                    trial.addChain(NftChain.of("trial")),
+                    trial.appendRule("trial", encoder.encode(family, Rule.of(action))),
                     trial.deleteTable()));
-            canReset = true;
+            return true;
         } catch (NetlinkException e) {
-            canReset = false; // a module may be loaded later
+            return false;
         }
+    }
+
+    private RuleEncoder encoder() {
+        return new RuleEncoder(canReset, queuesByTarget);
     }
 
     /**
@@ -107,6 +131,47 @@ public final class KernelTables implements Closeable {
             }
         }
         change(read(wanted), wanted);
+    }
+
+    /**
+     * Changes the elements of some sets of the filter table, without comparing the rest. Sets that the last {@link #write}
+     * did not have are ignored.
+     *
+     * @throws NetlinkException the caller must write all tables
+     */
+    public void update(Collection<SetSpec> sets) throws NetlinkException {
+        List<Table> tables = new ArrayList<>(written.orElse(List.of()));
+        int index = Iterables.indexOf(tables, table -> table.name().equals(PolicyState.FILTER));
+        if (index < 0) {
+            return;
+        }
+        Table filter = tables.get(index);
+        Map<String, SetSpec> all = new HashMap<>(filter.sets());
+        List<SetSpec> after =
+                sets.stream().filter(set -> all.containsKey(set.name())).toList();
+        List<SetSpec> before = new ArrayList<>();
+        after.forEach(set -> before.add(all.put(set.name(), set)));
+        tables.set(index, new Table(filter.name(), filter.counters(), all, filter.chains()));
+        written = Optional.of(List.copyOf(tables));
+        try {
+            commit(
+                    List.of(Table.of(filter.name(), List.of(), before, List.of())),
+                    List.of(Table.of(filter.name(), List.of(), after, List.of())));
+        } catch (NetlinkException e) {
+            isKnown = false;
+            throw e;
+        }
+    }
+
+    /** Reads from the kernel those sets of the filter table whose names have this prefix. */
+    public List<SetSpec> sets(String prefix) throws NetlinkException {
+        List<SetSpec> found = new ArrayList<>();
+        for (NftSet set : nft.sets(PolicyState.FILTER)) {
+            if (set.name().startsWith(prefix)) {
+                found.add(read(set, nft.elements(PolicyState.FILTER, set)));
+            }
+        }
+        return found;
     }
 
     private void change(List<Table> from, List<Table> to) throws NetlinkException {
@@ -142,7 +207,7 @@ public final class KernelTables implements Closeable {
     }
 
     private void commit(List<Table> from, List<Table> to) throws NetlinkException {
-        nft.commit(TableDiff.between(from, to, new RuleEncoder(canReset)));
+        nft.commit(TableDiff.between(from, to, encoder()));
     }
 
     /**
@@ -155,8 +220,7 @@ public final class KernelTables implements Closeable {
             return false;
         }
         List<Table> found = read(written.get());
-        boolean differs = !TableDiff.between(found, written.get(), new RuleEncoder(canReset))
-                .isEmpty();
+        boolean differs = !TableDiff.between(found, written.get(), encoder()).isEmpty();
         if (differs) {
             change(found, written.get());
         }
@@ -220,8 +284,7 @@ public final class KernelTables implements Closeable {
         }
         for (int i = 0; i < found.size(); i++) {
             if (!found.get(i).comment().equals(RuleEncoder.comment(wanted.get(i)))
-                    || !kinds(found.get(i))
-                            .equals(kinds(new RuleEncoder(canReset).encode(table.family(), wanted.get(i))))) {
+                    || !kinds(found.get(i)).equals(kinds(encoder().encode(table.family(), wanted.get(i))))) {
                 return false;
             }
         }

@@ -16,7 +16,8 @@ public record NetworkPolicy(
         NamespacedName name,
         LabelSelector subjects,
         Map<PolicyType, List<PolicyRule>> rules,
-        List<PolicyError> problems) {
+        List<PolicyError> problems)
+        implements Policy {
     public NetworkPolicy {
         rules = Map.copyOf(rules);
         problems = List.copyOf(problems);

@@ -60,7 +60,7 @@ public final class PodAndNamespaceReader {
     }
 
     /** The strings are interned, because many objects carry the same labels. */
-    private static Map<String, String> labels(ObjectMeta metadata) {
+    public static Map<String, String> labels(ObjectMeta metadata) {
         Map<String, String> labels = new HashMap<>();
         metadata.labels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
         return labels;

@@ -1,7 +1,7 @@
 package io.fastdp.policy.model;
 
 /**
- * An error in a NetworkPolicy that an operator has to correct. Immutable.
+ * An error in a policy that an operator has to correct. Immutable.
  *
  * @param policy the policy with the error
  * @param field the path of the field, as {@code kubectl explain} names it
@@ -10,6 +10,6 @@ package io.fastdp.policy.model;
 public record PolicyError(NamespacedName policy, String field, String text) {
     @Override
     public String toString() {
-        return "NetworkPolicy " + policy + ", " + field + ": " + text;
+        return Policy.kindOf(policy) + " " + policy + ", " + field + ": " + text;
     }
 }

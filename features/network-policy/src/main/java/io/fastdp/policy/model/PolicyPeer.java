@@ -1,6 +1,4 @@
 package io.fastdp.policy.model;
 
-/**
- * An entry in the {@code from} or {@code to} list of a NetworkPolicy rule: a pod selector or an IP block. Immutable.
- */
-public sealed interface PolicyPeer permits PodSelector, IpBlock {}
+/** An entry in the {@code from} or {@code to} list of a rule. Only cluster policies have nodes and domain names. Immutable. */
+public sealed interface PolicyPeer permits PodSelector, IpBlock, NodeSelector, DomainName {}

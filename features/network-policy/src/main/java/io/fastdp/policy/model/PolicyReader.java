@@ -32,7 +32,7 @@ public final class PolicyReader {
      */
     private static final Pattern PORT_NAME = Pattern.compile("(?=.{1,15}$)(?=.*[a-z])[a-z0-9]+(-[a-z0-9]+)*");
 
-    private static final int MAX_PROBLEMS = 10;
+    static final int MAX_PROBLEMS = 10;
 
     private static final String CLOSED = ". The rule allows nothing until this is corrected";
 
@@ -153,11 +153,11 @@ public final class PolicyReader {
         return new IpBlock(prefix(block.get("cidr")), except);
     }
 
-    private static IpPrefix prefix(JsonField text) {
+    static IpPrefix prefix(JsonField text) {
         return AddressParser.prefix(text.string()).orElseThrow(() -> text.wrong("a network like 10.1.0.0/16"));
     }
 
-    private static LabelSelector selector(JsonField selector) {
+    static LabelSelector selector(JsonField selector) {
         selector.rejectUnknown(Set.of("matchLabels", "matchExpressions"));
         List<Requirement> requirements = new ArrayList<>();
         JsonField labels = selector.get("matchLabels");
@@ -229,7 +229,7 @@ public final class PolicyReader {
         return name.intern();
     }
 
-    private static int number(JsonField port) {
+    static int number(JsonField port) {
         int number = port.isInt() ? port.intValue() : -1;
         if (number < 1 || number > PolicyRule.PortRange.LAST) {
             throw port.wrong("a port from 1 to " + PolicyRule.PortRange.LAST);

@@ -3,12 +3,12 @@ package io.fastdp.policy.model;
 import java.util.List;
 
 /**
- * An ingress or egress rule of a NetworkPolicy. It allows a connection if one of its peers and one of its ports match.
- * Immutable.
+ * The conditions of an ingress or egress rule. A connection matches if one of the peers and one of the ports do. A
+ * NetworkPolicy allows such connections. Immutable.
  *
  * @param index the rule's zero-based index in the policy
- * @param peers the allowed peers; an empty list allows any peer, even outside the cluster
- * @param ports the allowed ports; an empty list allows all ports and protocols, including protocols without ports
+ * @param peers an empty list matches any peer, even outside the cluster
+ * @param ports an empty list matches all ports and protocols, including protocols without ports
  */
 public record PolicyRule(int index, List<PolicyPeer> peers, List<Ports> ports) {
     public PolicyRule {

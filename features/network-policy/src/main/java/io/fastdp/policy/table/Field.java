@@ -34,8 +34,18 @@ public enum Field {
     TCP_FLAGS(FieldType.PROTOCOL, PacketField.transport(13, 1)),
     /** Bits: {@link #INVALID}, {@link #ESTABLISHED}, {@link #RELATED}. */
     CONNECTION_STATE(FieldType.MARK, PacketField.CONNECTION_STATE),
-    /** Type of the source address as seen from this host: 2 = its own address. */
+    /** 0 in the direction in which the connection was opened, and 1 in a reply. */
+    CONNECTION_DIRECTION(FieldType.PROTOCOL, PacketField.CONNECTION_DIRECTION),
+    IPV4_ORIGINAL_DESTINATION(FieldType.IPV4_ADDRESS, PacketField.originalDestination(IpVersion.IPV4)),
+    IPV6_ORIGINAL_DESTINATION(FieldType.IPV6_ADDRESS, PacketField.originalDestination(IpVersion.IPV6)),
+    /** The values of {@link PacketField#valueOf}. */
+    IP_VERSION(FieldType.PROTOCOL, PacketField.IP_VERSION),
+    /** Always 0: the key of a map with one element. Earlier releases can read such a map, and so delete it. */
+    ZERO(FieldType.MARK, PacketField.MARK.and(FieldValue.u32(0))),
+    MARK(FieldType.MARK, PacketField.MARK),
+    /** Type of the source address as seen from this host, such as {@link #OWN_ADDRESS}. */
     SOURCE_TYPE(FieldType.MARK, PacketField.SOURCE_TYPE),
+    DESTINATION_TYPE(FieldType.MARK, PacketField.DESTINATION_TYPE),
     /** The first octet of the MAC address that a frame is for; its lowest bit is set for multicast and broadcast. */
     FRAME_DESTINATION_BEGIN(FieldType.PROTOCOL, PacketField.link(0, 1)),
     /** The interface index; on a bridge, that of the port. */
@@ -45,6 +55,7 @@ public enum Field {
     public static final int INVALID = 1;
     public static final int ESTABLISHED = 2;
     public static final int RELATED = 4;
+    public static final int OWN_ADDRESS = 2; // RTN_LOCAL of linux/rtnetlink.h
 
     private final FieldType type;
 
@@ -62,6 +73,11 @@ public enum Field {
 
     public static Field destination(IpVersion version) {
         return version == IpVersion.IPV4 ? IPV4_DESTINATION : IPV6_DESTINATION;
+    }
+
+    /** The address to which the packet's connection was opened, such as that of a Service. */
+    public static Field originalDestination(IpVersion version) {
+        return version == IpVersion.IPV4 ? IPV4_ORIGINAL_DESTINATION : IPV6_ORIGINAL_DESTINATION;
     }
 
     public static Field destinationFirstOctet(IpVersion version) {

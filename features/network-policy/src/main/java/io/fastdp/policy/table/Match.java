@@ -1,6 +1,7 @@
 package io.fastdp.policy.table;
 
 import io.fastdp.netlink.route.IpPrefix;
+import java.net.InetAddress;
 import java.util.List;
 
 /** A match condition of an nftables rule: set membership, a comparison, or a bit test. Immutable. */
@@ -11,6 +12,15 @@ public sealed interface Match {
             key = List.copyOf(key);
         }
     }
+
+    /** The field is not an element of a set. */
+    record NotIn(Field field, String set) implements Match {}
+
+    /** The packet's source or destination is this address. */
+    record Address(Field field, InetAddress address) implements Match {}
+
+    /** The bits of the field that the mask selects have this value. */
+    record Masked(Field field, int mask, int value) implements Match {}
 
     /** The field is within an inclusive range. */
     record Between(Field field, int first, int last) implements Match {}

@@ -3,10 +3,7 @@ package io.fastdp.policy.table;
 import io.fastdp.netlink.nft.NftVerdict;
 import java.util.List;
 
-/**
- * What an nftables rule of network policies does with a matching packet. It gives a verdict, logs or counts the packet,
- * answers with a TCP reset, or sets or clears the DSCP bit that marks a node's own traffic. Immutable.
- */
+/** What an nftables rule of network policies does with a matching packet. Immutable. */
 public sealed interface RuleAction {
     /** Ends the rule with a verdict. */
     record Decide(NftVerdict verdict) implements RuleAction {}
@@ -54,4 +51,19 @@ public sealed interface RuleAction {
 
     /** Counts in a counter of the table, and goes on to the next rule. */
     record Count(String counter) implements RuleAction {}
+
+    /** Replaces the bits of the packet mark that the mask selects, and then gives a verdict. */
+    record Mark(int mask, int value, NftVerdict verdict) implements RuleAction {}
+
+    /** Copies the whole packet to an NFLOG group, at a limited rate, and goes on to the next rule. */
+    record Copy() implements RuleAction {
+        public static final int GROUP = 87;
+    }
+
+    /** Marks the packet and sends it to an NFQUEUE, at a limited rate. Other packets go on to the next rule. */
+    record Hold() implements RuleAction {
+        public static final int QUEUE = 87;
+        /** The bit of the packet mark that shows that the packet has waited. */
+        public static final int MARK = 0x0200_0000;
+    }
 }

@@ -4,6 +4,7 @@ import io.fastdp.netlink.EtherTypes;
 import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.netlink.nft.PacketField;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +19,24 @@ public final class RuleEncoder {
     private static final int LOG_BURST = 100;
     private static final int COMMENT_LENGTH = 16;
 
+    /** The limits of each pod's DNS responses, and of its packets that wait for them. */
+    private static final int PACKETS_PER_SECOND = 2000;
+
+    private static final int PACKET_BURST = 200;
+    private static final int COPIED_OCTETS_PER_SECOND = 1 << 20;
+
     private final boolean canReset;
+    private final boolean queuesByTarget;
 
     /** @param canReset whether the kernel can send TCP resets */
     public RuleEncoder(boolean canReset) {
+        this(canReset, false);
+    }
+
+    /** @param queuesByTarget whether the kernel has only the NFQUEUE target of iptables */
+    public RuleEncoder(boolean canReset, boolean queuesByTarget) {
         this.canReset = canReset;
+        this.queuesByTarget = queuesByTarget;
     }
 
     /** A comment that identifies the rule when it is read back. */
@@ -39,6 +53,21 @@ public final class RuleEncoder {
         RuleAction action = rule.action();
         if (action instanceof RuleAction.Decide decide) {
             return builder.verdict(decide.verdict());
+        }
+        if (action instanceof RuleAction.Mark mark) {
+            builder.markBits(mark.mask(), mark.value());
+            return mark.verdict().equals(NftVerdict.CONTINUE) ? builder.goOn() : builder.verdict(mark.verdict());
+        }
+        if (action instanceof RuleAction.Copy) {
+            return builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
+                    .limitOctets(COPIED_OCTETS_PER_SECOND)
+                    .log(RuleAction.Copy.GROUP)
+                    .goOn();
+        }
+        if (action instanceof RuleAction.Hold) {
+            return builder.limit(PACKETS_PER_SECOND, PACKET_BURST)
+                    .mark(RuleAction.Hold.MARK, true)
+                    .queue(RuleAction.Hold.QUEUE, queuesByTarget);
         }
         if (action instanceof RuleAction.Dispatch dispatch) {
             return builder.verdictFrom(dispatch.map(), fields(dispatch.key()));
@@ -70,6 +99,10 @@ public final class RuleEncoder {
                 all.add(bits.field());
             } else if (match instanceof Match.Outside outside) {
                 all.add(outside.field());
+            } else if (match instanceof Match.NotIn notIn) {
+                all.add(notIn.field());
+            } else if (match instanceof Match.Address address) {
+                all.add(address.field());
             }
         }
         if (rule.action() instanceof RuleAction.Dispatch dispatch) {
@@ -79,9 +112,11 @@ public final class RuleEncoder {
         }
         boolean ipv4 = all.contains(Field.IPV4_SOURCE)
                 || all.contains(Field.IPV4_DESTINATION)
+                || all.contains(Field.IPV4_ORIGINAL_DESTINATION)
                 || all.contains(Field.IPV4_SERVICE);
         boolean ipv6 = all.contains(Field.IPV6_SOURCE)
                 || all.contains(Field.IPV6_DESTINATION)
+                || all.contains(Field.IPV6_ORIGINAL_DESTINATION)
                 || all.contains(Field.IPV6_SERVICE);
         if (!ipv4 && !ipv6) {
             return;
@@ -96,6 +131,13 @@ public final class RuleEncoder {
     private static void add(Match match, NftRule.Builder builder) {
         if (match instanceof Match.In in) {
             builder.in(in.set(), true, fields(in.key()));
+        } else if (match instanceof Match.NotIn notIn) {
+            builder.in(notIn.set(), false, notIn.field().field());
+        } else if (match instanceof Match.Address address) {
+            builder.equal(address.field().field(), FieldValue.address(address.address()), true);
+        } else if (match instanceof Match.Masked masked) {
+            Field field = masked.field();
+            builder.masked(field.field(), field.value(masked.mask()), field.value(masked.value()));
         } else if (match instanceof Match.Between between) {
             Field field = between.field();
             FieldValue first = field.value(between.first());

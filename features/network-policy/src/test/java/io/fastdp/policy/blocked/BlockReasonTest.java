@@ -34,8 +34,9 @@ class BlockReasonTest {
     private String why(Optional<PolicyType> by, String source, NamespacedName... refused) {
         DroppedPacket packet = new DroppedPacket(
                 by, LinkIndex.NONE, Cidr.parseAddress(source), Cidr.parseAddress("10.32.0.3"), 6, 40_000, 5432, ofNode);
-        return BlockReason.text(
-                packet, state.evaluator(), Optional.of(new NamespacedName("shop", "web-0")), Set.of(refused));
+        return new BlockReason(
+                        state::evaluator, port -> Optional.of(new NamespacedName("shop", "web-0")), Set.of(refused))
+                .text(packet);
     }
 
     @Test

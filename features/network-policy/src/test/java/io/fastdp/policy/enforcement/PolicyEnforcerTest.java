@@ -7,6 +7,7 @@ import static io.fastdp.policy.enforcement.Objects.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fastdp.base.json.JsonField;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.kubernetes.watch.ClusterObject;
@@ -23,6 +24,7 @@ import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.conntrack.ConntrackCleaner;
+import io.fastdp.policy.conntrack.ForbiddenConnectionTerminator;
 import io.fastdp.policy.enforcement.ContainerBridgePort.PodId;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.table.SetSpec;
@@ -35,6 +37,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +97,21 @@ class PolicyEnforcerTest {
         }
 
         @Override
+        public void update(Collection<SetSpec> sets) {
+            host.note("sets updated");
+        }
+
+        @Override
+        public List<SetSpec> sets(String prefix) {
+            return List.of();
+        }
+
+        @Override
+        public boolean probeQueues() {
+            return false;
+        }
+
+        @Override
         public boolean repair() {
             host.note("tables repaired");
             return true;
@@ -127,19 +145,20 @@ class PolicyEnforcerTest {
     }
 
     private PolicyEnforcer enforcer() {
+        PolicyState state = new PolicyState(new CompilerSettings(NODE, options.allowMulticast(), true));
         return new PolicyEnforcer(
-                new CompilerSettings(NODE, options.allowMulticast(), true),
+                state,
                 host,
                 tables,
-                new Connections(),
+                new TableWriter(state, tables, new Connections(), () -> now),
+                new ForbiddenConnectionTerminator(new Connections(), options.strict(), () -> now),
+                new NameLearner(state, tables, host.asPolicyHost().kernel(), Runnable::run, Set.of(), () -> now),
                 new NpcHandover(host, Runnable::run),
                 new PolicyErrorReporter(
                         NODE,
                         warning -> host.note("event on " + warning.object().name()),
                         Runnable::run,
-                        () -> now),
-                options,
-                () -> now);
+                        () -> now));
     }
 
     private void listed(Kind... kinds) throws IOException {
@@ -177,7 +196,7 @@ class PolicyEnforcerTest {
     void know() {
         enforcer.knowsController(false);
         enforcer.containersListed();
-        enforcer.nodesAnswered();
+        enforcer.nodesAnswered(true);
     }
 
     @Test
@@ -209,14 +228,14 @@ class PolicyEnforcerTest {
         assertThat(host.events).isEmpty();
         assertThat(status().summary()).isEqualTo("waiting for the API server: node list");
 
-        enforcer.nodesAnswered();
+        enforcer.nodesAnswered(true);
         sync();
 
         assertThat(host.events).startsWith("tables written");
     }
 
     private PolicyStatus status() {
-        return enforcer.status("", 0, 0, Map.of(), Map.of());
+        return enforcer.status("", 0, 0, Map.of(), Map.of(), Map.of());
     }
 
     @Test
@@ -254,7 +273,7 @@ class PolicyEnforcerTest {
 
     @Test
     void multicastsAreForbiddenAlsoWhereThereAreNoPolicies() throws IOException {
-        options = new PolicyOptions(false, false);
+        options = new PolicyOptions(false, false, Set.of());
         enforcer = enforcer();
         know();
 
@@ -372,7 +391,7 @@ class PolicyEnforcerTest {
 
     @Test
     void forbiddenConnectionsEndInStrictMode() throws IOException {
-        options = new PolicyOptions(true, true);
+        options = new PolicyOptions(true, true, Set.of());
         enforcer = enforcer();
         know();
         cluster();
@@ -390,7 +409,7 @@ class PolicyEnforcerTest {
 
     @Test
     void policiesAreEnforcedWithoutConnectionTracking() throws IOException {
-        options = new PolicyOptions(true, true);
+        options = new PolicyOptions(true, true, Set.of());
         isTracking = false;
         enforcer = enforcer();
         know();
@@ -466,7 +485,7 @@ class PolicyEnforcerTest {
         cluster();
         listed(Kind.POD, Kind.NAMESPACE);
         InetAddress bridge = Cidr.parseAddress("10.48.0.1");
-        enforcer.node("n2", List.of(), List.of(Cidr.parseAddress("192.0.2.2")));
+        enforcer.node("n2", Map.of(), List.of(), List.of(Cidr.parseAddress("192.0.2.2")));
         host.addBridge("10.48.0.1", "n2");
         host.events.clear();
 
@@ -475,7 +494,7 @@ class PolicyEnforcerTest {
         assertThat(host.events).contains("tables written");
         assertThat(enforcer.evaluator().nodeAt(bridge)).contains("n2");
 
-        enforcer.node("n2", List.of(), List.of());
+        enforcer.node("n2", Map.of(), List.of(), List.of());
         pass(Duration.ofSeconds(1));
 
         assertThat(enforcer.evaluator().nodeAt(bridge)).isEmpty();
@@ -535,5 +554,42 @@ class PolicyEnforcerTest {
 
         assertThat(tables.ingress("10.32.0.2")).contains(NftVerdict.goTo("refuse-ingress"));
         assertThat(status().problems()).anyMatch(trouble -> trouble.contains("shop/huge"));
+    }
+
+    private void denyNodes() {
+        enforcer.changed(
+                Kind.POLICY,
+                NamespacedName.ofCluster("nodes"),
+                ClusterObject.of(JsonField.root(Map.of(
+                        "metadata", Map.of("name", "nodes"),
+                        "spec",
+                                Map.of(
+                                        "tier",
+                                        "Admin",
+                                        "priority",
+                                        1,
+                                        "subject",
+                                        Map.of("namespaces", Map.of()),
+                                        "egress",
+                                        List.of(Map.of(
+                                                "action", "Deny", "to", List.of(Map.of("nodes", Map.of())))))))));
+    }
+
+    @Test
+    void policyThatSelectsNodesWaitsForTheirList() throws IOException {
+        enforcer = enforcer();
+        denyNodes();
+        enforcer.containersListed();
+        enforcer.nodesAnswered(false);
+        for (Kind kind : Kind.values()) {
+            enforcer.listed(kind);
+        }
+        enforcer.sync();
+        assertThat(tables.written).as("the previous agent's tables stay").isEmpty();
+
+        enforcer.nodesAnswered(true);
+        enforcer.sync();
+
+        assertThat(tables.written).isNotEmpty();
     }
 }

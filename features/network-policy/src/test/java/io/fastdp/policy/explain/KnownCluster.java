@@ -1,6 +1,7 @@
 package io.fastdp.policy.explain;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.CompilerSettings;
@@ -11,10 +12,13 @@ import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.enforcement.PolicyControl;
 import io.fastdp.policy.enforcement.PolicyStatus;
 import io.fastdp.policy.model.AddressParser;
+import io.fastdp.policy.names.DnsAnswer;
+import io.fastdp.policy.table.Ranges.Range;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +41,7 @@ public final class KnownCluster implements PolicyControl {
     private PolicyStatus status = status(PolicyStatus.IN_FORCE, Optional.empty(), List.of());
 
     public KnownCluster() {
+        state.network(List.of(Range.of(IpPrefix.parse("10.32.0.0/12"))));
         state.node("n1", List.of(address("10.0.0.1")));
         state.node("n2", List.of(address("10.0.0.2")));
         state.changed(Kind.NAMESPACE, tree("{'metadata':{'name':'shop'}}"));
@@ -86,6 +91,17 @@ public final class KnownCluster implements PolicyControl {
     /** Adds a policy in the namespace {@code shop}. */
     void policy(String name, String spec) {
         state.changed(Kind.POLICY, policyTree(name, spec));
+    }
+
+    /** Adds a policy of either kind. */
+    void put(Map<String, Object> policy) {
+        state.changed(Kind.POLICY, policy);
+        state.compile();
+    }
+
+    /** Lets a pod receive a DNS answer. */
+    void answer(String client, String name, String address) {
+        state.learn(new DnsAnswer(address(client), List.of(name), List.of(address(address)), Duration.ZERO), 0);
     }
 
     static Map<String, Object> policyTree(String name, String spec) {

@@ -7,6 +7,7 @@ import io.fastdp.netlink.nft.FieldValue;
 import io.fastdp.netlink.nft.NftFamily;
 import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftVerdict;
+import io.fastdp.netlink.nft.PacketField;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -23,11 +24,13 @@ import java.util.stream.IntStream;
 public final class PacketFilter {
     /** The fields of one packet. Conditions on missing fields do not match. */
     public static final class Packet {
-        private final Map<Field, FieldValue> fields = new EnumMap<>(Field.class);
+        private final Map<Field, FieldValue> fields =
+                new EnumMap<>(Map.of(Field.MARK, Field.MARK.value(0), Field.ZERO, Field.ZERO.value(0)));
 
         public Packet with(Field field, FieldValue value) {
             fields.put(field, value);
             if (field == Field.IPV4_DESTINATION || field == Field.IPV6_DESTINATION) {
+                fields.put(Field.IP_VERSION, PacketField.valueOf(value.ipVersion()));
                 fields.put(
                         field == Field.IPV4_DESTINATION ? Field.IPV4_DESTINATION_BEGIN : Field.IPV6_DESTINATION_BEGIN,
                         FieldValue.u8(Byte.toUnsignedInt(value.octets()[0])));
@@ -38,6 +41,10 @@ public final class PacketFilter {
         /** Sets a number, in the byte order of the field. */
         public Packet with(Field field, int number) {
             return with(field, field.value(number));
+        }
+
+        public int mark() {
+            return (int) number(Field.MARK, fields.get(Field.MARK));
         }
     }
 
@@ -122,6 +129,9 @@ public final class PacketFilter {
                 verdict = place < 0 ? verdict : map.verdicts().get(place);
             } else if (rule.action() instanceof RuleAction.Decide decide) {
                 verdict = decide.verdict();
+            } else if (rule.action() instanceof RuleAction.Mark mark) {
+                packet.with(Field.MARK, (packet.mark() & ~mark.mask()) | mark.value());
+                verdict = mark.verdict();
             } else if (rule.action() instanceof RuleAction.Label label) {
                 packet.with(Field.IPV4_SERVICE, label.set() ? RuleAction.LABEL : 0);
             } else if (rule.action() instanceof RuleAction.Reset reset
@@ -129,7 +139,9 @@ public final class PacketFilter {
                 log.add(RESET);
                 verdict = NftVerdict.DROP;
             }
-            if (!verdict.chain().isEmpty()) {
+            if (verdict.equals(NftVerdict.RETURN)) {
+                break;
+            } else if (!verdict.chain().isEmpty()) {
                 Chain target = table.chains().getOrDefault(verdict.chain(), Chain.of(verdict.chain(), List.of()));
                 NftVerdict there = pass(table, target, packet, log);
                 if (verdict.equals(NftVerdict.goTo(target.name())) || !there.equals(NftVerdict.CONTINUE)) {
@@ -146,6 +158,18 @@ public final class PacketFilter {
         if (match instanceof Match.In in) {
             SetSpec set = lookUp(table, in.set());
             return key(in.key(), packet).filter(key -> contains(set, key)).isPresent();
+        }
+        if (match instanceof Match.NotIn notIn) {
+            SetSpec set = lookUp(table, notIn.set());
+            return key(List.of(notIn.field()), packet)
+                    .filter(key -> !contains(set, key))
+                    .isPresent();
+        }
+        if (match instanceof Match.Address address) {
+            return FieldValue.address(address.address()).equals(packet.fields.get(address.field()));
+        }
+        if (match instanceof Match.Masked masked) {
+            return (packet.mark() & masked.mask()) == masked.value();
         }
         if (match instanceof Match.Between between) {
             FieldValue value = packet.fields.get(between.field());

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /**
  * Generates random labels, ports and policies from few values, so that they often match. Reproducible from the seed.
@@ -79,6 +80,66 @@ public final class RandomObjects {
         spec.put("ingress", rules("from"));
         spec.put("egress", rules("to"));
         return object("metadata", object("namespace", namespace, "name", name), "spec", spec);
+    }
+
+    /** A cluster policy whose priority is that of no policy with another number. */
+    public Map<String, Object> clusterPolicy(int number) {
+        Map<String, Object> spec = object(
+                "tier", pick(List.of("Admin", "Baseline")),
+                "priority", random.nextInt(10) * 100 + number,
+                "subject", clusterPods(),
+                "ingress", clusterRules("from"),
+                "egress", clusterRules("to"));
+        return object("metadata", object("name", "c" + number), "spec", spec);
+    }
+
+    private Map<String, Object> clusterPods() {
+        return random.nextBoolean()
+                ? object("namespaces", selector())
+                : object("pods", object("namespaceSelector", selector(), "podSelector", selector()));
+    }
+
+    private List<Object> clusterRules(String peers) {
+        List<Object> rules = new ArrayList<>();
+        for (int i = random.nextInt(5); i > 0; i--) {
+            Map<String, Object> rule = object(
+                    "action",
+                    pick(List.of("Accept", "Deny", "Pass")),
+                    peers,
+                    Stream.generate(() -> clusterPeer(peers))
+                            .limit(1 + random.nextInt(2))
+                            .toList());
+            if (random.nextBoolean()) {
+                rule.put(
+                        "protocols",
+                        Stream.generate(this::protocol)
+                                .limit(1 + random.nextInt(3))
+                                .toList());
+            }
+            rules.add(rule);
+        }
+        return rules;
+    }
+
+    private Map<String, Object> clusterPeer(String peers) {
+        return switch (peers.equals("to") ? random.nextInt(4) : 0) {
+            case 2 -> object("nodes", selector());
+            case 3 ->
+                object(
+                        "networks",
+                        List.of(pick(List.of("0.0.0.0/0", ipv4 + "4/30")), pick(List.of("::/0", ipv6 + "/126"))));
+            default -> clusterPods();
+        };
+    }
+
+    private Map<String, Object> protocol() {
+        int number = port();
+        Object port = random.nextBoolean()
+                ? object("number", number)
+                : object("range", object("start", number, "end", number + 1 + random.nextInt(3)));
+        return random.nextInt(4) == 0
+                ? object("destinationNamedPort", pick(PORT_NAMES))
+                : object(pick(List.of("tcp", "udp", "sctp")), object("destinationPort", port));
     }
 
     private List<Object> rules(String peers) {

@@ -5,6 +5,7 @@ import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.NamespacedName;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,6 +82,26 @@ public final class SimulatedCluster {
         return Set.copyOf(policies.keySet());
     }
 
+    public Collection<Map<String, Object>> policyObjects() {
+        return policies.values();
+    }
+
+    /** The labels of a pod, a namespace or a node. A node has the label {@code k} with the last character of its name. */
+    public Map<String, Object> labels(String name) {
+        return name.startsWith("node:")
+                ? Map.copyOf(nodeLabels(name))
+                : object(known(name.contains("/") ? pods : namespaces, name), "labels");
+    }
+
+    public static Map<String, String> nodeLabels(String node) {
+        return Map.of("k", node.substring(node.length() - 1));
+    }
+
+    /** The named ports of a pod. */
+    public List<Map<String, Object>> ports(String pod) {
+        return objects(known(pods, pod), "ports");
+    }
+
     /** The addresses of nodes by their names. */
     public Map<String, List<String>> nodes() {
         return nodes;
@@ -155,10 +176,10 @@ public final class SimulatedCluster {
         return labels;
     }
 
-    /** A policy as the API server has it. */
+    /** A policy as the API server has it. The name of a cluster policy is {@code /NAME} here. */
     public void putPolicy(Map<String, Object> policy) {
         Map<String, Object> metadata = object(policy, "metadata");
-        policies.put(text(metadata, "namespace") + "/" + text(metadata, "name"), policy);
+        policies.put(metadata.getOrDefault("namespace", "") + "/" + text(metadata, "name"), policy);
         tell(Kind.POLICY, metadata, policy);
     }
 

@@ -310,7 +310,7 @@ public final class ApiServerClient {
         WarningEvent.Subject object = warning.object();
         client.execute(Request.post(
                 "create an event on " + object.kind() + " " + object.namespace() + "/" + object.name(),
-                NAMESPACES + encoded(object.namespace()) + "/events",
+                NAMESPACES + encoded(warning.namespace()) + "/events",
                 warning.toJson(now)));
     }
 

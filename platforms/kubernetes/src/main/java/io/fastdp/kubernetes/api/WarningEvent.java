@@ -49,10 +49,15 @@ public record WarningEvent(String event, Subject object, String reason, String t
             int count)
             implements JsonRecord {}
 
+    /** The namespace of the Event. Kubernetes wants those about cluster-scoped objects in {@code default}. */
+    String namespace() {
+        return object.namespace().isEmpty() ? "default" : object.namespace();
+    }
+
     JsonRecord toJson(Instant now) {
         Instant time = now.truncatedTo(ChronoUnit.SECONDS);
         String message = text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH - 1) + "…";
-        NewObject header = NewObject.of("Event", object.namespace(), event);
+        NewObject header = NewObject.of("Event", namespace(), event);
         return new Event(header, object, "Warning", reason, message, new Source("fastdp", node), time, time, 1);
     }
 }

@@ -1,5 +1,6 @@
 package io.fastdp.kubernetes.watch;
 
+import com.google.common.collect.Comparators;
 import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.kubernetes.api.ApiBackoff;
@@ -12,7 +13,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,6 +37,9 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     /** The longest silence of a working server, which sends a bookmark each minute or just before it ends the watch. */
     private static final Duration BOOKMARK_TIMEOUT = Duration.ofSeconds(90);
 
+    /** How often the server is asked for a custom resource that it lacks. */
+    private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(15);
+
     private static final String UNIDENTIFIED = "it has no name, uid or version";
 
     private final ApiServerClient api;
@@ -49,6 +56,10 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     private String version = "";
     /** The token of the next page of the list; empty for the first one. */
     private String next = "";
+
+    private String apiVersion = "v1";
+    /** For a custom resource, the API versions that the latest discovery has found and that were not tried yet. */
+    private final Queue<String> untried = new ArrayDeque<>();
 
     private ObjectParser parser;
     private ListItemSplitter items;
@@ -103,16 +114,52 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
         next = "";
     }
 
+    private boolean isAtFirstPage() {
+        return isListing() && next.isEmpty();
+    }
+
+    /** Each list of a custom resource begins with a discovery, because its definition may have changed. */
     private void sendRequest() {
-        if (isListing() && next.isEmpty()) {
+        if (resource.isCustom() && isAtFirstPage()) {
+            VersionDiscovery discovery = new VersionDiscovery(resource, this::discovered, this::failed);
+            send(discovery.what(), discovery.path(), "application/json", discovery);
+        } else {
+            listOrWatch();
+        }
+    }
+
+    private void discovered(List<String> versions) {
+        stop();
+        untried.clear();
+        untried.addAll(versions);
+        tryNextVersion();
+    }
+
+    private void tryNextVersion() {
+        if (!untried.isEmpty()) {
+            apiVersion = untried.remove();
+            listOrWatch();
+            return;
+        }
+        known.beginList();
+        known.endList();
+        availability.watching();
+        backoff.reset();
+        schedule(Comparators.min(DISCOVERY_INTERVAL, limits.watchTime()), this::sendRequest);
+    }
+
+    private void listOrWatch() {
+        if (isAtFirstPage()) {
             known.beginList(); // each first page shows a new revision
         }
-        String target = resource.path()
-                + (isListing()
-                        ? "?limit=" + limits.pageSize()
-                                + (next.isEmpty() ? "" : "&continue=" + ApiServerClient.encoded(next))
-                        : "?watch=true&allowWatchBookmarks=true&timeoutSeconds=" + watchSeconds() + "&resourceVersion="
-                                + ApiServerClient.encoded(version));
+        String query = isListing()
+                ? "limit=" + limits.pageSize() + (next.isEmpty() ? "" : "&continue=" + ApiServerClient.encoded(next))
+                : "watch=true&allowWatchBookmarks=true&timeoutSeconds=" + watchSeconds() + "&resourceVersion="
+                        + ApiServerClient.encoded(version);
+        send(what(), resource.target(apiVersion) + query, resource.mediaType(isListing()), this);
+    }
+
+    private void send(String what, String target, String mediaType, ResponseListener listener) {
         parser = parser();
         items = new ListItemSplitter(parser);
         startNanos = System.nanoTime();
@@ -121,8 +168,7 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
         isStarted = false;
         hasEvents = false;
         hasBookmarks = false;
-        response =
-                api.stream(what(), target, resource.mediaType(isListing()), task -> thread.execute(safe(task)), this);
+        response = api.stream(what, target, mediaType, task -> thread.execute(safe(task)), listener);
         schedule(limits.timeout(), this::checkStalled);
     }
 
@@ -235,6 +281,15 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     @Override
     public void failed(ApiException failure) {
         stop();
+        if (resource.isCustom() && failure.isNotFound()) {
+            if (isAtFirstPage()) {
+                tryNextVersion();
+            } else {
+                relist();
+                schedule(backoff.next(), this::sendRequest);
+            }
+            return;
+        }
         if (resource.isOptional() && (failure.isForbidden() || failure.isNotFound())) {
             // This lasts until the cluster or its role is upgraded.
             LOG.debug("{}; retrying later", failure.getMessage());

@@ -43,7 +43,7 @@ final class WatchAvailability {
             String why = failure.getMessage()
                     + (isForbidden ? "; the agent's role must grant " + resource.permission() : "");
             LOG.warn("{}; retrying, packet forwarding is not affected", why);
-            known.notifyListener(listener -> listener.disconnected(since, why));
+            known.notifyListener(isForbidden ? to -> to.forbidden(since, why) : to -> to.disconnected(since, why));
         }
         return isLasting;
     }

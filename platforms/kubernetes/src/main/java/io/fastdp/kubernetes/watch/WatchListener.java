@@ -39,6 +39,11 @@ public interface WatchListener {
      */
     default void disconnected(Instant since, String why) {}
 
+    /** The same, because the agent's role lacks a permission. That lasts until an operator grants it. */
+    default void forbidden(Instant since, String why) {
+        disconnected(since, why);
+    }
+
     /** The watch works again; missed changes have been reported or will follow. */
     default void reconnected() {}
 }

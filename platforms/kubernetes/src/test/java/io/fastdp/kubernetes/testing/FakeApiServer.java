@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
@@ -54,6 +56,8 @@ public final class FakeApiServer implements Closeable {
             SERVICE_CIDRS,
             "/api/v1/namespaces/kube-system/configmaps",
             CONFIG_MAPS,
+            "/api/v1/namespaces/kube-system/services",
+            "services",
             "/apis/apps/v1/namespaces/kube-system/daemonsets",
             "daemonsets");
 
@@ -70,6 +74,9 @@ public final class FakeApiServer implements Closeable {
     private final List<String> patches = new ArrayList<>();
     private Function<String, Optional<Fault>> faults = request -> Optional.empty();
     private String token = "";
+    private final Map<String, String> paths = new ConcurrentHashMap<>(PATHS);
+    /** The served versions of custom resources, by the path of their API group. */
+    private final Map<String, List<String>> groups = new HashMap<>();
 
     /** An open watch. */
     private static final class Watch {
@@ -142,6 +149,15 @@ public final class FakeApiServer implements Closeable {
     /** Refuses requests without this token. */
     public synchronized void requireToken(String wanted) {
         token = wanted;
+    }
+
+    /** Serves a custom resource in these versions from now on, and ends its watches. Without a version, it is removed. */
+    public synchronized void define(String group, String resource, String... versions) {
+        paths.values().removeIf(resource::equals);
+        groups.put("/apis/" + group, List.of(versions));
+        Arrays.stream(versions).forEach(each -> paths.put("/apis/" + group + "/" + each + "/" + resource, resource));
+        watches.removeIf(watch -> watch.resource.equals(resource));
+        notifyAll();
     }
 
     /** Adds a node, or changes it. */
@@ -271,7 +287,8 @@ public final class FakeApiServer implements Closeable {
             fail(exchange, fault.get());
         } else if (!known) {
             reply(exchange, 401, status(401, "Unauthorized"));
-        } else if (request.contains("watch=true")) {
+        } else if (request.contains("watch=true")
+                && paths.containsKey(exchange.getRequestURI().getPath())) {
             watch(exchange, fault.map(Fault::octets).orElse(Integer.MAX_VALUE));
         } else {
             resource(exchange, body, fault.map(Fault::octets).orElse(Integer.MAX_VALUE));
@@ -301,9 +318,18 @@ public final class FakeApiServer implements Closeable {
 
     private synchronized void resource(HttpExchange exchange, byte[] body, int octets) throws IOException {
         String path = exchange.getRequestURI().getPath().replaceAll("^/api/v1/namespaces/[^/]+/events", EVENTS);
-        String list = PATHS.containsKey(path) ? path : path.replaceAll("/[^/]*(/status)?$", "");
-        String resource = PATHS.getOrDefault(list, "");
-        if (resource.isEmpty()
+        String list = paths.containsKey(path) ? path : path.replaceAll("/[^/]*(/status)?$", "");
+        String resource = paths.getOrDefault(list, "");
+        if (!groups.getOrDefault(path, List.of()).isEmpty()) {
+            reply(
+                    exchange,
+                    200,
+                    Map.of(
+                            "versions",
+                            groups.get(path).stream()
+                                    .map(each -> Map.of("version", each))
+                                    .toList()));
+        } else if (resource.isEmpty()
                 || (resource.equals(SERVICE_CIDRS) && objects(resource).isEmpty())) {
             reply(exchange, 404, status(404, "not found"));
         } else if (!list.equals(path)) {
@@ -392,7 +418,7 @@ public final class FakeApiServer implements Closeable {
     private void watch(HttpExchange exchange, int octets) throws IOException {
         long version = Long.parseLong(parameter(exchange, "resourceVersion", "0"));
         long end = System.nanoTime() + 1_000_000_000L * Long.parseLong(parameter(exchange, "timeoutSeconds", "300"));
-        String resource = PATHS.getOrDefault(exchange.getRequestURI().getPath(), "");
+        String resource = paths.getOrDefault(exchange.getRequestURI().getPath(), "");
         exchange.sendResponseHeaders(200, 0);
         OutputStream out = exchange.getResponseBody();
         int left = octets;

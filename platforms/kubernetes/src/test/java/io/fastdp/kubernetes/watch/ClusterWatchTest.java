@@ -91,6 +91,43 @@ class ClusterWatchTest {
     }
 
     @Test
+    void customResourceFollowsItsDefinition() {
+        server.put("things", Map.of("metadata", Map.of("name", "one")));
+        watchThings();
+        until(() -> pods.news().contains("listed"));
+        assertThat(requests("things")).isEmpty();
+
+        server.define("example.org", "things", "v0", "v1alpha1");
+        until(() -> server.watches() == 1);
+        server.define("example.org", "things", "v1");
+        until(() -> !requests("/v1/things?watch").isEmpty());
+        assertThat(pods.news())
+                .as("across the change of version")
+                .containsOnlyOnce("added one")
+                .doesNotContain("deleted one");
+
+        server.define("example.org", "things");
+        until(() -> pods.news().contains("deleted one"));
+    }
+
+    @Test
+    void missingPermissionForACustomResourceIsReportedOnlyOnceItIsDefined() {
+        server.failing(request -> Optional.of(Fault.status(403)).filter(fault -> request.contains("things")));
+        watchThings();
+        until(() -> requests("/apis/example.org").size() >= 3);
+        assertThat(pods.news()).containsOnly("listed");
+
+        server.define("example.org", "things", "v1");
+
+        until(() -> pods.news().stream().anyMatch(news -> news.contains("must grant list and watch on things")));
+    }
+
+    private void watchThings() {
+        new ClusterWatch(api, LIMITS, timer)
+                .watch(WatchedResource.custom("things", "example.org", List.of("v1alpha1", "v1"), "spec"), pods);
+    }
+
+    @Test
     void changesDuringABrokenWatchAreReportedWithoutANewList() {
         putPods(2);
         watch(LIMITS);

@@ -1,47 +1,25 @@
 package io.fastdp.tests.e2e.policy;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.fastdp.tests.lab.policy.VerdictFlood.ALLOWED;
+import static io.fastdp.tests.lab.policy.VerdictFlood.FORBIDDEN;
 
-import io.fastdp.netlink.nft.NftChain;
-import io.fastdp.netlink.nft.NftCounter;
-import io.fastdp.netlink.nft.NftFamily;
-import io.fastdp.netlink.nft.NftHook;
-import io.fastdp.netlink.nft.NftNetlink;
-import io.fastdp.netlink.nft.NftRule;
-import io.fastdp.netlink.nft.TableChanges;
-import io.fastdp.netlink.nft.TableName;
 import io.fastdp.policy.testing.SimulatedCluster;
 import io.fastdp.tests.lab.AnyKernel;
-import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
-import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
+import io.fastdp.tests.lab.policy.VerdictFlood;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * One thread floods a server with allowed and forbidden datagrams while another changes the policies, so that packets are inside the tables
- * when a transaction is committed (ADR 40). The server never answers, so each datagram is judged as a new connection.
- */
+/** A packet that is inside the tables while NetworkPolicy changes gets the old verdict or the new one (ADR 40). */
 @AnyKernel
 class AtomicPolicyUpdateIT {
     private static final int CHANGES = Environment.number("FASTDP_E2E_FLOODED_CHANGES", 500);
-    private static final int ALLOWED = 5000;
-    private static final int FORBIDDEN = 5001;
-    private static final int UDP = 17;
     private static final int MANY = 60;
-    private static final TableName ARRIVALS = new TableName(NftFamily.INET, "arrivals");
 
     private static final Map<String, Object> WORLD = Map.of(
             "namespaces", List.of(Map.of("name", "shop", "labels", Map.of())),
@@ -71,77 +49,13 @@ class AtomicPolicyUpdateIT {
             Changes changes = new Changes(site.cluster(), type);
             changes.begin();
             site.sync();
-            try (NftNetlink nft = NftNetlink.open(
-                            site.network().namespace("shop/server").kernel());
-                    DatagramChannel client = site.network().inside("shop/client", DatagramChannel::open)) {
-                countArrivals(nft);
-                InetSocketAddress allowed = new InetSocketAddress(server, ALLOWED);
-                InetSocketAddress forbidden = new InetSocketAddress(server, FORBIDDEN);
-                // The first datagram waits for the neighbour to be resolved.
-                client.send(ByteBuffer.allocate(1), allowed);
-                awaitArrivals(nft, 1);
-                AtomicBoolean isOver = new AtomicBoolean();
-                FutureTask<Long> flood = new FutureTask<>(() -> flood(client, allowed, forbidden, isOver));
-                new Thread(flood, "flood").start();
-
-                try {
-                    for (int i = 0; i < CHANGES; i++) {
-                        changes.make(i);
-                        site.sync();
-                    }
-                } finally {
-                    isOver.set(true);
+            VerdictFlood.assertVerdictsHold(site.network(), "shop/client", "shop/server", server, () -> {
+                for (int i = 0; i < CHANGES; i++) {
+                    changes.make(i);
+                    site.sync();
                 }
-
-                long sent = flood.get();
-                assertThat(arrivals(nft).get(FORBIDDEN))
-                        .as("leaked of %d", sent)
-                        .isZero();
-                awaitArrivals(nft, 1 + sent);
-            }
+            });
         }
-    }
-
-    private static long flood(
-            DatagramChannel client, InetSocketAddress allowed, InetSocketAddress forbidden, AtomicBoolean isOver)
-            throws IOException {
-        ByteBuffer datagram = ByteBuffer.allocateDirect(1);
-        long sent = 0;
-        do {
-            client.send(datagram.clear(), forbidden);
-            client.send(datagram.clear(), allowed);
-            sent++;
-        } while (!isOver.get());
-        return sent;
-    }
-
-    private static void countArrivals(NftNetlink nft) throws IOException {
-        TableChanges make = new TableChanges(ARRIVALS);
-        nft.commit(List.of(make.addTable(), make.addChain(NftChain.at(NftHook.INPUT, 0, false, "input"))));
-        for (int port : List.of(ALLOWED, FORBIDDEN)) {
-            String counter = String.valueOf(port);
-            NftRule rule =
-                    NftRule.builder().destinationPort(UDP, port).count(counter).drop();
-            nft.commit(List.of(make.addCounter(counter), make.appendRule("input", rule)));
-        }
-    }
-
-    /** By port. */
-    private static Map<Integer, Long> arrivals(NftNetlink nft) {
-        try {
-            return nft.counters(ARRIVALS).stream()
-                    .collect(Collectors.toMap(counter -> Integer.valueOf(counter.name()), NftCounter::packets));
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static void awaitArrivals(NftNetlink nft, long allowed) {
-        Await.until(
-                allowed + " allowed datagrams",
-                Lab.COMMAND_LIMIT,
-                () -> "arrived by port: " + arrivals(nft),
-                () -> arrivals(nft).get(ALLOWED) == allowed);
     }
 
     /** Changes that never alter what the client may send to the server. */

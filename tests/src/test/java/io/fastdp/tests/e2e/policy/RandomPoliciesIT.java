@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
-import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.model.AddressParser;
+import io.fastdp.policy.testing.PolicyModel;
 import io.fastdp.policy.testing.RandomObjects;
 import io.fastdp.policy.testing.SimulatedCluster;
 import io.fastdp.tests.lab.AnyKernel;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Compares the kernel's verdicts with the policy evaluator for random policies, labels and ports on random clusters.
+ * Compares the kernel's verdicts with the policy evaluator and with {@link PolicyModel}, for random policies of both kinds, labels and ports on random clusters.
  * Takes 20 seconds; {@code FASTDP_E2E_POLICY_SETS} is the number of policy sets.
  */
 @AnyKernel
@@ -58,6 +58,9 @@ class RandomPoliciesIT {
         try (AgentlessPolicyCluster site = new AgentlessPolicyCluster(world(random, objects))) {
             for (int set = 1; set <= SETS_OF_A_CLUSTER; set++) {
                 change(site.cluster(), random, objects);
+                for (int i = set % 2 == 0 ? random.nextInt(MOST_POLICIES) : -1; i >= 0; i--) {
+                    site.cluster().putPolicy(objects.clusterPolicy(i));
+                }
                 site.sync();
                 site.endConnections();
                 List<ConnectionProbe> probes = probes(site, random, objects);
@@ -147,14 +150,14 @@ class RandomPoliciesIT {
                             for (String protocol : List.of("TCP", "UDP")) {
                                 ConnectionProbe tried = new ConnectionProbe(
                                         source, destination, from, to, protocol, objects.port(), true);
-                                probes.add(judged(site.evaluator(), tried));
+                                probes.add(judged(site, tried));
                             }
                             if (pods && from.getAddress().length == 4) {
                                 String protocol = random.nextBoolean() ? "SCTP" : "ICMP";
                                 int port = protocol.equals("ICMP") ? 0 : objects.port();
                                 ConnectionProbe tried =
                                         new ConnectionProbe(source, destination, from, to, protocol, port, true);
-                                probes.add(judged(site.evaluator(), tried));
+                                probes.add(judged(site, tried));
                             }
                         }
                     }
@@ -170,10 +173,20 @@ class RandomPoliciesIT {
                 .toList();
     }
 
-    private ConnectionProbe judged(PolicyEvaluator evaluator, ConnectionProbe probe) {
+    private ConnectionProbe judged(AgentlessPolicyCluster site, ConnectionProbe probe) {
         AttemptedConnection flow = new AttemptedConnection(
                 probe.from(), probe.to(), PROTOCOLS.getOrDefault(probe.protocol(), 0), probe.port());
-        ConnectionVerdict explanation = evaluator.explain(flow);
+        ConnectionVerdict explanation = site.evaluator().explain(flow);
+        assertThat(explanation.allowed())
+                .as("%s by %s", probe, explanation)
+                .isEqualTo(new PolicyModel(site.cluster())
+                        .allows(new PolicyModel.Connection(
+                                probe.source(),
+                                probe.from(),
+                                probe.destination(),
+                                probe.to(),
+                                probe.protocol(),
+                                probe.port())));
         ConnectionProbe judged = new ConnectionProbe(
                 probe.source(),
                 probe.destination(),

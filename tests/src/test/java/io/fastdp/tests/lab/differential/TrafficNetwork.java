@@ -29,7 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 
 /**
- * Two Kubernetes nodes with dual stack, policies and Services. The first has the client, and each has an old and a new
+ * Two Kubernetes nodes with dual stack, both kinds of policies, and Services. The first has the client, and each has an old and a new
  * server. Like real hosts, they drop invalid packets and forward ports of their uplinks.
  */
 final class TrafficNetwork implements AutoCloseable {
@@ -66,7 +66,8 @@ final class TrafficNetwork implements AutoCloseable {
 
     void start(Uplink uplink) throws IOException {
         first.allow("old", "client");
-        first.allow("new", "client");
+        first.putClusterPolicy("new", "Admin", 1, "new", """
+                'ingress':[{'action':'Accept','from':[%s]},{'action':'Deny','from':[{'namespaces':{}}]}]""".formatted(KubernetesNode.clusterPods("client")));
         first.allow("client", "old");
         for (KubernetesNode each : nodes) {
             Node node = each.node();
@@ -109,11 +110,9 @@ final class TrafficNetwork implements AutoCloseable {
     }
 
     private void addPod(KubernetesNode node, String name) throws IOException {
-        node.publishPod(name, "");
-        pods.put(name, node.attach(name));
+        pods.put(name, node.runDualStack(name));
         List<String> addresses = List.of(
                 pod(name, IpVersion.IPV4).address(), pod(name, IpVersion.IPV6).address());
-        node.publishPod(name, addresses.toArray(String[]::new));
         addresses.forEach(address -> podNames.put(InetAddresses.forString(address), name));
         // ICMP errors have no rate limit, and every listener accepts TCP Fast Open without a cookie.
         sysctl(name, "{ipv4.icmp_ratelimit=0,ipv6.icmp.ratelimit=0,ipv4.tcp_fastopen=0x607}");
@@ -176,18 +175,47 @@ final class TrafficNetwork implements AutoCloseable {
             case AFTER_CHANGE -> {
                 serveFrom("new");
                 first.isolate("old", "'ingress':[{'ports':[{'port':54321}]}]");
-                nodes.forEach(each -> Await.until(
-                        "the changed policy",
-                        Lab.COMMAND_LIMIT,
-                        this::describe,
-                        () -> each.node()
-                                .run("nft", "list table inet fastdp-policy")
-                                .output()
-                                .contains("54321")));
+                nodes.forEach(each -> awaitInTable(each, "54321"));
+                closeByDenyRule(nodes.get(1));
                 nodes.forEach(KubernetesNode::awaitEnforced);
                 awaitPaths("new");
             }
         }
+    }
+
+    /** NetworkPolicy allows the node's old server again, so that only a cluster policy forbids it. */
+    private void closeByDenyRule(KubernetesNode node) {
+        String selector = "{'podSelector':{'matchLabels':{'retired':''}}";
+        String name = "old-" + node.node();
+        node.api()
+                .put(
+                        "clusternetworkpolicies",
+                        KubernetesNode.object("{'metadata':{'name':'retired'},'spec':{'tier':'Admin','priority':2,"
+                                + "'subject':{'pods':" + selector
+                                + "}},'ingress':[{'action':'Deny','from':[{'namespaces':{}}]}]}}"));
+        node.publishLabelledPod(
+                name,
+                List.of("retired"),
+                pod(name, IpVersion.IPV4).address(),
+                pod(name, IpVersion.IPV6).address());
+        awaitInTable(node, "ingress/retired/");
+        node.api()
+                .put(
+                        "networkpolicies",
+                        KubernetesNode.object("{'metadata':{'namespace':'shop','name':'open'},'spec':" + selector
+                                + ",'ingress':[{}]}}"));
+        awaitInTable(node, "ingress/shop/open/");
+    }
+
+    private void awaitInTable(KubernetesNode node, String text) {
+        Await.until(
+                text + " in the policies' table",
+                Lab.COMMAND_LIMIT,
+                this::describe,
+                () -> node.node()
+                        .run("nft", "list table inet fastdp-policy")
+                        .output()
+                        .contains(text));
     }
 
     Lab lab() {

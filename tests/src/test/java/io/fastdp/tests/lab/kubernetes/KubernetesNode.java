@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.Json;
 import io.fastdp.kubernetes.testing.FakeApiServer;
+import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -49,9 +51,14 @@ public final class KubernetesNode implements Closeable {
     }
 
     public KubernetesNode(Lab.Underlay underlay) throws IOException {
-        lab = Lab.open(underlay);
+        this(Lab.open(underlay), 1);
+    }
+
+    /** The first node of a cluster of its own in this lab. */
+    public KubernetesNode(Lab lab, int number) throws IOException {
+        this.lab = lab;
         api = new FakeApiServer(InetAddress.getByName(lab.ownAddress()), 0);
-        node = lab.node(1);
+        node = lab.node(number);
         api.putNode(node.name(), node.address());
         api.put("namespaces", object("{'metadata':{'name':'shop'}}"));
     }
@@ -95,7 +102,12 @@ public final class KubernetesNode implements Closeable {
      * @param variables of its environment beside the usual ones
      */
     public Agent launch(String... variables) {
-        agent = Agent.startInPod(node, api.uri().toString(), variables);
+        return launch(Environment.program(), variables);
+    }
+
+    /** The same with another release's program. */
+    public Agent launch(Path program, String... variables) {
+        agent = Agent.startInPod(program, node, api.uri().toString(), variables);
         return agent;
     }
 
@@ -131,6 +143,14 @@ public final class KubernetesNode implements Closeable {
         return pod;
     }
 
+    /** The same for an agent with {@link Lab#IPV6_RANGE}. */
+    public TestPod runDualStack(String name) throws IOException {
+        publishPod(name, "");
+        TestPod pod = attach(name);
+        publishPod(name, pod.address(), pod.withDerivedIpv6(Lab.IPV6_RANGE).address());
+        return pod;
+    }
+
     /** Detaches a pod, and deletes it from the API server. */
     public void delete(String name) throws IOException {
         assertThat(call("DEL", name).status()).isZero();
@@ -141,13 +161,19 @@ public final class KubernetesNode implements Closeable {
 
     /** Publishes a pod on the API server. Blank addresses are left out. */
     public void publishPod(String name, String... addresses) {
+        publishLabelledPod(name, List.of(), addresses);
+    }
+
+    /** The same with further labels, whose values are empty. */
+    public void publishLabelledPod(String name, List<String> labels, String... addresses) {
+        String more = labels.stream().map(label -> "'" + label + "':'',").collect(Collectors.joining());
         String known = Stream.of(addresses)
                 .filter(address -> !address.isEmpty())
                 .map(address -> "{'ip':'" + address + "'}")
                 .collect(Collectors.joining(","));
         api.put(
                 "pods",
-                object("{'metadata':{'namespace':'shop','name':'" + name + "','labels':{'app':'"
+                object("{'metadata':{'namespace':'shop','name':'" + name + "','labels':{" + more + "'app':'"
                         + name.replaceAll("-.*", "") + "'}},'spec':{'nodeName':'" + node.name()
                         + "','containers':[{'name':'main'}]},'status':{'phase':'Pending','podIPs':["
                         + known + "]}}"));
@@ -202,6 +228,22 @@ public final class KubernetesNode implements Closeable {
                 "networkpolicies",
                 object("{'metadata':{'namespace':'shop','name':'" + app + "'},'spec':{'podSelector':{'matchLabels':"
                         + "{'app':'" + app + "'}}," + rules + "}}"));
+    }
+
+    /** Puts a cluster policy for the pods of an app in force, and defines the resource at the first use. */
+    public void putClusterPolicy(String name, String tier, int priority, String app, String rules) {
+        if (api.objects("clusternetworkpolicies").isEmpty()) {
+            api.define(ClusterPolicy.GROUP, "clusternetworkpolicies", "v1alpha2");
+        }
+        api.put(
+                "clusternetworkpolicies",
+                object("{'metadata':{'name':'%s'},'spec':{'tier':'%s','priority':%d,'subject':%s,%s}}"
+                        .formatted(name, tier, priority, clusterPods(app), rules)));
+    }
+
+    /** As a cluster policy names the pods of an app. */
+    public static String clusterPods(String app) {
+        return "{'pods':" + pods(app) + "}";
     }
 
     /** As a policy names the pods of an app. */

@@ -260,8 +260,13 @@ public final class RealKubernetes {
 
     /** A pod that runs, seen from the lab. */
     public TestPod pod(String name) {
+        return pod("default", name);
+    }
+
+    /** The same in another namespace. The pod's name must be unique in the cluster. */
+    public TestPod pod(String namespace, String name) {
         lab.removeNamespace(name);
-        String address = kubectl("get", "pod", name, "--output=jsonpath={.status.podIP}");
+        String address = kubectl("get", "pod", name, "--namespace=" + namespace, "--output=jsonpath={.status.podIP}");
         // Its processes are known by their environment.
         String file = Lab.shell("grep -lzx HOSTNAME=%s /proc/[0-9]*/environ | head -n 1".formatted(name))
                 .output();

@@ -43,6 +43,7 @@ public final class AgentlessPolicyCluster implements Closeable {
                     .forEach((name, addresses) -> node.getValue()
                             .node(
                                     name,
+                                    SimulatedCluster.nodeLabels(name),
                                     addresses.stream()
                                             .map(AgentlessPolicyCluster::address)
                                             .toList()));

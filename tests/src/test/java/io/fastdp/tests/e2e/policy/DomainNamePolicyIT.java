@@ -1,0 +1,202 @@
+package io.fastdp.tests.e2e.policy;
+
+import static io.fastdp.tests.lab.policy.BuildJobNetwork.CACHE;
+import static io.fastdp.tests.lab.policy.BuildJobNetwork.SERVICE;
+import static io.fastdp.tests.lab.policy.BuildJobNetwork.SERVICE6;
+import static io.fastdp.tests.lab.policy.BuildJobNetwork.resolve;
+import static io.fastdp.tests.lab.policy.LabDnsServer.addressOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.queue.PacketQueue;
+import io.fastdp.policy.table.RuleAction;
+import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Releases;
+import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.policy.BuildJobNetwork;
+import io.fastdp.tests.lab.policy.OutsideServers;
+import io.fastdp.tests.lab.policy.PodSockets;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A pod reaches the addresses of the names that a cluster policy lists, at its first attempt, and no others. */
+@AnyKernel
+class DomainNamePolicyIT {
+    private static final int NAMES = Environment.thorough() ? 1000 : 100;
+    private static final String KNOWN = addressOf("1.ok.test");
+
+    @Test
+    void onlyListedNamesAreReached() throws IOException {
+        try (BuildJobNetwork network = new BuildJobNetwork()) {
+            network.start(false);
+            assertNewAddressesConnectAtOnce(network, NAMES);
+            assertEveryKindOfAnswerCounts(network);
+            assertOthersAreBlocked(network);
+            assertChangedPolicyKnowsEarlierAnswers(network);
+            assertOutageKeepsKnownAddresses(network);
+        }
+    }
+
+    @Thorough
+    @Test
+    void fastPathsHideNoAnswer() throws IOException {
+        try (BuildJobNetwork network = new BuildJobNetwork("EBPF=1", "DIRECT_ROUTING=1")) {
+            network.start(true);
+            Await.until(
+                    "the cache",
+                    Lab.COMMAND_LIMIT,
+                    network.agent()::log,
+                    () -> network.agent().http("/status").output().contains("eBPF: on for"));
+            assertNewAddressesConnectAtOnce(network, NAMES);
+            assertEveryKindOfAnswerCounts(network);
+            assertOthersAreBlocked(network);
+        }
+    }
+
+    @Thorough
+    @Test
+    void withoutTheQueueARetransmissionConnectsAndTheDoctorSaysSo() throws IOException {
+        try (BuildJobNetwork network = new BuildJobNetwork();
+                PacketQueue taken = network.kubernetes()
+                        .node()
+                        .inside(() -> PacketQueue.open(NetlinkKernel.host(), RuleAction.Hold.QUEUE, 1))) {
+            network.start(false);
+
+            network.inPod(() -> PodSockets.connect(resolve("1.ok.test"), OutsideServers.PORT)
+                    .close());
+
+            assertThat(taken.receive(Duration.ZERO))
+                    .as("packets sent to another program's queue")
+                    .isEmpty();
+            assertThat(network.kubernetes().node().fastdp("doctor").output())
+                    .containsIgnoringWhitespaces("may need a retransmission");
+        }
+    }
+
+    @Thorough
+    @Test
+    void flagReplacesTheTrustedServers() throws IOException {
+        try (BuildJobNetwork network = new BuildJobNetwork("EXTRA_ARGS=--policy-dns-servers=" + CACHE)) {
+            network.start(false);
+
+            network.inPod(() -> {
+                PodSockets.lookUp(CACHE, "2.ok.test");
+                network.outside().assertOnlyLastIsReached(resolve("1.ok.test"), addressOf("2.ok.test"));
+            });
+        }
+    }
+
+    @Thorough
+    @Test
+    void rollbackEndsTheRulesAndKeepsNetworkPolicy() throws IOException {
+        try (BuildJobNetwork network = new BuildJobNetwork()) {
+            KubernetesNode kubernetes = network.kubernetes();
+            kubernetes.allow("dns", "build");
+            network.start(false);
+            network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("1.ok.test")));
+
+            network.agent().stop();
+            kubernetes.launch(Releases.latestProgram(), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+            kubernetes.awaitEnforced();
+
+            network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("2.no.test")));
+            assertThat(kubernetes
+                            .node()
+                            .run("nft", "list table inet fastdp-policy")
+                            .output())
+                    .contains("ingress/shop/dns")
+                    .doesNotContain("tiers");
+        }
+    }
+
+    /** Half of the names get one datagram, which nothing repeats, and the others a TCP connection. */
+    static void assertNewAddressesConnectAtOnce(BuildJobNetwork network, int count) {
+        network.inPod(() -> {
+            for (int i = 1; i <= count; i++) {
+                if (i % 2 == 0) {
+                    network.outside().assertOnlyLastIsReached(resolve(i + ".ok.test"));
+                } else {
+                    PodSockets.connect(resolve(i + ".ok.test"), OutsideServers.PORT)
+                            .close();
+                }
+            }
+        });
+        assertThat(network.deniedPackets())
+                .as("packets that had to be sent again")
+                .isZero();
+    }
+
+    static void assertEveryKindOfAnswerCounts(BuildJobNetwork network) {
+        network.inPod(() -> {
+            int number = 2000;
+            for (String server : List.of(SERVICE, SERVICE6, CACHE)) {
+                for (String domain : List.of(".a.b.OK.test", ".alias.test", ".large.ok.test", ".v6.ok.test")) {
+                    PodSockets.lookUp(server, ++number + domain);
+                    network.outside().assertOnlyLastIsReached(addressOf(number + domain));
+                    PodSockets.lookUpOverTcp(server, ++number + domain);
+                    network.outside().assertOnlyLastIsReached(addressOf(number + domain));
+                }
+            }
+        });
+    }
+
+    static void assertOthersAreBlocked(BuildJobNetwork network) {
+        network.inPod(() -> {
+            // The same server is not trusted when a pod asks it directly, since any pod could play it.
+            PodSockets.lookUp(network.dnsPod().address(), "3001.ok.test");
+            PodSockets.send(KNOWN, 444, new byte[1]);
+            network.outside()
+                    .assertOnlyLastIsReached(
+                            addressOf("3001.ok.test"),
+                            resolve("3002.no.test"),
+                            resolve("3003.v6.no.test"),
+                            addressOf("3004.ok.test"),
+                            resolve("3005.ok.test"));
+        });
+        String line = " to " + addressOf("3002.no.test")
+                + ", egress denied by Admin policy build spec.egress[2] (rest); the pod had looked up 3002.no.test";
+        Await.until(
+                line,
+                Lab.COMMAND_LIMIT,
+                network.agent()::log,
+                () -> network.agent().log().contains(line));
+        assertThat(network.deniedPackets()).isEqualTo(5);
+        assertThat(network.kubernetes()
+                        .node()
+                        .fastdp("policy", "explain", "build-0", "3005.ok.test", "443")
+                        .orFail()
+                        .output())
+                .contains("accepted by Admin policy build spec.egress[1] (mirrors)");
+    }
+
+    private static void assertChangedPolicyKnowsEarlierAnswers(BuildJobNetwork network) {
+        network.allowNames("'*.ok.test','3002.no.test'");
+
+        network.inPod(() -> PodSockets.connect(addressOf("3002.no.test"), OutsideServers.PORT)
+                .close());
+    }
+
+    private static void assertOutageKeepsKnownAddresses(BuildJobNetwork network) {
+        long pid = network.agent().pid();
+        Lab.shell("kill -STOP " + pid).orFail();
+        network.inPod(() ->
+                network.outside().assertOnlyLastIsReached(resolve("4001.no.test"), resolve("4002.ok.test"), KNOWN));
+        network.agent().kill();
+        network.inPod(() ->
+                network.outside().assertOnlyLastIsReached(resolve("4003.no.test"), resolve("4004.ok.test"), KNOWN));
+
+        network.launchAgain();
+        network.kubernetes().awaitEnforced();
+
+        network.inPod(() -> {
+            network.outside().assertOnlyLastIsReached(addressOf("4004.ok.test"), KNOWN);
+            network.outside().assertOnlyLastIsReached(resolve("4003.no.test"), resolve("4004.ok.test"));
+        });
+    }
+}
