@@ -133,6 +133,9 @@ class MetricsPageTest {
                         "fastdp_policy_repairs_total 63.0",
                         "fastdp_policy_faults_total 64.0",
                         "fastdp_policy_dropped_packets_total{reason=\"refuse-ingress\"} 65.0",
+                        "fastdp_policy_denied_connections_total{direction=\"egress\",policy=\"nodes\",rule=\"all\",tier=\"Admin\"} 67.0",
+                        "fastdp_policy_name_addresses 68.0",
+                        "fastdp_policy_name_evictions_total 69.0",
                         "weavenpc_blocked_connections_total{dport=\"5432\",protocol=\"tcp\"} 66.0",
                         "weavenpc_policy_enforcement_errors 126.0");
         assertThat(MetricsPage.text(CapturedReport.status(1), counters(), PROCESS))

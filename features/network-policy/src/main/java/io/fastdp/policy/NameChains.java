@@ -109,6 +109,9 @@ record NameChains(NameResolution resolution, Set<IpVersion> families, List<InetA
                 NftVerdict.RETURN,
                 new Match.IsNot(Field.PROTOCOL, Protocol.UDP.number()),
                 new Match.IsNot(Field.PROTOCOL, Protocol.TCP.number()))));
+        // Most responses to a pod are empty, because its resolver tries several search domains.
+        rules.add(Rule.of(
+                NftVerdict.RETURN, Match.is(Field.PROTOCOL, Protocol.UDP.number()), Match.is(Field.DNS_ANSWERS, 0)));
         pods.forEach(pod -> rules.add(
                 Rule.of(new RuleAction.Copy(), new Match.Address(Field.destination(IpVersion.of(pod)), pod))));
         return rules;

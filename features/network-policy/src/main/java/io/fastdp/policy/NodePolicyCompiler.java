@@ -166,12 +166,11 @@ final class NodePolicyCompiler {
                 setVerdicts(member.addresses(), Run::unknown);
                 unknown.addAll(cluster.attachments(member.pod().name()));
             } else {
-                subjects.add(new Subject(
-                        member,
-                        isolation,
-                        cluster.clusterPolicies().stream()
-                                .filter(policy -> member.matches(policy.subjects()))
-                                .toList()));
+                List<ClusterPolicy> applying = cluster.clusterPolicies().stream()
+                        .filter(policy -> member.matches(policy.subjects()))
+                        .toList();
+                applying.forEach(policy -> table.policies().add(policy.name()));
+                subjects.add(new Subject(member, isolation, applying));
             }
         }
 

@@ -175,7 +175,6 @@ final class TierCompiler {
             List<Rule> rules = new ArrayList<>();
             subjects.asMap().forEach((policy, addresses) -> {
                 if (policy.tier() == tier) {
-                    table.policies().add(policy.name());
                     Match isSubject = Match.in(set(addresses), pod);
                     rules.add(
                             inputs.refused().contains(policy.name())

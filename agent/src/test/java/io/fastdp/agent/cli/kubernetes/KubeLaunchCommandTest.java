@@ -2,6 +2,7 @@ package io.fastdp.agent.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.net.InetAddresses;
 import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.kubernetes.KubernetesClusterClient;
@@ -320,9 +321,11 @@ class KubeLaunchCommandTest {
         environment.put("EXTRA_ARGS", NAME + " --allow-mcast=false --max-list-size=2048 --bridge-port-name=x");
         environment.put("EXPECT_NPC", "1");
         launched.clear();
-        LaunchConfig config = launch("--strict-policies");
+        LaunchConfig config = launch("--strict-policies", "--policy-dns-servers=10.0.0.2, fd00::2");
 
-        assertThat(enforced).contains(new PolicyOptions(false, true, Set.of()));
+        assertThat(enforced)
+                .contains(new PolicyOptions(
+                        false, true, Set.of(InetAddresses.forString("10.0.0.2"), InetAddresses.forString("fd00::2"))));
         assertThat(config.withoutEffect())
                 .hasSize(2)
                 .allMatch(line -> line.contains("has no effect yet: network policies need neither"));

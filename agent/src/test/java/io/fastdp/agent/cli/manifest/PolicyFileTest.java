@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,40 @@ class PolicyFileTest {
               - ports:
                 - port: 5432
             """;
+
+    private static final String CLUSTER_POLICY = """
+            apiVersion: policy.networking.k8s.io/v1alpha2
+            kind: ClusterNetworkPolicy
+            metadata: {name: nodes}
+            spec:
+              tier: Admin
+              priority: 1
+              subject: {pods: {podSelector: {}}}
+              egress:
+              - action: Deny
+                to: [{nodes: {}}]
+                protocols: [{tcp: {destinationPort: {range: {start: 1, end: 9}}}}]
+            """;
+
+    @Test
+    void clusterPolicyHasNoNamespace() throws IOException {
+        assertThat(names(read(CLUSTER_POLICY + "---\n" + POLICY))).containsExactly("/nodes", "shop/db");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "v1alpha2 | v1alpha1 | write apiVersion: policy.networking.k8s.io/v1alpha2",
+                "egress: | egres: | has the field \"egres\"",
+                "podSelector: {} | namespaceSelector: {} | spec.subject.pods.podSelector is missing",
+                "end: 9 | end: 1 | write it as a number",
+                "{destinationPort: {range: {start: 1, end: 9}}} | {} | a range from 1 to 65535",
+                "{tcp: {destinationPort: {range: {start: 1, end: 9}}}} | {destinationNamedPort: ssh} | which only pods and namespaces have"
+            })
+    void clusterPolicyThatKubernetesWouldRefuseIsAnError(String right, String wrong, String message) {
+        assertThatThrownBy(() -> read(CLUSTER_POLICY.replace(right, wrong))).hasMessageContaining(message);
+    }
 
     private static PolicyFile read(String text) throws IOException {
         return read(text.getBytes(StandardCharsets.UTF_8));

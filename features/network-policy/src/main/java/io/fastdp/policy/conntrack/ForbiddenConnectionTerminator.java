@@ -2,11 +2,14 @@ package io.fastdp.policy.conntrack;
 
 import io.fastdp.base.retry.RetryTimer;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.ConnectionVerdict;
 import io.fastdp.policy.ConnectionVerdict.Side;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.model.NamespacedName;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -17,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * their conntrack entries. Without that option they continue. Confined to one thread.
  */
 public final class ForbiddenConnectionTerminator {
+    private static final int MAX_REMEMBERED = 10_000;
     private static final Logger LOG = LoggerFactory.getLogger(ForbiddenConnectionTerminator.class);
 
     private final ConntrackCleaner connections;
@@ -50,9 +54,16 @@ public final class ForbiddenConnectionTerminator {
     public void end(PolicyEvaluator evaluator, Predicate<NamespacedName> isLocal) {
         retry.attempted(nanoClock.getAsLong());
         try {
-            int ended = connections.endAll(flow -> {
-                ConnectionVerdict now = evaluator.explain(flow);
-                return isForbidden(now.egress(), isLocal) || isForbidden(now.ingress(), isLocal);
+            // Many connections differ only in their source ports, and cluster policies can have thousands of rules.
+            Map<AttemptedConnection, Boolean> verdicts = new HashMap<>();
+            int ended = connections.endAll(tracked -> {
+                if (verdicts.size() == MAX_REMEMBERED) {
+                    verdicts.clear();
+                }
+                return verdicts.computeIfAbsent(tracked, flow -> {
+                    ConnectionVerdict now = evaluator.explain(flow);
+                    return isForbidden(now.egress(), isLocal) || isForbidden(now.ingress(), isLocal);
+                });
             });
             lastError = "";
             isWaiting = false;

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * always among those. The listener runs two threads, and its methods are for a third.
  */
 public final class AnswerListener implements Closeable {
-    /** The bursts of some dozen pods fit into these two buffers at once; the rules limit each pod's rate. */
+    /** The largest bursts of eight pods fit into these two buffers at once; the rules limit each pod's rate. */
     private static final int COPY_BUFFER_BYTES = 8 << 20;
 
     private static final int QUEUE_CAPACITY = 8192;

@@ -374,9 +374,10 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         }
         Set<NamespacedName> isolating = new HashSet<>();
         boolean isUnknown = false;
+        PolicyEvaluator evaluator = state.evaluator();
         for (InetAddress address : itsAddresses) {
-            isUnknown |= state.evaluator().isUnknown(address);
-            isolating.addAll(state.evaluator().policiesAt(address));
+            isUnknown |= evaluator.isUnknown(address);
+            isolating.addAll(evaluator.policiesAt(address));
         }
         if (isUnknown && lists.outages().isEmpty() && waited.compareTo(POD_LISTING_TIMEOUT) < 0) {
             return false;
@@ -416,6 +417,10 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
                 .forEach(policy -> doubts.add("the kernel rejects the rules of network policy " + policy
                         + ": pods that it isolates have no connections"));
         doubts.addAll(lists.doubts());
+        if (phase == Phase.OTHER && policies.keySet().stream().anyMatch(NamespacedName::isClusterScoped)) {
+            doubts.add("ClusterNetworkPolicy objects are not enforced on this node while "
+                    + PolicyAgent.OTHER_CONTROLLER + " runs");
+        }
         troubles.addAll(doubts);
         troubles.addAll(isEnforcing() ? names.problems() : List.of());
         if (!handover.lastError().isEmpty()) {

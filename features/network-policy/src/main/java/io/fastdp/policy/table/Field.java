@@ -32,6 +32,8 @@ public enum Field {
     SOURCE_PORT(FieldType.PORT, PacketField.SOURCE_PORT),
     ICMPV6_TYPE(FieldType.PROTOCOL, PacketField.transport(0, 1)),
     TCP_FLAGS(FieldType.PROTOCOL, PacketField.transport(13, 1)),
+    /** The number of answer records in a DNS message over UDP. */
+    DNS_ANSWERS(FieldType.PORT, PacketField.transport(14, 2)),
     /** Bits: {@link #INVALID}, {@link #ESTABLISHED}, {@link #RELATED}. */
     CONNECTION_STATE(FieldType.MARK, PacketField.CONNECTION_STATE),
     /** 0 in the direction in which the connection was opened, and 1 in a reply. */

@@ -22,7 +22,7 @@ public final class RuleEncoder {
     /** The limits of each pod's DNS responses, and of its packets that wait for them. */
     private static final int PACKETS_PER_SECOND = 2000;
 
-    private static final int PACKET_BURST = 200;
+    private static final int PACKET_BURST = 1000;
     private static final int COPIED_OCTETS_PER_SECOND = 1 << 20;
 
     private final boolean canReset;

@@ -1,11 +1,9 @@
 package io.fastdp.tests.bench.containers;
 
-import io.fastdp.base.json.Json;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.policy.AttachedContainer;
 import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyState;
-import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.kernel.KernelTables;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.testing.LargeCluster;
@@ -181,20 +179,12 @@ class PolicyBench {
 
     private static double liveMebibytes(LargeCluster cluster) throws IOException {
         try (KubernetesNode kubernetes = new KubernetesNode()) {
-            cluster.tell(event -> kubernetes.api().put(resource(event.kind()), served(kubernetes, event)));
+            cluster.tell(event -> kubernetes.publish(new Event(event.kind(), event.name(), served(kubernetes, event))));
             Agent agent = kubernetes.launch();
             agent.awaitReady();
             kubernetes.awaitStatus(cluster.size() == 0 ? "Status: the cluster has none" : "Status: in force");
             return agent.liveMebibytes();
         }
-    }
-
-    private static String resource(Kind kind) {
-        return switch (kind) {
-            case NAMESPACE -> "namespaces";
-            case POD -> "pods";
-            case POLICY -> "networkpolicies";
-        };
     }
 
     private static Map<String, Object> served(KubernetesNode kubernetes, Event event) {
@@ -205,7 +195,7 @@ class PolicyBench {
         return object;
     }
 
-    /** With numbers as a server writes them, and the name of the node that there is. */
+    /** With the name of the node that there is. */
     private static Object json(String node, Object value) {
         if (value instanceof Map<?, ?> map) {
             Map<String, Object> object = new LinkedHashMap<>();
@@ -214,9 +204,6 @@ class PolicyBench {
         }
         if (value instanceof List<?> list) {
             return list.stream().map(each -> json(node, each)).toList();
-        }
-        if (value instanceof Integer number) {
-            return Json.decimal(number);
         }
         return value.equals(LargeCluster.HERE) ? node : value;
     }

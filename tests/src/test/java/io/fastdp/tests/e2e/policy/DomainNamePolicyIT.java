@@ -23,6 +23,8 @@ import io.fastdp.tests.lab.policy.PodSockets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A pod reaches the addresses of the names that a cluster policy lists, at its first attempt, and no others. */
@@ -76,6 +78,42 @@ class DomainNamePolicyIT {
                     .isEmpty();
             assertThat(network.kubernetes().node().fastdp("doctor").output())
                     .containsIgnoringWhitespaces("may need a retransmission");
+        }
+    }
+
+    @Thorough
+    @Test
+    void floodOfOnePodDoesNotStopAnother() throws IOException {
+        try (BuildJobNetwork network = new BuildJobNetwork()) {
+            network.start(false);
+            network.kubernetes().runDualStack("build-1");
+            AtomicBoolean isOver = new AtomicBoolean();
+            CompletableFuture<Integer> flood = CompletableFuture.supplyAsync(() -> network.kubernetes()
+                    .lab()
+                    .inside("build-1", () -> {
+                        int count = 0;
+                        while (!isOver.get()) {
+                            PodSockets.lookUp(SERVICE, 10_000 + count++ % 50_000 + ".large.ok.test");
+                            PodSockets.send("198.19.1.1", 1, new byte[1]);
+                        }
+                        return count;
+                    }));
+            try {
+                Await.until(
+                        "a full table",
+                        Lab.COMMAND_LIMIT,
+                        network.agent()::log,
+                        () -> network.agent().http("/status").output().contains("of pod shop/build-1 were forgotten"));
+                network.inPod(() -> {
+                    for (int i = 1; i <= NAMES; i++) {
+                        network.outside().assertOnlyLastIsReached(resolve(i + ".ok.test"));
+                    }
+                    network.outside().assertOnlyLastIsReached(KNOWN);
+                });
+            } finally {
+                isOver.set(true);
+            }
+            assertThat(flood.join()).isPositive();
         }
     }
 

@@ -3,8 +3,10 @@ package io.fastdp.tests.lab.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.base.json.Json;
+import io.fastdp.base.json.JsonWriter;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.testing.SimulatedCluster;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
 
 /**
  * A node of a cluster with a fake API server. Its agent enforces network policies, and its pods are attached through
- * CNI. All pods are in the namespace {@code shop}, and the {@code app} label of each is the first part of its name.
+ * CNI. Pods are in the namespace {@code shop} unless a test names another, and the {@code app} label of each is the first part of its name.
  */
 public final class KubernetesNode implements Closeable {
     /** Of each pod. */
@@ -45,6 +47,8 @@ public final class KubernetesNode implements Closeable {
     private Agent agent;
     private int containers;
     private final Map<String, Integer> latestContainers = new ConcurrentHashMap<>();
+
+    private final Map<String, String> namespaces = new ConcurrentHashMap<>();
 
     public KubernetesNode() throws IOException {
         this(Lab.Underlay.IPV4);
@@ -193,6 +197,22 @@ public final class KubernetesNode implements Closeable {
         return TestPod.existing(lab, name, address.group(1));
     }
 
+    /** The same for a pod of another namespace. */
+    public TestPod attach(String namespace, String name) throws IOException {
+        namespaces.put(name, namespace);
+        return attach(name);
+    }
+
+    /** Publishes an added or changed object of a simulated cluster on the API server. */
+    public void publish(SimulatedCluster.Event event) {
+        String resource = switch (event.kind()) {
+            case NAMESPACE -> "namespaces";
+            case POD -> "pods";
+            case POLICY -> event.name().isClusterScoped() ? "clusternetworkpolicies" : "networkpolicies";
+        };
+        api.put(resource, object(JsonWriter.compact(event.object())));
+    }
+
     /** What the agent answers to an ADD for a pod whose namespace is there. */
     public Answer add(String pod) throws IOException {
         latestContainers.put(pod, ++containers);
@@ -213,7 +233,8 @@ public final class KubernetesNode implements Closeable {
                                 "CNI_NETNS",
                                 "/run/netns/" + pod,
                                 "CNI_ARGS",
-                                "IgnoreUnknown=1;K8S_POD_NAMESPACE=shop;K8S_POD_NAME=" + pod))
+                                "IgnoreUnknown=1;K8S_POD_NAMESPACE=" + namespaces.getOrDefault(pod, "shop")
+                                        + ";K8S_POD_NAME=" + pod))
                 .ask(socket(), CONFIG);
     }
 

@@ -110,9 +110,7 @@ public final class AgentlessPolicyCluster implements Closeable {
 
     /** Those of TCP and UDP that arrived. */
     public Set<ConnectionProbe> arrived(ConnectionProbe... probes) throws IOException {
-        try (ProbeRunner connector = new ProbeRunner(network)) {
-            return connector.connect(List.of(probes));
-        }
+        return ProbeRunner.arrived(network, List.of(probes));
     }
 
     @Override

@@ -89,11 +89,9 @@ public final class ConnectionAttempts {
 
     /** Tries all connections, and returns those whose verdict differs from the expected one. */
     public List<ConnectionProbe> mismatches() throws IOException {
-        try (ProbeRunner connector = new ProbeRunner(lab)) {
-            Set<ConnectionProbe> arrived = connector.connect(probes);
-            return probes.stream()
-                    .filter(probe -> arrived.contains(probe) != probe.allowed())
-                    .toList();
-        }
+        Set<ConnectionProbe> arrived = ProbeRunner.arrived(lab, probes);
+        return probes.stream()
+                .filter(probe -> arrived.contains(probe) != probe.allowed())
+                .toList();
     }
 }

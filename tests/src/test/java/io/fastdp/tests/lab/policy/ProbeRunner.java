@@ -46,12 +46,18 @@ public final class ProbeRunner implements Closeable {
     private final ByteBuffer received = ByteBuffer.allocate(Integer.BYTES);
     private static int ports;
 
-    ProbeRunner(Ends ends) throws IOException {
+    private ProbeRunner(Ends ends) throws IOException {
         this.ends = ends;
     }
 
     /** Those of which the first packet arrived, and with TCP the answer. */
-    Set<ConnectionProbe> connect(Collection<ConnectionProbe> probes) throws IOException {
+    public static Set<ConnectionProbe> arrived(Ends ends, Collection<ConnectionProbe> probes) throws IOException {
+        try (ProbeRunner runner = new ProbeRunner(ends)) {
+            return runner.connect(probes);
+        }
+    }
+
+    private Set<ConnectionProbe> connect(Collection<ConnectionProbe> probes) throws IOException {
         List<ConnectionProbe> order = new ArrayList<>(probes);
         order.sort((one, other) -> Boolean.compare(one.allowed(), other.allowed()));
         listen(order);

@@ -2,6 +2,7 @@ package io.fastdp.tests.lab.traffic;
 
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NativeMemory;
+import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.FrameBatch;
 import io.fastdp.netlink.packet.FrameQueue;
 import io.fastdp.netlink.packet.FrameSocket;
@@ -11,7 +12,9 @@ import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
 import io.fastdp.tests.lab.policy.PolicyNetwork;
+import io.fastdp.tests.lab.policy.ProbeRunner;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
@@ -35,10 +39,17 @@ public final class RawPacketSender {
     private static final long LIMIT_MILLIS = 60_000;
     private static final int AGAIN_MILLIS = 200;
 
-    private final PolicyNetwork network;
+    private final ProbeRunner.Ends network;
+    private final Function<InetAddress, MacAddress> macs;
 
     public RawPacketSender(PolicyNetwork network) {
+        this(network, address -> PolicyNetwork.mac(List.of(address.getHostAddress())));
+    }
+
+    /** @param macs the MAC addresses of the pods */
+    public RawPacketSender(ProbeRunner.Ends network, Function<InetAddress, MacAddress> macs) {
         this.network = network;
+        this.macs = macs;
     }
 
     /** Those that arrived. */
@@ -79,7 +90,7 @@ public final class RawPacketSender {
     }
 
     private FrameSocket open(String pod) throws IOException {
-        try (RouteNetlink route = RouteNetlink.open(network.namespace(pod).kernel())) {
+        try (RouteNetlink route = network.inside(pod, () -> RouteNetlink.open(NetlinkKernel.host()))) {
             LinkIndex link = route.links().get("eth0").map(Link::index).orElseThrow();
             return network.inside(pod, () -> FrameSocket.open(link, "eth0", 1 << 20));
         }
@@ -123,11 +134,11 @@ public final class RawPacketSender {
         }
     }
 
-    private static byte[] frame(ConnectionProbe probe, int number) {
+    private byte[] frame(ConnectionProbe probe, int number) {
         byte[] payload = probe.protocol().equals("ICMP") ? echoRequest(number) : init(probe, number);
         ByteBuffer frame = ByteBuffer.allocate(ETHERNET + IPV4 + payload.length);
-        write(PolicyNetwork.mac(List.of(probe.to().getHostAddress())), frame);
-        write(PolicyNetwork.mac(List.of(probe.from().getHostAddress())), frame);
+        write(macs.apply(probe.to()), frame);
+        write(macs.apply(probe.from()), frame);
         frame.putShort((short) 0x0800);
         ByteBuffer header = ByteBuffer.allocate(IPV4)
                 .putShort((short) 0x4500)
