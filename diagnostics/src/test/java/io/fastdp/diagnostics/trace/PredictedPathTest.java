@@ -337,6 +337,14 @@ class PredictedPathTest {
     }
 
     @Test
+    void egressPolicyEndsThePathToAnExternalAddress() {
+        dialOutside();
+        policies = new Policies(true, Optional.of("egress: denied by rule 1"), Optional.empty(), "");
+
+        assertThat(end()).isEqualTo("policies egress: denied by rule 1");
+    }
+
+    @Test
     void hostThatRefusesToRouteEndsThePath() {
         dialOutside();
         refusal = Optional.of(new HostFault(HostFault.HOST, "does not forward", "sysctl", List.of()));

@@ -48,14 +48,15 @@ class PacketQueueKernelTest {
         try (TestNamespace host = TestNamespace.create();
                 NftNetlink nft = host.nftables();
                 PacketQueue queue = PacketQueue.open(host.kernel(), QUEUE, 10);
+                DatagramChannel sender = host.udp(TestNamespace.IPV4, PORT + 1);
                 DatagramChannel receiver = host.udp(TestNamespace.IPV4, PORT)) {
             try {
                 queueOnce(nft, false);
             } catch (RefusedChangeException e) {
                 queueOnce(nft, true);
             }
-            host.send(TestNamespace.IPV4, 1000, PORT);
-            host.send(TestNamespace.IPV4, 1001, PORT);
+            sender.send(ByteBuffer.allocate(4), receiver.getLocalAddress());
+            sender.send(ByteBuffer.allocate(4), receiver.getLocalAddress());
 
             int newest = queue.receive(Duration.ofSeconds(30)).orElseThrow();
             receiver.configureBlocking(false);

@@ -34,6 +34,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Cluster policies hold between agents that use openvswitch, on a kernel with IPVS and nftables' own {@code queue}. */
@@ -41,6 +42,8 @@ import org.junit.jupiter.api.Test;
 @Thorough
 class DatapathClusterPolicyIT {
     private static final int SETS = 8;
+    private static final String EXPLAIN = "GET /policy/explain?source=%s&destination=%s&port=%d/%s HTTP/1.1\r\n"
+            + "Host: 127.0.0.1\r\nConnection: close\r\n\r\n";
     private static final List<String> NAMESPACES = List.of("a", "b");
 
     private final Map<String, TestPod> pods = new LinkedHashMap<>();
@@ -145,21 +148,22 @@ class DatapathClusterPolicyIT {
 
     /** The explanations agree with the model once the agent has received all changes. */
     private static void awaitExplanations(KubernetesNode node, List<ConnectionProbe> probes) throws IOException {
+        AtomicReference<String> mismatch = new AtomicReference<>();
         Await.until(
                 "the model's verdicts in policy explain",
                 Lab.COMMAND_LIMIT,
-                node.agent()::log,
+                mismatch::get,
                 () -> node.node().inside(() -> {
                     for (ConnectionProbe probe : probes) {
                         String answer = Agent.answer(
-                                "GET /policy/explain?source=%s&destination=%s&port=%d/%s"
-                                        .formatted(
-                                                probe.source(),
-                                                probe.destination(),
-                                                probe.port(),
-                                                probe.protocol().toLowerCase(Locale.ROOT)),
+                                EXPLAIN.formatted(
+                                        probe.from().getHostAddress(),
+                                        probe.to().getHostAddress(),
+                                        probe.port(),
+                                        probe.protocol().toLowerCase(Locale.ROOT)),
                                 60_000);
                         if (!answer.contains(probe.allowed() ? "allowed: " : "blocked: ")) {
+                            mismatch.set(probe + "\n" + answer);
                             return false;
                         }
                     }
