@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param <V> the value
  */
 public final class FairTable<O, K, V> {
-    /** @param weight how much of the capacity the entry takes */
+    /** A value with its owner and key. The weight is how much of the capacity it takes. */
     public record Entry<O, K, V>(O owner, K key, V value, int weight) {}
 
     private final class Share {

@@ -1,5 +1,7 @@
 package io.fastdp.policy.names;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import io.fastdp.netlink.IpVersion;
@@ -60,7 +62,7 @@ public final class NameSets {
 
     /** The set as of the last {@link #applyChanges}. */
     SetSpec spec(IpVersion family) {
-        return specs.get(family);
+        return requireNonNull(specs.get(family));
     }
 
     /** Returns the sets that have changed since the last call. */

@@ -180,7 +180,9 @@ class ClusterPolicyBench {
             List<Double> added = new ArrayList<>();
             network.inPod(() -> {
                 for (int i = 1; i <= NAMES; i++) {
-                    added.add(millisToConnect(i + ".ok.test") - millisToConnect(i + ".ok.test"));
+                    double first = millisToConnect(i + ".ok.test");
+                    double known = millisToConnect(i + ".ok.test");
+                    added.add(first - known);
                 }
             });
             String counters = Lab.run("build-0", "nstat", "-asz", "TcpExtTCPSynRetrans")

@@ -42,8 +42,12 @@ import org.junit.jupiter.api.Test;
 @Thorough
 class DatapathClusterPolicyIT {
     private static final int SETS = 8;
-    private static final String EXPLAIN = "GET /policy/explain?source=%s&destination=%s&port=%d/%s HTTP/1.1\r\n"
-            + "Host: 127.0.0.1\r\nConnection: close\r\n\r\n";
+    private static final String EXPLAIN = """
+            GET /policy/explain?source=%s&destination=%s&port=%d/%s HTTP/1.1\r
+            Host: 127.0.0.1\r
+            Connection: close\r
+            \r
+            """;
     private static final List<String> NAMESPACES = List.of("a", "b");
 
     private final Map<String, TestPod> pods = new LinkedHashMap<>();

@@ -57,7 +57,7 @@ public final class BuildJobNetwork implements Closeable {
                 .toArray(String[]::new);
     }
 
-    /** @param isServerRemote whether the DNS server's pod is on a second node */
+    /** Starts the agent and the pods. A remote DNS server runs on a second node. */
     public void start(boolean isServerRemote) throws IOException {
         Node node = kubernetes.node();
         KubernetesNode ofServer = isServerRemote ? new KubernetesNode(kubernetes) : kubernetes;
@@ -99,7 +99,7 @@ public final class BuildJobNetwork implements Closeable {
         });
     }
 
-    /** @param patterns quoted with ', and separated by commas */
+    /** Allows these patterns, which are quoted with ' and separated by commas. */
     public void allowNames(String patterns) {
         kubernetes.putClusterPolicy("build", "Admin", 10, "build", RULES.formatted(patterns));
     }
