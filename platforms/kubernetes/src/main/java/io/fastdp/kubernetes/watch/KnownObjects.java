@@ -1,9 +1,7 @@
 package io.fastdp.kubernetes.watch;
 
 import com.google.common.hash.Hashing;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.Map;
+import io.fastdp.kubernetes.watch.ObjectTable.Known;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,24 +15,10 @@ final class KnownObjects {
     private static final Logger LOG = LoggerFactory.getLogger(KnownObjects.class);
 
     private final WatchListener listener;
-    private final Map<ObjectName, Known> known = new HashMap<>();
+    private final ObjectTable known = new ObjectTable();
     private int list;
 
-    /**
-     * An object's uid and version are only compared, so hashes of 64 bits stand for them. That saves 120 bytes per pod.
-     *
-     * @param list number of the last list that contained it, or that had begun when it was reported
-     */
-    private record Known(long uid, long version, int list) {
-        boolean hasUid(String other) {
-            return uid == hash(other);
-        }
-
-        boolean hasVersion(String other) {
-            return version == hash(other);
-        }
-    }
-
+    /** An object's uid and version are only compared, so hashes of 64 bits stand for them. That saves 120 bytes per pod. */
     private static long hash(String text) {
         return Hashing.murmur3_128().hashUnencodedChars(text).asLong();
     }
@@ -50,27 +34,21 @@ final class KnownObjects {
 
     /** Reports known objects that were not in the list as deleted. */
     void endList() {
-        for (Iterator<Map.Entry<ObjectName, Known>> all = known.entrySet().iterator(); all.hasNext(); ) {
-            Map.Entry<ObjectName, Known> each = all.next();
-            if (each.getValue().list() != list) {
-                all.remove();
-                notifyListener(to -> to.deleted(each.getKey()));
-            }
-        }
+        known.missingFrom(list).forEach(this::delete);
         notifyListener(WatchListener::listed);
     }
 
     /** Records an existing object, and reports it if it is new or changed. */
     void put(ClusterObject object) {
         Known before = known.get(object.name());
-        if (before != null && !before.hasUid(object.uid())) {
+        if (before != null && before.uid() != hash(object.uid())) {
             delete(object.name());
             before = null;
         }
         known.put(object.name(), new Known(hash(object.uid()), hash(object.version()), list));
         if (before == null) {
             notifyListener(to -> to.added(object));
-        } else if (!before.hasVersion(object.version())) {
+        } else if (before.version() != hash(object.version())) {
             notifyListener(to -> to.changed(object));
         }
     }
@@ -78,7 +56,7 @@ final class KnownObjects {
     /** Reports a deletion, unless it concerns an earlier object of that name. */
     void delete(ObjectName name, String uid) {
         Known before = known.get(name);
-        if (before != null && before.hasUid(uid)) {
+        if (before != null && before.uid() == hash(uid)) {
             delete(name);
         }
     }
@@ -94,7 +72,7 @@ final class KnownObjects {
      */
     void keep(ClusterObject partial) {
         Known before = known.get(partial.name());
-        if (before != null && !partial.uid().isEmpty() && !before.hasUid(partial.uid())) {
+        if (before != null && !partial.uid().isEmpty() && before.uid() != hash(partial.uid())) {
             delete(partial.name());
         } else if (before != null) {
             known.put(partial.name(), new Known(before.uid(), before.version(), list));
@@ -104,7 +82,7 @@ final class KnownObjects {
     /** Whether exactly this state of the object is known. */
     boolean has(ClusterObject object) {
         Known present = known.get(object.name());
-        return present != null && present.hasUid(object.uid()) && present.hasVersion(object.version());
+        return present != null && present.uid() == hash(object.uid()) && present.version() == hash(object.version());
     }
 
     /** Calls the listener. */
