@@ -1,7 +1,9 @@
 package io.fastdp.netlink;
 
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,7 @@ final class KernelTransport implements NetlinkTransport {
     private static final int FIRST_SEND_BYTES = 4096;
     private static final int LONGEST_POLL_MILLIS = 3_600_000;
     private static final int POLLFD_BYTES = 8;
+    private static final int SO_ATTACH_FILTER = 26;
 
     private final int fd;
     private final int wakeFd;
@@ -231,6 +234,22 @@ final class KernelTransport implements NetlinkTransport {
     @Override
     public void leaveGroup(int group) throws NetlinkException {
         set("leave multicast group " + group, LibC.SOL_NETLINK, LibC.NETLINK_DROP_MEMBERSHIP, group);
+    }
+
+    @Override
+    public void ignore(List<MessagePattern> patterns) throws NetlinkException {
+        String operation = "filter netlink notifications";
+        NativeMemory program = MessagePattern.dropping(patterns);
+        enter(operation);
+        try {
+            LibC.checked(
+                    operation,
+                    LibC.setsockopt(
+                            fd, LibC.SOL_SOCKET, SO_ATTACH_FILTER, program.address(), MessagePattern.PROGRAM_HEADER));
+        } finally {
+            Reference.reachabilityFence(program);
+            use.leave();
+        }
     }
 
     @Override

@@ -71,6 +71,11 @@ public final class NetlinkSubscription implements Closeable {
         });
     }
 
+    /** See {@link NetlinkTransport#ignore}. */
+    public void ignore(List<MessagePattern> patterns) throws NetlinkException {
+        transport.ignore(patterns);
+    }
+
     /** The socket's netlink address. */
     public int portId() {
         return transport.portId();

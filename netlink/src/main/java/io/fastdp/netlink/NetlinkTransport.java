@@ -3,6 +3,7 @@ package io.fastdp.netlink;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -55,6 +56,12 @@ public interface NetlinkTransport extends Closeable {
 
     /** Ends a subscription. */
     void leaveGroup(int group) throws NetlinkException;
+
+    /**
+     * Asks the kernel not to queue notifications that match a pattern, instead of those of an earlier call. This only
+     * saves work, and a transport may deliver them anyway.
+     */
+    default void ignore(List<MessagePattern> patterns) throws NetlinkException {}
 
     /** Sets an option. */
     void setOption(NetlinkOption option, boolean enabled) throws NetlinkException;

@@ -108,6 +108,9 @@ public final class UnderlayWatch implements Closeable {
             own.clear();
             carrier.clear();
             for (Link link : route.links().list()) {
+                if (link.name().equals(plan.bridge())) {
+                    ignoreEntriesOf(link);
+                }
                 if (isOwn(link)) {
                     own.add(link.index());
                 } else {
@@ -116,6 +119,15 @@ public final class UnderlayWatch implements Closeable {
             }
         }
         stale = false;
+    }
+
+    /** The agent adds three entries to its bridge for each container of the cluster. */
+    private void ignoreEntriesOf(Link bridge) {
+        try {
+            events.ignoreEntriesOf(bridge.index());
+        } catch (NetlinkException e) {
+            LOG.debug("The bridge's events are discarded in user space: {}", e.getMessage());
+        }
     }
 
     private boolean isOwn(Link link) {

@@ -1,14 +1,18 @@
 package io.fastdp.netlink.route;
 
+import io.fastdp.netlink.MessagePattern;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetlinkMessage;
 import io.fastdp.netlink.NetlinkProtocol;
 import io.fastdp.netlink.NetlinkSubscription;
 import java.io.Closeable;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Receives the kernel's notifications about everything that decides how IPv4 and IPv6 packets are routed: links,
@@ -24,6 +28,11 @@ public final class RoutingEvents implements Closeable {
     private static final int RTNLGRP_IPV4_RULE = 8;
     private static final int RTNLGRP_IPV6_RULE = 19;
     private static final int RTM_DELRULE = 33;
+
+    /** The offset in {@code struct ndmsg} of the family, which three zero octets follow. */
+    private static final int NDM_FAMILY = 0;
+
+    private static final int NDM_IFINDEX = 4;
 
     private final NetlinkSubscription subscription;
 
@@ -53,6 +62,22 @@ public final class RoutingEvents implements Closeable {
                 RouteGroup.IPV6_ROUTE.number(),
                 RTNLGRP_IPV4_RULE,
                 RTNLGRP_IPV6_RULE));
+    }
+
+    /**
+     * Asks the kernel to leave out the neighbours on one bridge, and the forwarding entries of all bridges. They may be
+     * reported anyway.
+     */
+    public void ignoreEntriesOf(LinkIndex bridge) throws NetlinkException {
+        int ofBridges = ByteBuffer.allocate(Integer.BYTES)
+                .order(ByteOrder.nativeOrder())
+                .put(0, (byte) Rtnetlink.AF_BRIDGE)
+                .getInt();
+        subscription.ignore(Stream.of(Rtnetlink.RTM_NEWNEIGH, Rtnetlink.RTM_DELNEIGH)
+                .flatMap(type -> Stream.of(
+                        new MessagePattern(type, NDM_FAMILY, ofBridges),
+                        new MessagePattern(type, NDM_IFINDEX, bridge.value())))
+                .toList());
     }
 
     /**

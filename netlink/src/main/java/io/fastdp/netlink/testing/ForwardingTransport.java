@@ -1,10 +1,12 @@
 package io.fastdp.netlink.testing;
 
+import io.fastdp.netlink.MessagePattern;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetlinkOption;
 import io.fastdp.netlink.NetlinkTransport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Forwards every call to another transport. Subclasses override the calls that they observe or change. */
@@ -38,6 +40,11 @@ public abstract class ForwardingTransport implements NetlinkTransport {
     @Override
     public void leaveGroup(int group) throws NetlinkException {
         delegate.leaveGroup(group);
+    }
+
+    @Override
+    public void ignore(List<MessagePattern> patterns) throws NetlinkException {
+        delegate.ignore(patterns);
     }
 
     @Override
