@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +155,7 @@ final class AntiEntropy {
         eachChannel((channel, gossiper) -> {
             // The topology channel sends its own greeting.
             if (!channel.equals(TopologyDeltaGossiper.CHANNEL)) {
-                send(link, ComparisonMessage.Kind.OFFER, channel, digests(gossiper, owners::contains));
+                send(link, ComparisonMessage.Kind.OFFER, channel, gossiper.digestsOf(owners));
             }
         });
     }
@@ -171,15 +170,10 @@ final class AntiEntropy {
     /** Without the parts of peers that have left the mesh, which each peer forgets at another time. */
     private Map<PeerName, Long> digests(ComparedGossiper gossiper) {
         Topology topology = dependencies.peers().topology();
-        return digests(
-                gossiper,
-                owner -> owner.equals(ComparedGossiper.SHARED)
-                        || topology.peer(owner).isPresent());
-    }
-
-    private static Map<PeerName, Long> digests(ComparedGossiper gossiper, Predicate<PeerName> owners) {
         Map<PeerName, Long> digests = new LinkedHashMap<>(gossiper.digests());
-        digests.keySet().removeIf(owners.negate());
+        digests.keySet()
+                .removeIf(owner -> !owner.equals(ComparedGossiper.SHARED)
+                        && topology.peer(owner).isEmpty());
         return digests;
     }
 

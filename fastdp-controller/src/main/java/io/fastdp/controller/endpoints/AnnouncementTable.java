@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -145,6 +147,15 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
     @Override
     public final synchronized Map<PeerName, Long> digests() {
         return new HashMap<>(Maps.transformValues(nodes, Entry::version));
+    }
+
+    @Override
+    public final synchronized Map<PeerName, Long> digestsOf(Set<PeerName> owners) {
+        return owners.stream()
+                .filter(nodes::containsKey)
+                .collect(Collectors.toMap(
+                        owner -> owner,
+                        owner -> Objects.requireNonNull(nodes.get(owner)).version()));
     }
 
     @Override

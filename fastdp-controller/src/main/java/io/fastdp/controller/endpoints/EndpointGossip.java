@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -174,6 +175,15 @@ public final class EndpointGossip implements ComparedGossiper {
         }
         digests = next;
         return Maps.transformValues(next, Digest::value);
+    }
+
+    @Override
+    public Map<PeerName, Long> digestsOf(Set<PeerName> owners) {
+        EndpointClaims now = claims();
+        return owners.stream()
+                .filter(owner -> !now.of(owner).isEmpty())
+                .collect(Collectors.toMap(
+                        owner -> owner, owner -> digest(now.of(owner).values())));
     }
 
     /** Leaves out the withdrawals of endpoints, which expire at a different time on each peer. */

@@ -1,5 +1,7 @@
 package io.fastdp.mesh.connection;
 
+import static java.util.Objects.requireNonNull;
+
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.topology.ConnectionSummary;
 import io.fastdp.mesh.topology.PeerDescription;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The addresses at which other peers see those peers to which this one has no connection. An update reads only the
@@ -21,7 +24,7 @@ import java.util.function.Predicate;
 final class LearntAddresses {
     private final PeerName self;
     private final Map<PeerName, Map<Sighting, Witnesses>> byPeer = new LinkedHashMap<>();
-    private Map<PeerName, PeerDescription> descriptions = Map.of();
+    private final Map<PeerName, PeerDescription> descriptions = new HashMap<>();
     private Set<PeerName> connected = Set.of();
 
     /** Hundreds of peers name the same host, and parsing takes longest. */
@@ -40,29 +43,31 @@ final class LearntAddresses {
     }
 
     /** @param connectedNow must not be changed afterwards */
+    @SuppressWarnings("ReferenceEquality") // an unchanged description is the same object
     void update(Iterable<PeerDescription> known, Set<PeerName> connectedNow) {
         Set<PeerName> before = connected;
-        Set<PeerName> lost = new HashSet<>(before);
-        lost.removeAll(connectedNow);
+        Set<PeerName> lost =
+                before.stream().filter(peer -> !connectedNow.contains(peer)).collect(Collectors.toSet());
         byPeer.keySet().removeIf(connectedNow::contains);
         Predicate<PeerName> stillUnconnected = peer -> !before.contains(peer) && !connectedNow.contains(peer);
-        Map<PeerName, PeerDescription> current = new HashMap<>();
+        int others = 0;
         for (PeerDescription peer : known) {
             if (!peer.name().equals(self)) {
-                current.put(peer.name(), peer);
-                PeerDescription old = descriptions.get(peer.name());
-                replace(old == null ? PeerDescription.placeholder(peer.name()) : old, peer, stillUnconnected);
+                others++;
+                PeerDescription old = descriptions.put(peer.name(), peer);
+                if (old != peer) {
+                    replace(old == null ? PeerDescription.placeholder(peer.name()) : old, peer, stillUnconnected);
+                }
                 if (!lost.isEmpty()) {
                     count(peer.connectionsTo(lost::contains), 1);
                 }
             }
         }
-        for (PeerDescription old : descriptions.values()) {
-            if (!current.containsKey(old.name())) {
-                count(old.connectionsTo(stillUnconnected), -1);
-            }
+        if (descriptions.size() > others) {
+            Set<PeerName> gone = new HashSet<>(descriptions.keySet());
+            known.forEach(peer -> gone.remove(peer.name()));
+            gone.forEach(name -> count(requireNonNull(descriptions.remove(name)).connectionsTo(stillUnconnected), -1));
         }
-        descriptions = current;
         connected = connectedNow;
         if (parsedHosts.size() > 2 * byPeer.size()) {
             parsedHosts.clear();

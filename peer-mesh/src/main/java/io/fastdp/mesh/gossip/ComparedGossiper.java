@@ -1,6 +1,7 @@
 package io.fastdp.mesh.gossip;
 
 import io.fastdp.mesh.peer.PeerName;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,13 @@ public interface ComparedGossiper extends Gossiper {
 
     /** A number for each owner that changes with its part, and is the same at all peers that have it; 0 for an empty part. */
     Map<PeerName, Long> digests();
+
+    /** The {@link #digests} of those of these owners that have one. */
+    default Map<PeerName, Long> digestsOf(Set<PeerName> owners) {
+        Map<PeerName, Long> some = new LinkedHashMap<>(digests());
+        some.keySet().retainAll(owners);
+        return some;
+    }
 
     /** These owners' parts, which the neighbour receives by {@link #onGossip}; empty if there are none. */
     Optional<GossipData> parts(Set<PeerName> owners);

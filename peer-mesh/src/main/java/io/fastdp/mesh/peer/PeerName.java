@@ -124,6 +124,17 @@ public record PeerName(long value) implements Comparable<PeerName> {
         return Long.compareUnsigned(value, other.value);
     }
 
+    // Handwritten, because every table of peers calls these, and the generated ones are slow without C2.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PeerName that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
+    }
+
     /** The full text form, lower case, two digits a group. */
     @Override
     public String toString() {

@@ -136,10 +136,12 @@ final class RoutingView {
         Arrays.fill(firstHop, PeerIndex.ABSENT);
         firstHop[self] = self;
         BitSet level = single(self);
+        BitSet fresh = new BitSet(index.size());
         while (!level.isEmpty()) {
             BitSet next = new BitSet(index.size());
             for (int at = level.nextSetBit(0); at >= 0 && !isAll(seen); at = level.nextSetBit(at + 1)) {
-                BitSet fresh = unseen(at, seen);
+                fresh.or(edges[at]);
+                fresh.andNot(seen); // which includes the previous content
                 for (int to = fresh.nextSetBit(0); to >= 0; to = fresh.nextSetBit(to + 1)) {
                     firstHop[to] = at == self ? to : firstHop[at];
                 }
@@ -158,16 +160,21 @@ final class RoutingView {
     private List<PeerName> searchBroadcast(int source) {
         BitSet seen = single(source);
         BitSet level = single(source);
+        BitSet unserved = unseen(self, seen);
         while (!level.isEmpty()) {
             BitSet next = new BitSet(index.size());
-            for (int at = level.nextSetBit(0); at >= 0 && !isAll(seen); at = level.nextSetBit(at + 1)) {
-                BitSet fresh = unseen(at, seen);
+            for (int at = level.nextSetBit(0); at >= 0; at = level.nextSetBit(at + 1)) {
                 if (at == self) {
-                    return names(fresh);
+                    return names(unserved);
                 }
-                seen.or(fresh);
-                next.or(fresh);
+                unserved.andNot(edges[at]);
+                if (unserved.isEmpty()) {
+                    return List.of();
+                }
+                next.or(edges[at]);
             }
+            next.andNot(seen);
+            seen.or(next);
             level = next;
         }
         return List.of();
@@ -190,6 +197,9 @@ final class RoutingView {
     }
 
     private List<PeerName> names(BitSet numbers) {
+        if (numbers.isEmpty()) {
+            return List.of();
+        }
         List<PeerName> names = new ArrayList<>(numbers.cardinality());
         numbers.stream().mapToObj(index::name).forEach(names::add);
         return List.copyOf(names);

@@ -24,13 +24,18 @@ public final class ShortIdTable {
     }
 
     static ShortIdTable of(Collection<PeerDescription> peers) {
-        NavigableMap<ShortId, PeerName> owners = new TreeMap<>();
+        return new ShortIdTable(new TreeMap<>()).with(peers);
+    }
+
+    /** Adds the claims of peers that have claimed no other short id. */
+    ShortIdTable with(Collection<PeerDescription> peers) {
+        NavigableMap<ShortId, PeerName> all = new TreeMap<>(owners);
         for (PeerDescription peer : peers) {
             peer.summary()
                     .shortId()
-                    .ifPresent(shortId -> owners.merge(shortId, peer.name(), (a, b) -> a.compareTo(b) <= 0 ? a : b));
+                    .ifPresent(shortId -> all.merge(shortId, peer.name(), (a, b) -> a.compareTo(b) <= 0 ? a : b));
         }
-        return new ShortIdTable(owners);
+        return new ShortIdTable(all);
     }
 
     /** The peer that a tunnel id with this short id means. */

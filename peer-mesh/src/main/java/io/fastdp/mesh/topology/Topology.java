@@ -186,9 +186,20 @@ public final class Topology {
 
     /** A topology of other descriptions, of which only those of {@code replaced} are new and can have short ids. */
     Topology with(NavigableMap<PeerName, PeerDescription> changed, Collection<PeerName> replaced) {
-        boolean sameIds =
-                replaced.stream().allMatch(name -> shortId(peers.get(name)).equals(shortId(changed.get(name))));
-        return sameIds ? new Topology(self, changed, shortIds) : new Topology(self, changed);
+        List<PeerName> claiming = replaced.stream()
+                .filter(name -> !shortId(peers.get(name)).equals(shortId(changed.get(name))))
+                .toList();
+        if (claiming.isEmpty()) {
+            return new Topology(self, changed, shortIds);
+        }
+        boolean releasesId =
+                claiming.stream().map(peers::get).map(Topology::shortId).anyMatch(Optional::isPresent);
+        return releasesId
+                ? new Topology(self, changed)
+                : new Topology(
+                        self,
+                        changed,
+                        shortIds.with(claiming.stream().map(changed::get).toList()));
     }
 
     private static Optional<ShortId> shortId(@Nullable PeerDescription peer) {
