@@ -34,7 +34,7 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
     private RemoteEndpoints remote = RemoteEndpoints.NONE;
     private Map<MacAddress, LocalEndpoint> local = Map.of();
     private NeighbourPaths logged = NeighbourPaths.NONE;
-    private Map<PeerName, Path> paths = Map.of();
+    private int knownPaths;
 
     /** @param tunnel absent if frames go over sleeve */
     private record Path(Optional<VxlanPath> tunnel, boolean held) {
@@ -47,9 +47,11 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
     @Override
     public void accept(ForwardingState state) {
         if (!state.links().forwardsLike(logged)) {
-            Map<PeerName, Path> nextPaths = paths(state);
-            logChanges("Frames to", Maps.difference(paths, nextPaths), nextPaths.size(), Path::describe);
-            paths = nextPaths;
+            Set<PeerName> peers = state.links().neighboursChangedSince(logged);
+            Map<PeerName, Path> earlier = paths(logged, peers);
+            Map<PeerName, Path> current = paths(state.links(), peers);
+            knownPaths += current.size() - earlier.size();
+            logChanges("Frames to", Maps.difference(earlier, current), knownPaths, Path::describe);
         }
         logged = state.links();
         RemoteEndpoints next = state.endpoints().remote();
@@ -70,11 +72,10 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
         }
     }
 
-    private static Map<PeerName, Path> paths(ForwardingState state) {
+    private static Map<PeerName, Path> paths(NeighbourPaths links, Set<PeerName> peers) {
         Map<PeerName, Path> all = new LinkedHashMap<>();
-        NeighbourPaths links = state.links();
         Set<PeerName> held = links.kept().keySet();
-        for (PeerName peer : links.neighbours()) {
+        for (PeerName peer : peers) {
             links.nextHop(peer).ifPresent(way -> all.put(peer, new Path(way.inKernel(), held.contains(peer))));
         }
         return all;

@@ -33,11 +33,22 @@ public final class ActionBuilder {
 
     private final ForwardingState state;
     private final RoutingTable routes;
-    private final Map<PeerName, Optional<NextHop>> nextHops = new HashMap<>();
+    private final Map<PeerName, Optional<NextHop>> nextHops;
 
     public ActionBuilder(ForwardingState state) {
+        this(state, new HashMap<>());
+    }
+
+    private ActionBuilder(ForwardingState state, Map<PeerName, Optional<NextHop>> nextHops) {
+        this.nextHops = nextHops;
         this.state = state;
         this.routes = state.routingTable();
+    }
+
+    /** A builder for another state, which takes over the unchanged next hops. This one must not be used afterwards. */
+    public ActionBuilder advanceTo(ForwardingState next) {
+        next.links().neighboursChangedSince(state.links()).forEach(nextHops::remove);
+        return new ActionBuilder(next, nextHops);
     }
 
     public RoutingTable routingTable() {
@@ -67,7 +78,14 @@ public final class ActionBuilder {
     }
 
     public Optional<NextHop> nextHop(PeerName neighbour) {
-        return nextHops.computeIfAbsent(neighbour, state.links()::nextHop);
+        Optional<NextHop> known = nextHops.get(neighbour);
+        if (known != null) {
+            return known;
+        }
+        Optional<NextHop> found = state.links().nextHop(neighbour);
+        // Only a neighbour's entry is removed when it leaves.
+        found.ifPresent(any -> nextHops.put(neighbour, found));
+        return found;
     }
 
     public Optional<VxlanPath> path(PeerName neighbour) {
@@ -111,11 +129,16 @@ public final class ActionBuilder {
 
     /** The next hops of a broadcast that are reached over sleeve. */
     public ImmutableList<SleevePlan.Hop> sleeveHops(ImmutableSet<PeerName> nextHops) {
-        return nextHops.stream()
-                .flatMap(next -> nextHop(next).stream()
-                        .filter(NextHop.OverSleeve.class::isInstance)
-                        .map(hop -> new SleevePlan.Hop(next, ((NextHop.OverSleeve) hop).connection())))
-                .collect(ImmutableList.toImmutableList());
+        if (nextHops.isEmpty()) {
+            return ImmutableList.of();
+        }
+        ImmutableList.Builder<SleevePlan.Hop> hops = ImmutableList.builder();
+        for (PeerName next : nextHops) {
+            if (nextHop(next).orElse(null) instanceof NextHop.OverSleeve sleeve) {
+                hops.add(new SleevePlan.Hop(next, sleeve.connection()));
+            }
+        }
+        return hops.build();
     }
 
     List<Action> tunnel(PeerName source, PeerName destination, VxlanPath via) {

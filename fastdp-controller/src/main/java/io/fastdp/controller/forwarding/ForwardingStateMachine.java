@@ -342,8 +342,9 @@ public final class ForwardingStateMachine {
             effects.add(new Effect.Announce(endpoints.local()));
         }
         Set<PeerName> departed = endpoints.departed();
-        Set<PeerName> announcing =
-                Sets.difference(endpoints.announcing(), state.endpoints().announcing());
+        Set<PeerName> announcing = Sets.difference(
+                        endpoints.announcing(), state.endpoints().announcing())
+                .immutableCopy();
         // A leaving peer's containers send for a moment after it has withdrawn them, and so may have been learnt.
         Set<PeerName> returned = Sets.intersection(announcing, state.endpoints().departed());
         ForwardingState next = state.withEndpoints(endpoints)

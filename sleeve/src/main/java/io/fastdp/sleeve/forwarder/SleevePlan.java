@@ -43,7 +43,18 @@ public record SleevePlan(
      * @param destination the peer that the frame is for
      * @param connection the sleeve connection to the next hop
      */
-    public record Hop(PeerName destination, long connection) {}
+    public record Hop(PeerName destination, long connection) {
+        // Handwritten, because each change of the routes compares the hops of all peers.
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Hop that && connection == that.connection && destination.equals(that.destination);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * destination.hashCode() + Long.hashCode(connection);
+        }
+    }
 
     /**
      * How frames to a peer, and broadcasts from it, are forwarded.

@@ -1,7 +1,5 @@
 package io.fastdp.controller.forwarding.path;
 
-import com.google.common.collect.ArrayListMultimap;
-import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
@@ -11,6 +9,7 @@ import java.time.Duration;
 import java.util.AbstractList;
 import java.util.AbstractMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * its {@link NeighbourConnection}, in insertion order, and is also indexed by UID, by peer and by address. Immutable.
  *
  * <p>Every heartbeat changes the state of one connection, so replacing an entry is cheap: it copies one block of entries
- * and reuses the index. The index is rebuilt only when a connection is added, removed or changes its address.
+ * and reuses the index. Adding an entry rebuilds only a small index of the recent ones. The whole index is rebuilt when
+ * that is full, or when a connection is removed or changes its address.
  */
 final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
     static final ConnectionTable NONE = of(List.of());
@@ -34,16 +34,42 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
 
     private static final int BLOCK_SIZE = 16;
 
+    private static final int MAX_RECENT = 32;
+
     private final Block[] blocks;
     private final int size;
-    private final Index index;
+    private final Index older;
 
-    /** Positions in {@link #values}. */
+    /** Continues where {@link #older} ends. */
+    private final Index recent;
+
+    /** Positions in {@link #values}, up to {@code end}. */
     private record Index(
+            int end,
             Map<Long, Integer> byHandle,
             Map<Long, Integer> byUid,
-            ListMultimap<PeerName, Integer> byPeer,
-            ListMultimap<InetAddress, Integer> byAddress) {}
+            Map<PeerName, List<Integer>> byPeer,
+            Map<InetAddress, List<Integer>> byAddress) {
+        static Index of(List<NeighbourConnection> connections, int start) {
+            Index index =
+                    new Index(connections.size(), new HashMap<>(), new HashMap<>(), new HashMap<>(), new HashMap<>());
+            for (int i = start; i < connections.size(); i++) {
+                NeighbourConnection each = connections.get(i);
+                index.byHandle.put(each.connection(), i);
+                index.byUid.putIfAbsent(each.connectionUid(), i);
+                add(index.byPeer, each.link().peer(), i);
+                add(index.byAddress, each.link().remote(), i);
+                if (!each.handshake().home().equals(each.link().remote())) {
+                    add(index.byAddress, each.handshake().home(), i);
+                }
+            }
+            return index;
+        }
+
+        private static <K> void add(Map<K, List<Integer>> positions, K key, int position) {
+            positions.computeIfAbsent(key, any -> new ArrayList<>(1)).add(position);
+        }
+    }
 
     /** Consecutive connections, which successive tables share while none of them changes. */
     private static final class Block {
@@ -79,31 +105,22 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
         }
     }
 
-    private ConnectionTable(Block[] blocks, int size, Index index) {
+    private ConnectionTable(Block[] blocks, Index older, Index recent) {
         this.blocks = blocks;
-        this.size = size;
-        this.index = index;
+        this.size = recent.end;
+        this.older = older;
+        this.recent = recent;
     }
 
     private static ConnectionTable of(List<NeighbourConnection> connections) {
-        Index index = new Index(
-                new HashMap<>(),
-                new HashMap<>(),
-                ArrayListMultimap.create(connections.size(), 1),
-                ArrayListMultimap.create(connections.size(), 1));
-        for (int i = 0; i < connections.size(); i++) {
-            NeighbourConnection each = connections.get(i);
-            index.byHandle.put(each.connection(), i);
-            index.byUid.putIfAbsent(each.connectionUid(), i);
-            index.byPeer.put(each.link().peer(), i);
-            index.byAddress.put(each.link().remote(), i);
-            if (!each.handshake().home().equals(each.link().remote())) {
-                index.byAddress.put(each.handshake().home(), i);
-            }
-        }
         Block[] blocks =
                 Lists.partition(connections, BLOCK_SIZE).stream().map(Block::of).toArray(Block[]::new);
-        return new ConnectionTable(blocks, connections.size(), index);
+        return new ConnectionTable(blocks, Index.of(connections, 0), Index.of(connections, connections.size()));
+    }
+
+    private @Nullable Integer position(@Nullable Object handle) {
+        Integer position = older.byHandle.get(handle);
+        return position != null ? position : recent.byHandle.get(handle);
     }
 
     private NeighbourConnection at(int position) {
@@ -112,14 +129,29 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
 
     /** Adds a connection, or replaces the one with its handle. */
     ConnectionTable with(NeighbourConnection next) {
-        Integer position = index.byHandle.get(next.connection());
+        Integer position = position(next.connection());
         if (position == null) {
-            return of(Stream.concat(values().stream(), Stream.of(next)).toList());
+            return append(next);
         }
         Block[] changed = blocks.clone();
         changed[position / BLOCK_SIZE] = blocks[position / BLOCK_SIZE].with(position % BLOCK_SIZE, next);
-        ConnectionTable table = new ConnectionTable(changed, size, index);
-        return next.link().equals(at(position).link()) ? table : of(table.values());
+        ConnectionTable table = new ConnectionTable(changed, older, recent);
+        return Objects.equals(next.link(), at(position).link()) ? table : of(table.values());
+    }
+
+    private ConnectionTable append(NeighbourConnection added) {
+        List<NeighbourConnection> all = new ArrayList<>(size + 1);
+        for (Block block : blocks) {
+            all.addAll(Arrays.asList(block.connections));
+        }
+        all.add(added);
+        if (all.size() - older.end > MAX_RECENT) {
+            return of(all);
+        }
+        int last = size / BLOCK_SIZE;
+        Block[] more = Arrays.copyOf(blocks, last + 1);
+        more[last] = Block.of(all.subList(last * BLOCK_SIZE, all.size()));
+        return new ConnectionTable(more, older, Index.of(all, older.end));
     }
 
     ConnectionTable without(long handle) {
@@ -127,22 +159,26 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
     }
 
     List<NeighbourConnection> to(PeerName peer) {
-        return at(index.byPeer.get(peer));
+        return at(older.byPeer.getOrDefault(peer, List.of()), recent.byPeer.getOrDefault(peer, List.of()));
     }
 
     Optional<NeighbourConnection> withUid(long connectionUid) {
-        return Optional.ofNullable(index.byUid.get(connectionUid)).map(this::at);
+        return Optional.ofNullable(older.byUid.getOrDefault(connectionUid, recent.byUid.get(connectionUid)))
+                .map(this::at);
     }
 
     /** Those whose other end has this address, or had it when they began. */
     List<NeighbourConnection> at(InetAddress address) {
-        return at(index.byAddress.get(address));
+        return at(older.byAddress.getOrDefault(address, List.of()), recent.byAddress.getOrDefault(address, List.of()));
     }
 
-    private List<NeighbourConnection> at(List<Integer> positions) {
-        return positions.size() == 1
-                ? List.of(at(positions.get(0)))
-                : positions.stream().map(this::at).toList();
+    private List<NeighbourConnection> at(List<Integer> first, List<Integer> then) {
+        return switch (first.size() + then.size()) {
+            case 0 -> List.of();
+            case 1 -> List.of(at((first.isEmpty() ? then : first).get(0)));
+            default ->
+                Stream.concat(first.stream(), then.stream()).map(this::at).toList();
+        };
     }
 
     /** When the first one needs a tick. */
@@ -168,28 +204,40 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
         return due;
     }
 
-    /** Those that may differ from {@code before}: all, if one has come, gone or moved. */
-    @SuppressWarnings("ReferenceEquality") // an unchanged connection is the same object
+    /** Those that may differ from {@code before}: all, if one has gone or moved. */
     List<NeighbourConnection> changedSince(ConnectionTable before) {
-        if (index != before.index) {
-            return values();
+        return updatedSince(before).orElseGet(this::values);
+    }
+
+    /** Those that were added or replaced since {@code before}; empty if one has gone or moved. */
+    @SuppressWarnings("ReferenceEquality") // an unchanged connection is the same object
+    Optional<List<NeighbourConnection>> updatedSince(ConnectionTable before) {
+        if (size < before.size) {
+            return Optional.empty();
         }
         List<NeighbourConnection> changed = new ArrayList<>();
-        for (int number = 0; number < blocks.length && this != before; number++) {
-            Block is = blocks[number];
-            Block was = before.blocks[number];
-            for (int i = 0; is != was && i < is.connections.length; i++) {
-                if (is.connections[i] != was.connections[i]) {
-                    changed.add(is.connections[i]);
+        for (int number = 0; number < before.blocks.length && this != before; number++) {
+            NeighbourConnection[] is = blocks[number].connections;
+            NeighbourConnection[] was = before.blocks[number].connections;
+            for (int i = 0; is != was && i < was.length; i++) {
+                if (is[i] == was[i]) {
+                    continue;
                 }
+                if (is[i].connection() != was[i].connection() || !Objects.equals(is[i].link(), was[i].link())) {
+                    return Optional.empty();
+                }
+                changed.add(is[i]);
             }
         }
-        return changed;
+        for (int position = before.size; position < size; position++) {
+            changed.add(at(position));
+        }
+        return Optional.of(changed);
     }
 
     @Override
     public @Nullable NeighbourConnection get(@Nullable Object handle) {
-        Integer position = index.byHandle.get(handle);
+        Integer position = position(handle);
         return position == null ? null : at(position);
     }
 

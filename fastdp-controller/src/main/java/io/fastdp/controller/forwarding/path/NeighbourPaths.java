@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.path.NeighbourConnection.Carrier;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
@@ -295,6 +296,16 @@ public final class NeighbourPaths {
                 .distinct()
                 .flatMap(peer -> connections.to(peer).stream())
                 .toList();
+    }
+
+    /** The neighbours whose paths may differ from those of {@code before}, or that only one of the two has. */
+    public Set<PeerName> neighboursChangedSince(NeighbourPaths before) {
+        return connections
+                .updatedSince(before.connections)
+                .filter(any -> kept.equals(before.kept) && receiveOnly.equals(before.receiveOnly))
+                .<Set<PeerName>>map(updated ->
+                        updated.stream().map(each -> each.link().peer()).collect(ImmutableSet.toImmutableSet()))
+                .orElseGet(() -> Sets.union(neighbours(), before.neighbours()));
     }
 
     /** When the first connection needs a tick, or the first receive-only path expires. */

@@ -2,6 +2,7 @@ package io.fastdp.controller.forwarding.plan;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.controller.forwarding.ActionBuilder;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.PersistentMap;
 import io.fastdp.mesh.peer.PeerName;
@@ -10,6 +11,7 @@ import io.fastdp.sleeve.forwarder.SleevePlan;
 import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IncrementalSleevePlanner {
     private @Nullable ForwardingState last;
+    private @Nullable ActionBuilder builder;
     private ImmutableSet<PeerName> draining = ImmutableSet.of();
     private Map<PeerName, Hop> hops = Map.of();
 
@@ -37,7 +40,8 @@ public final class IncrementalSleevePlanner {
         // Remains null if planning fails, which forces a full plan next time.
         last = null;
         if (before == null) {
-            hops = SleevePlanner.hops(state, draining);
+            builder = new ActionBuilder(state);
+            hops = SleevePlanner.hops(state, builder, draining);
             table.replace(SleevePlanner.plan(state, draining));
         } else {
             amend(before, state, table);
@@ -52,11 +56,12 @@ public final class IncrementalSleevePlanner {
         if (!state.hasPathsOf(before)) {
             Map<PeerName, Hop> earlier = hops;
             draining = SleevePlanner.draining(draining, before, state);
-            hops = SleevePlanner.hops(state, draining);
+            builder = Objects.requireNonNull(builder).advanceTo(state);
+            hops = SleevePlanner.hops(state, builder, draining);
             PersistentMap.addChanged(earlier, hops, rerouted);
             changed.addAll(before.learning().macs().byMac().keySet());
             changed.addAll(state.learning().macs().byMac().keySet());
-            paths = Optional.of(SleevePlanner.plan(state, ImmutableMap.of()));
+            paths = Optional.of(SleevePlanner.plan(state, builder, ImmutableMap.of()));
         }
         changed.addAll(state.endpoints().changedSince(before.endpoints(), rerouted));
         ImmutableMap.Builder<MacAddress, Optional<Hop>> endpoints = ImmutableMap.builder();

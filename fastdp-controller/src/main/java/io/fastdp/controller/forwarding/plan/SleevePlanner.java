@@ -16,7 +16,6 @@ import io.fastdp.sleeve.forwarder.SleevePlan.Hop;
 import io.fastdp.sleeve.forwarder.SleevePlan.Reach;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -61,27 +60,24 @@ public final class SleevePlanner {
 
     /** The same with the endpoints behind the {@link #draining} neighbours. */
     public static SleevePlan plan(ForwardingState state, Set<PeerName> draining) {
-        return plan(state, endpoints(state, hops(state, draining)));
+        ActionBuilder builder = new ActionBuilder(state);
+        return plan(state, builder, endpoints(state, hops(state, builder, draining)));
     }
 
-    private static Optional<Hop> hop(PeerName peer, ActionBuilder builder) {
-        OptionalLong connection =
-                builder.routingTable().peer(peer).isPresent() ? connection(peer, builder) : OptionalLong.empty();
-        return connection.isPresent() ? Optional.of(new Hop(peer, connection.getAsLong())) : Optional.empty();
-    }
-
-    static SleevePlan plan(ForwardingState state, ImmutableMap<MacAddress, Hop> endpoints) {
+    static SleevePlan plan(ForwardingState state, ActionBuilder builder, ImmutableMap<MacAddress, Hop> endpoints) {
         if (!state.links().mayUseSleeve()) {
             return SleevePlan.empty(state.self());
         }
-        ActionBuilder builder = new ActionBuilder(state);
         RoutingTable routes = builder.routingTable();
+        ImmutableMap.Builder<PeerName, Reach> peers =
+                ImmutableMap.builderWithExpectedSize(routes.peers().size());
+        routes.peers().forEach((name, peer) -> peers.put(name, reach(peer, builder)));
         return new SleevePlan(
                 state.self(),
                 state.endpoints().local().keySet(),
                 endpoints,
                 builder.sleeveHops(routes.ownBroadcastTo()),
-                ImmutableMap.copyOf(Maps.transformValues(routes.peers(), peer -> reach(peer, builder))),
+                peers.buildOrThrow(),
                 state.ports().hasDatapath() ? shortIds(state.self(), routes) : ImmutableMap.of());
     }
 
@@ -93,32 +89,35 @@ public final class SleevePlanner {
 
     private static Reach reach(RoutingTable.PeerEntry peer, ActionBuilder builder) {
         ImmutableList<Hop> copies = builder.sleeveHops(peer.broadcastTo());
-        boolean kernel = peer.broadcastTo().stream()
-                .anyMatch(
-                        next -> builder.nextHop(next).flatMap(NextHop::inKernel).isPresent());
-        return new Reach(connection(peer.name(), builder), copies, kernel);
+        boolean kernel = copies.size() < peer.broadcastTo().size()
+                && peer.broadcastTo().stream()
+                        .anyMatch(next ->
+                                builder.nextHop(next).flatMap(NextHop::inKernel).isPresent());
+        return new Reach(connection(peer, builder), copies, kernel);
     }
 
-    private static OptionalLong connection(PeerName peer, ActionBuilder builder) {
-        return builder.nextHopTowards(peer).orElse(null) instanceof NextHop.OverSleeve sleeve
+    private static OptionalLong connection(RoutingTable.PeerEntry peer, ActionBuilder builder) {
+        return builder.nextHop(peer.nextHop()).orElse(null) instanceof NextHop.OverSleeve sleeve
                 ? OptionalLong.of(sleeve.connection())
                 : OptionalLong.empty();
     }
 
     /** The hop to each peer whose endpoints sleeve has. */
-    static Map<PeerName, Hop> hops(ForwardingState state, Set<PeerName> draining) {
+    static Map<PeerName, Hop> hops(ForwardingState state, ActionBuilder builder, Set<PeerName> draining) {
         if (!state.links().mayUseSleeve()) {
             return Map.of();
         }
-        ActionBuilder builder = new ActionBuilder(state);
-        Map<PeerName, Hop> behind = new LinkedHashMap<>();
+        Map<PeerName, Hop> behind = Maps.newLinkedHashMapWithExpectedSize(
+                builder.routingTable().peers().size());
         builder.routingTable().peers().forEach((peer, entry) -> {
-            if (draining.contains(entry.nextHop())) {
+            OptionalLong connection = connection(entry, builder);
+            if (connection.isPresent()) {
+                behind.put(peer, new Hop(peer, connection.getAsLong()));
+            } else if (draining.contains(entry.nextHop())) {
                 state.links()
                         .first(entry.nextHop(), it -> it.sleeve().established())
                         .ifPresent(it -> behind.put(peer, new Hop(peer, it.connection())));
             }
-            hop(peer, builder).ifPresent(hop -> behind.put(peer, hop));
         });
         return behind;
     }
