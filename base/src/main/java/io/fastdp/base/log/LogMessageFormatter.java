@@ -66,7 +66,7 @@ public final class LogMessageFormatter {
     }
 
     private static boolean isControl(int c) {
-        boolean shown = c == ' ' || c == '\t';
+        boolean shown = (c >= ' ' && c <= '~') || c == '\t';
         return !shown
                 && (Character.isISOControl(c) || Character.isSpaceChar(c) || Character.getType(c) == Character.FORMAT);
     }

@@ -78,13 +78,16 @@ public record PodMtu(int mtu, String why, boolean blackHole) {
     /** The smallest MTU that peers in the mesh announce for their own paths; empty if none does. */
     static Optional<PodMtu> ofOthers(ForwardingState state, EndpointClaims claims) {
         return state.live().peers().keySet().stream()
-                .filter(peer -> claims.mtu(peer).isPresent())
-                .min(Comparator.comparingInt((PeerName peer) -> claims.mtu(peer).getAsInt())
-                        .thenComparing(Comparator.naturalOrder()))
-                .map(peer -> new PodMtu(
-                        claims.mtu(peer).getAsInt(),
-                        state.links().to(peer).map(n -> n.peer().toString()).orElse(peer.toString())
-                                + " sets the limit; its status says why"));
+                .<Limit>mapMulti((peer, limits) -> claims.mtu(peer)
+                        .ifPresent(
+                                mtu -> limits.accept(new Limit(mtu, peer, false, false, () -> announced(state, peer)))))
+                .min(Comparator.naturalOrder())
+                .map(Limit::explain);
+    }
+
+    private static String announced(ForwardingState state, PeerName peer) {
+        return state.links().to(peer).map(n -> n.peer().toString()).orElse(peer.toString())
+                + " sets the limit; its status says why";
     }
 
     /** Such a peer's containers accept frames of any size, since sleeve fragments them. */

@@ -31,14 +31,20 @@ public record ClusterAddresses(ImmutableMap<PeerName, RankedAddresses> byNode) {
     }
 
     /** Passes on each address whose rank at a node has changed, with its new rank there. */
+    @SuppressWarnings("ReferenceEquality") // what is shared has not changed
     public void forEachChangeSince(ClusterAddresses before, BiConsumer<Address, Long> action) {
+        if (byNode == before.byNode) {
+            return;
+        }
         int common = 0;
         for (Map.Entry<PeerName, RankedAddresses> each : byNode.entrySet()) {
             RankedAddresses earlier = before.byNode.get(each.getKey());
             common += earlier == null ? 0 : 1;
-            each.getValue()
-                    .changesSince(Objects.requireNonNullElse(earlier, RankedAddresses.EMPTY))
-                    .forEach(action);
+            if (earlier != each.getValue()) {
+                each.getValue()
+                        .changesSince(Objects.requireNonNullElse(earlier, RankedAddresses.EMPTY))
+                        .forEach(action);
+            }
         }
         if (common < before.byNode.size()) {
             Maps.filterKeys(before.byNode, node -> !byNode.containsKey(node))
