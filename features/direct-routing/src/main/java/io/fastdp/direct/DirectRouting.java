@@ -140,7 +140,7 @@ public final class DirectRouting implements Closeable {
                     return;
                 }
                 status = session.status();
-                session.receiveUntil(now().plus(DirectPaths.TICK));
+                session.receiveUntil(now().plus(session.scheduleTick()));
             }
         }
     }

@@ -157,6 +157,18 @@ final class DirectSession {
         return true;
     }
 
+    /**
+     * Returns the time until the next tick. While the paths are idle, the tick between two readings of the counters is
+     * skipped, so that a path is still probed as soon after it has come into use.
+     */
+    Duration scheduleTick() {
+        if (ticks % TICKS_PER_READING == 0 && planner.outdated().isEmpty() && paths.isIdle(lastTick)) {
+            ticks++;
+            return DirectPaths.IDLE_TICK;
+        }
+        return DirectPaths.TICK;
+    }
+
     /** After a stall, nothing may keep the kernels sending until the next tick has withdrawn the outdated paths. */
     private boolean hasStalled() {
         return clock.get().minus(lastTick).compareTo(DirectPaths.SEND_LEASE) >= 0;

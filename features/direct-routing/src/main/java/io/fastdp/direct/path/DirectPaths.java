@@ -26,6 +26,9 @@ public final class DirectPaths {
     /** How often the caller must call {@link #probes}, and so how often a path in use is probed. */
     public static final Duration TICK = Duration.ofMillis(250);
 
+    /** The time until the next call while the paths are {@linkplain #isIdle idle}. */
+    public static final Duration IDLE_TICK = TICK.multipliedBy(2);
+
     /** How long the kernel sends directly after the agent has last renewed its lease. */
     public static final Duration SEND_LEASE = Duration.ofSeconds(5);
 
@@ -208,6 +211,22 @@ public final class DirectPaths {
             agreed |= path != null;
         }
         return agreed;
+    }
+
+    /** Whether all paths are direct and unused, and no offer or probe is due within {@link #IDLE_TICK}. */
+    public boolean isIdle(Duration now) {
+        Duration end = now.plus(IDLE_TICK);
+        for (Path path : paths.values()) {
+            if (!path.isDirect() || path.filter.isUndecided() || path.monitor.isDue(now) || path.monitor.isDue(end)) {
+                return false;
+            }
+        }
+        for (Map.Entry<PeerName, Peer> each : peers.entrySet()) {
+            if (each.getValue().neighbour.usableSegment().isPresent() && !isSettled(each.getKey())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Records that the kernel has sent packets on a path. */

@@ -206,6 +206,28 @@ class DirectPathsTest {
         assertThat(received(PROBE)).isEmpty();
     }
 
+    @Test
+    void pathsAreIdleOnlyWhileNoProbeIsDueBeforeTheNextTick() {
+        agree();
+        int idleTicks = 0;
+
+        for (Duration now = Duration.ZERO; now.toSeconds() < 30; now = now.plus(DirectPaths.TICK)) {
+            for (Probe sent : paths.probes(now, peer -> OUR_DIGESTS)) {
+                assertThat(paths.isIdle(now)).isFalse();
+                received(new Probe(THEIRS, OWN, true, TOKEN, sent.sequence(), THEIR_DIGESTS, sent.kind()));
+            }
+            if (paths.isIdle(now)) {
+                idleTicks++;
+                assertThat(paths.probes(now.plus(DirectPaths.IDLE_TICK), peer -> OUR_DIGESTS))
+                        .isEmpty();
+            }
+        }
+        assertThat(idleTicks).isGreaterThan(100);
+
+        paths.used(PATH, Duration.ofSeconds(24));
+        assertThat(paths.isIdle(Duration.ofSeconds(24))).isFalse();
+    }
+
     private void answerForTwentySeconds(Duration start, Probe.Kind... kinds) {
         for (Duration now = start; now.compareTo(start.plusSeconds(20)) < 0; now = now.plus(DirectPaths.TICK)) {
             paths.probes(now, peer -> OUR_DIGESTS).stream()
