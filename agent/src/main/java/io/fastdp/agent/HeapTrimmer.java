@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,10 +13,14 @@ import java.util.function.LongSupplier;
  * The serial collector shrinks the heap only in a full collection, which an idle agent may not need for days. Confined
  * to one thread.
  *
- * <p>A full collection pauses all threads, so there is none while the heap is small or keeps its size.
+ * <p>A full collection pauses all threads, so there is none while the heap is small or keeps its size. During a
+ * burst, the {@link HeapHeadroom} is wide, so that the collector needs fewer of them.
  */
 final class HeapTrimmer {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
+
+    /** The start in a large cluster is the longest burst, so it is looked for this often until the first check. */
+    private static final Duration START_INTERVAL = Duration.ofSeconds(2);
 
     /** A heap of this size is not worth a collection. */
     static final long SMALL_HEAP_BYTES = 32 << 20;
@@ -25,29 +30,44 @@ final class HeapTrimmer {
 
     private final LongSupplier heapBytes;
     private final Runnable collect;
+    private final Consumer<Boolean> setWideHeadroom;
 
     /** The smallest size since the last collection. */
     private long trimmedBytes;
 
     private boolean grewBefore;
 
-    HeapTrimmer(LongSupplier heapBytes, Runnable collect) {
+    HeapTrimmer(LongSupplier heapBytes, Runnable collect, Consumer<Boolean> setWideHeadroom) {
         this.heapBytes = heapBytes;
         this.collect = collect;
+        this.setWideHeadroom = setWideHeadroom;
     }
 
     static HeapTrimmer ofProcess() {
-        return new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc);
+        return new HeapTrimmer(Runtime.getRuntime()::totalMemory, System::gc, new HeapHeadroom()::setWide);
     }
 
     /** Trims the heap on the calling thread until the future completes, and returns its value. */
     <T> T trimUntil(Future<T> end) throws ExecutionException, InterruptedException {
-        while (true) {
+        long startChecks = INTERVAL.dividedBy(START_INTERVAL);
+        for (long round = 1; ; round++) {
             try {
-                return end.get(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+                return end.get((round <= startChecks ? START_INTERVAL : INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                check();
+                if (round < startChecks) {
+                    checkStart();
+                } else {
+                    check();
+                }
             }
+        }
+    }
+
+    /** Widens the headroom until the next {@link #check}, once the heap is no longer small. */
+    void checkStart() {
+        if (heapBytes.getAsLong() > SMALL_HEAP_BYTES) {
+            grewBefore = true;
+            setWideHeadroom.accept(true);
         }
     }
 
@@ -56,7 +76,9 @@ final class HeapTrimmer {
         boolean grew = heapBytes.getAsLong() > Math.max(trimmedBytes, SMALL_HEAP_BYTES) + TOLERANCE_BYTES;
         boolean collected = grew || grewBefore;
         if (collected) {
+            setWideHeadroom.accept(false);
             collect.run();
+            setWideHeadroom.accept(grew);
         }
         grewBefore = grew;
         // The collector also shrinks the heap by itself; growth counts from there.

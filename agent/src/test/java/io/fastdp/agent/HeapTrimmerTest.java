@@ -8,10 +8,15 @@ class HeapTrimmerTest {
     private long heapMebibytes;
     private long neededMebibytes;
     private int collections;
-    private final HeapTrimmer trimmer = new HeapTrimmer(() -> heapMebibytes << 20, () -> {
-        collections++;
-        heapMebibytes = neededMebibytes;
-    });
+    private boolean isWide;
+    private final HeapTrimmer trimmer = new HeapTrimmer(
+            () -> heapMebibytes << 20,
+            () -> {
+                assertThat(isWide).as("wide headroom in a requested collection").isFalse();
+                collections++;
+                heapMebibytes = neededMebibytes;
+            },
+            wide -> isWide = wide);
 
     @Test
     void smallHeapIsNeverCollected() {
@@ -56,6 +61,30 @@ class HeapTrimmerTest {
         check(150, 60);
 
         assertThat(heapMebibytes).isEqualTo(60);
+    }
+
+    @Test
+    void headroomIsWideOnlyDuringABurst() {
+        check(200, 60);
+        assertThat(isWide).isTrue();
+
+        check(60, 60);
+        assertThat(isWide).isFalse();
+    }
+
+    @Test
+    void headroomThatTheStartHasWidenedIsRestored() {
+        heapMebibytes = 32;
+        trimmer.checkStart();
+        assertThat(isWide).isFalse();
+
+        heapMebibytes = 33;
+        trimmer.checkStart();
+        assertThat(isWide).isTrue();
+
+        check(33, 30);
+        assertThat(isWide).isFalse();
+        assertThat(heapMebibytes).isEqualTo(30);
     }
 
     private void settleAt(long mebibytes) {
