@@ -1,5 +1,7 @@
 package io.fastdp.policy.dns;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.fastdp.netlink.IpAddresses;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.policy.model.Protocol;
@@ -15,6 +17,12 @@ final class AnswerDecoder {
     /** The heap that unfinished TCP streams may take. */
     private static final int MAX_STREAM_BYTES = 2 << 20;
 
+    /**
+     * Bounds the work that one client causes in a batch, so that a slow agent still keeps up with the others. It holds a
+     * burst of 1000 ordinary answers, or two of the largest.
+     */
+    static final int MAX_BATCH_BYTES = 1 << 17;
+
     private static final int UDP_HEADER = 8;
     private static final int TCP_SEQUENCE = 4;
     private static final int TCP_HEADER_LENGTH = 12;
@@ -27,7 +35,17 @@ final class AnswerDecoder {
 
     private final FairTable<InetAddress, Connection, ResponseStream> streams = new FairTable<>(MAX_STREAM_BYTES);
 
-    /** The answers that a packet completes; none if it is malformed. Conntrack has already reassembled IP fragments. */
+    private final Multiset<InetAddress> batchBytes = HashMultiset.create();
+
+    /** Gives every client a new budget. */
+    void startBatch() {
+        batchBytes.clear();
+    }
+
+    /**
+     * The answers that a packet completes; none if it is malformed, or if its client has used up its budget. Conntrack has
+     * already reassembled IP fragments.
+     */
     List<DnsAnswer> decode(ByteBuffer packet) {
         try {
             IpVersion family = IpVersion.of((packet.get(0) >> 4) == IpVersion.IPV6.number());
@@ -36,6 +54,9 @@ final class AnswerDecoder {
             InetAddress server = IpAddresses.of(bytes(packet.slice(family.sourceOffset(), family.addressLength())));
             InetAddress client =
                     IpAddresses.of(bytes(packet.slice(family.destinationOffset(), family.addressLength())));
+            if (batchBytes.add(client, packet.limit()) >= MAX_BATCH_BYTES) {
+                return List.of();
+            }
             ByteBuffer payload = from(packet, header);
             List<byte[]> messages = protocol == Protocol.UDP.number()
                     ? List.of(bytes(from(payload, UDP_HEADER)))

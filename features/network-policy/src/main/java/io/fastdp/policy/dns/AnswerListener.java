@@ -93,6 +93,7 @@ public final class AnswerListener implements Closeable {
         try {
             List<DnsAnswer> answers = new ArrayList<>();
             List<LoggedPacket> packets = copies.receive(waiting.isPresent() ? Duration.ZERO : IDLE);
+            decoder.startBatch();
             for (int reads = 1; !packets.isEmpty(); reads++) {
                 packets.forEach(packet -> answers.addAll(decoder.decode(packet.octets())));
                 packets = reads < MAX_READS_PER_BATCH ? copies.receive(Duration.ZERO) : List.of();

@@ -23,7 +23,7 @@ public final class RuleEncoder {
     private static final int PACKETS_PER_SECOND = 2000;
 
     private static final int PACKET_BURST = 1000;
-    private static final int COPIED_OCTETS_PER_SECOND = 1 << 20;
+    private static final int COPIED_OCTETS_PER_SECOND = 1 << 18;
 
     private final boolean canReset;
     private final boolean queuesByTarget;

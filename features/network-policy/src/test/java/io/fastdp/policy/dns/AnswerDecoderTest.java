@@ -73,7 +73,21 @@ class AnswerDecoderTest {
     }
 
     private List<DnsAnswer> decode(byte[] packet) {
+        decoder.startBatch();
         return decoder.decode(ByteBuffer.wrap(packet));
+    }
+
+    @Test
+    void clientThatHasUsedUpItsBudgetLeavesThoseOfOthers() {
+        byte[] packet = udp(POD, SIMPLE);
+        for (int bytes = 0; bytes < AnswerDecoder.MAX_BATCH_BYTES; bytes += packet.length) {
+            assertThat(decoder.decode(ByteBuffer.wrap(packet))).hasSize(1);
+        }
+
+        assertThat(decoder.decode(ByteBuffer.wrap(packet))).isEmpty();
+        assertThat(decoder.decode(ByteBuffer.wrap(udp("10.32.0.6", SIMPLE)))).hasSize(1);
+        decoder.startBatch();
+        assertThat(decoder.decode(ByteBuffer.wrap(packet))).hasSize(1);
     }
 
     @ParameterizedTest

@@ -77,7 +77,8 @@ class ClusterPolicyFloodIT {
             assertThat(step).as(kubernetes.agent()::log).isLessThan(3 * CHANGES);
             commits.receive(Duration.ZERO);
             change(step / 2 % 7, step % 2 == 0);
-            commits.receive(Duration.ofSeconds(1));
+            // Some changes leave the tables as they are.
+            commits.receive(Duration.ofMillis(50));
         }
     }
 
