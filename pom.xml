@@ -44,6 +44,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- scripts/coverage puts JaCoCo's agent here. -->
     <test.javaagent/>
+    <!-- Most tests end before the optimising compiler pays off. -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
 
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <jffi.version>1.4.7</jffi.version>
@@ -691,8 +693,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <!-- Tests are short: what the optimising compiler makes of them comes too late. -->
-          <argLine>${test.javaagent} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <argLine>${test.javaagent} ${test.compiler} -XX:+UseSerialGC</argLine>
           <!-- Java encodes file names and a child's environment by the locale, and a container has none. -->
           <environmentVariables>
             <LC_ALL>C.UTF-8</LC_ALL>

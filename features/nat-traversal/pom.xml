@@ -11,6 +11,11 @@
   <artifactId>nat-traversal</artifactId>
   <name>fastdp nat-traversal</name>
 
+  <properties>
+    <!-- The simulations take half as long with the optimising compiler. -->
+    <test.compiler/>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.fastdp</groupId>
