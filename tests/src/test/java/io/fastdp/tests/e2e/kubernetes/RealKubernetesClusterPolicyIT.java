@@ -153,6 +153,15 @@ class RealKubernetesClusterPolicyIT {
     }
 
     private void assertOnlyMirrorsAreReached() throws IOException {
+        // The agent looks for the DNS Service only after the first rule by name is in force.
+        Await.until(
+                "the DNS Service in the rules",
+                Lab.COMMAND_LIMIT,
+                kubernetes::logs,
+                () -> lab.node(1)
+                        .run("nft", "list set inet fastdp-policy dns-servers4")
+                        .output()
+                        .contains(DNS));
         try (OutsideServers outside = new OutsideServers(lab.node(3), lab.node(1))) {
             lab.inside("build", () -> {
                 PodSockets.lookUp(DNS, "pypi.org");
