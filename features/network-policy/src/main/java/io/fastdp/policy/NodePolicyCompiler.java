@@ -152,8 +152,7 @@ final class NodePolicyCompiler {
 
         private void addPod(ActivePod member) {
             if (!now.complete()) {
-                setVerdicts(member.addresses(), Run::unknown);
-                unknown.addAll(cluster.attachments(member.pod().name()));
+                addUnknown(member);
                 return;
             }
             List<NetworkPolicy> among = cluster.policies(member.pod().name().namespace());
@@ -163,8 +162,7 @@ final class NodePolicyCompiler {
             use(isolation.egress());
             use(isolation.ingress());
             if (cluster.lacksNamespace(member)) {
-                setVerdicts(member.addresses(), Run::unknown);
-                unknown.addAll(cluster.attachments(member.pod().name()));
+                addUnknown(member);
             } else {
                 List<ClusterPolicy> applying = cluster.clusterPolicies().stream()
                         .filter(policy -> member.matches(policy.subjects()))
@@ -172,6 +170,11 @@ final class NodePolicyCompiler {
                 applying.forEach(policy -> table.policies().add(policy.name()));
                 subjects.add(new Subject(member, isolation, applying));
             }
+        }
+
+        private void addUnknown(ActivePod member) {
+            setVerdicts(member.addresses(), Run::unknown);
+            unknown.addAll(cluster.attachments(member.pod().name()));
         }
 
         private boolean hasTiers() {

@@ -15,7 +15,6 @@ import io.fastdp.netlink.nft.NftVerdict;
 import io.fastdp.policy.model.ClusterPolicy;
 import io.fastdp.policy.model.ClusterPolicy.Tier;
 import io.fastdp.policy.model.ClusterRule;
-import io.fastdp.policy.model.LabelSelector;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.model.PodSelector;
 import io.fastdp.policy.model.PolicyType;
@@ -45,8 +44,7 @@ import java.util.function.Supplier;
  * replacing it switches all of them at once.
  */
 final class TierCompiler {
-    private static final PodSetDefinition ALL_PODS =
-            new PodSetDefinition.Selected(List.of(new PodSelector(LabelSelector.EVERYTHING, LabelSelector.EVERYTHING)));
+    private static final PodSetDefinition ALL_PODS = new PodSetDefinition.Selected(List.of(PodSelector.ALL));
 
     /**
      * A pod of this node.

@@ -398,7 +398,7 @@ public record NftRule(List<NftExpression> expressions, String comment) {
         }
 
         /**
-         * Sends the packet to an NFQUEUE, which drops it if nobody reads the queue.
+         * Sends the packet to an NFQUEUE, which drops it if the queue has no reader.
          *
          * @param byTarget whether to use the target of iptables, for a kernel without {@code CONFIG_NFT_QUEUE}
          */

@@ -24,7 +24,6 @@ import java.util.function.Supplier;
  */
 public final class ClusterPolicyReader {
     private static final int MAX_PRIORITY = 1000;
-    private static final PodSelector ALL_PODS = new PodSelector(LabelSelector.EVERYTHING, LabelSelector.EVERYTHING);
     private static final List<String> SOURCES = List.of("namespaces", "pods");
     private static final List<String> DESTINATIONS = List.of("namespaces", "pods", "nodes", "networks", "domainNames");
     private static final String NAMED_PORT = "destinationNamedPort";
@@ -47,7 +46,7 @@ public final class ClusterPolicyReader {
     private ClusterPolicy policy(JsonField spec) {
         Tier tier = orElse(() -> constant(spec.get("tier"), Tier.values()), Tier.ADMIN, "in the Admin tier");
         int priority = orElse(() -> priority(spec.get("priority")), 0, "with priority 0");
-        PodSelector subjects = orElse(() -> subjects(spec.get("subject")), ALL_PODS, "to all pods");
+        PodSelector subjects = orElse(() -> subjects(spec.get("subject")), PodSelector.ALL, "to all pods");
         boolean onlyDenies = !problems.isEmpty();
         Map<PolicyType, List<ClusterRule>> rules = new EnumMap<>(PolicyType.class);
         for (PolicyType type : PolicyType.values()) {

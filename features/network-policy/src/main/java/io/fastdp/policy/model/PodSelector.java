@@ -10,6 +10,9 @@ import java.util.Map;
  * Immutable.
  */
 public record PodSelector(LabelSelector namespaces, LabelSelector pods) implements PolicyPeer {
+    /** All pods of all namespaces. */
+    public static final PodSelector ALL = new PodSelector(LabelSelector.EVERYTHING, LabelSelector.EVERYTHING);
+
     /** Pods of one namespace. */
     public static PodSelector in(String namespace, LabelSelector pods) {
         return new PodSelector(LabelSelector.of(Namespace.NAME_LABEL, namespace), pods);
