@@ -27,11 +27,10 @@ final class KernelTransport implements NetlinkTransport {
     private final int wakeFd;
     private final int portId;
     private final UseCount use;
-    private final ByteBuffer kernelAddress = address();
     private final ByteBuffer polled = LibC.allocate(2 * POLLFD_BYTES);
     private final long polledAddress = LibC.address(polled);
     private final ByteBuffer drained = LibC.allocate(Long.BYTES);
-    private ByteBuffer outgoing = LibC.allocate(FIRST_SEND_BYTES);
+    private NativeMemory outgoing = NativeMemory.ofNativeOrder(FIRST_SEND_BYTES);
     private final ReceiveSlots one = new ReceiveSlots(1);
     private @Nullable ReceiveSlots many;
 
@@ -99,26 +98,25 @@ final class KernelTransport implements NetlinkTransport {
         String operation = "send to netlink";
         enter(operation);
         try {
-            if (datagram.remaining() > SEND_BUFFER_BYTES) {
-                sendLarge(operation, datagram);
-                return;
-            }
-            if (outgoing.capacity() < datagram.remaining()) {
-                outgoing = LibC.allocate(Math.max(2 * outgoing.capacity(), datagram.remaining()));
-            }
-            outgoing.clear().put(datagram.duplicate()).flip();
-            LibC.checked(operation, LibC.sendto(fd, outgoing, 0, kernelAddress));
+            int length = datagram.remaining();
+            NativeMemory memory = sendBuffer(operation, length);
+            memory.bytes().put(0, datagram, datagram.position(), length);
+            LibC.checked(operation, LibC.send(fd, memory, length));
         } finally {
             use.leave();
         }
     }
 
-    /** Allocates memory for a large datagram, since transactions of a whole table are rare. */
-    private void sendLarge(String operation, ByteBuffer datagram) throws NetlinkException {
-        grow(operation, fd, LibC.SO_SNDBUFFORCE, LibC.SO_SNDBUF, datagram.remaining());
-        ByteBuffer once =
-                LibC.allocate(datagram.remaining()).put(datagram.duplicate()).flip();
-        LibC.checked(operation, LibC.sendto(fd, once, 0, kernelAddress));
+    /** The memory for a very large datagram is not kept, since transactions of a whole table are rare. */
+    private NativeMemory sendBuffer(String operation, int length) throws NetlinkException {
+        if (length > SEND_BUFFER_BYTES) {
+            grow(operation, fd, LibC.SO_SNDBUFFORCE, LibC.SO_SNDBUF, length);
+            return NativeMemory.ofNativeOrder(length);
+        }
+        if (outgoing.bytes().capacity() < length) {
+            outgoing = NativeMemory.ofNativeOrder(Math.max(2 * outgoing.bytes().capacity(), length));
+        }
+        return outgoing;
     }
 
     @Override
@@ -128,7 +126,7 @@ final class KernelTransport implements NetlinkTransport {
         try {
             long deadline = System.nanoTime() + saturatedNanos(timeout);
             while (true) {
-                int length = LibC.recvmsg(fd, one.armed(), LibC.MSG_DONTWAIT);
+                int length = LibC.recvmsg(fd, one.armedAddress(), LibC.MSG_DONTWAIT);
                 if (length >= 0 && one.fromKernel(0)) {
                     refuseTruncated(operation, one, 0);
                     return Optional.of(one.datagram(0, length));

@@ -120,6 +120,10 @@ public final class LibC {
 
     private static final long RECVMMSG = Library.getDefault().getSymbolAddress("recvmmsg");
     private static final long SENDMMSG = Library.getDefault().getSymbolAddress("sendmmsg");
+    private static final long SEND = Library.getDefault().getSymbolAddress("send");
+    private static final long RECVMSG = Library.getDefault().getSymbolAddress("recvmsg");
+    private static final long CONNECT = Library.getDefault().getSymbolAddress("connect");
+    private static final long GETSOCKOPT = Library.getDefault().getSymbolAddress("getsockopt");
     private static final long POLL = Library.getDefault().getSymbolAddress("poll");
     private static final long SETSOCKOPT = Library.getDefault().getSymbolAddress("setsockopt");
     private static final long SYSCALL = Library.getDefault().getSymbolAddress("syscall");
@@ -191,6 +195,11 @@ public final class LibC {
         return (int) call(() -> C.connect(fd, address, address.remaining()));
     }
 
+    /** Like the other overload, with the native address of the socket address. */
+    public static int connect(int fd, long address, int length) {
+        return call(CONNECT, fd, address, length, 0, 0);
+    }
+
     public static int getsockname(int fd, ByteBuffer address) {
         ByteBuffer length = ofInt(address.remaining());
         return (int) call(() -> C.getsockname(fd, address, length));
@@ -210,6 +219,20 @@ public final class LibC {
         return (int) call(() -> C.getsockopt(fd, level, option, value, length));
     }
 
+    /** Like the other overload, with the addresses of the value and of its {@code socklen_t}. */
+    public static int getsockopt(int fd, int level, int option, long value, long length) {
+        return call(GETSOCKOPT, fd, level, option, value, length);
+    }
+
+    /** Sends to the socket's default destination, which is the kernel for netlink. */
+    static int send(int fd, NativeMemory data, int length) {
+        try {
+            return call(SEND, fd, data.address(), length, 0, 0);
+        } finally {
+            Reference.reachabilityFence(data);
+        }
+    }
+
     public static int sendto(int fd, ByteBuffer data, int flags, ByteBuffer address) {
         return (int) call(() -> C.sendto(fd, data, data.remaining(), flags, address, address.remaining()));
     }
@@ -222,6 +245,11 @@ public final class LibC {
     /** Takes a {@code struct msghdr}. */
     public static int recvmsg(int fd, ByteBuffer header, int flags) {
         return (int) call(() -> C.recvmsg(fd, header, flags));
+    }
+
+    /** Takes the address of a {@code struct msghdr}. */
+    static int recvmsg(int fd, long header, int flags) {
+        return call(RECVMSG, fd, header, flags, 0, 0);
     }
 
     /** Takes the address of {@code count} times {@code struct mmsghdr}. */

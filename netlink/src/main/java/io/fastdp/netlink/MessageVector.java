@@ -68,11 +68,6 @@ public final class MessageVector {
         return headers.address() + (long) message * HEADER_BYTES;
     }
 
-    /** The array itself, for a call that takes one {@code struct msghdr}: the first. */
-    ByteBuffer headers() {
-        return headers.bytes();
-    }
-
     public void vector(int vector, long address, long length) {
         vectors.bytes().putLong(vector * IOVEC_BYTES, address).putLong(vector * IOVEC_BYTES + 8, length);
     }

@@ -32,13 +32,7 @@ final class ReceiveSlots {
         return messages.count();
     }
 
-    /** The headers, ready for a system call. */
-    ByteBuffer armed() {
-        messages.arm(count());
-        return messages.headers();
-    }
-
-    /** The native address of {@link #armed}. */
+    /** The native address of the headers, ready for a system call. */
     long armedAddress() {
         messages.arm(count());
         return messages.address(0);

@@ -21,16 +21,14 @@ public final class UdpSocket extends PacketSocket {
     static final int UDP_SEGMENT = 103;
     static final int UDP_GRO = 104;
 
-    private static final int SOL_IP = 0;
+    static final int SOL_IP = 0;
     private static final int IP_MTU_DISCOVER = 10;
-    private static final int IP_MTU = 14;
     private static final int IP_MULTICAST_IF = 32;
     private static final int IP_ADD_MEMBERSHIP = 35;
-    private static final int SOL_IPV6 = 41;
+    static final int SOL_IPV6 = 41;
     private static final int IPV6_MULTICAST_IF = 17;
     private static final int IPV6_ADD_MEMBERSHIP = 20;
     private static final int IPV6_MTU_DISCOVER = 23;
-    private static final int IPV6_MTU = 24;
     private static final int IPV6_V6ONLY = 26;
     private static final int IP_PMTUDISC_DONT = 0;
     private static final int IP_PMTUDISC_DO = 2;
@@ -61,6 +59,7 @@ public final class UdpSocket extends PacketSocket {
     /** A socket that is connected to addresses in order to read their path MTU. Never sends. */
     private final int mtuQuerySocket;
 
+    private final PathMtuQuery mtuQuery = new PathMtuQuery();
     private final boolean ipv6;
 
     private final NativeMemory option = NativeMemory.ofNativeOrder(Integer.BYTES);
@@ -238,20 +237,14 @@ public final class UdpSocket extends PacketSocket {
 
     /** The path MTU to an address of either family. */
     public int pathMtu(InetAddress address) throws NetlinkException {
-        String operation = "find path MTU to " + InetAddressText.format(address.getAddress()) + " from " + name();
-
         enter();
         try {
-            // Disconnects first: otherwise the source address for the last destination would influence the route.
-            LibC.connect(mtuQuerySocket, ByteBuffer.allocateDirect(InetSocketName.BYTES));
-            LibC.checked(operation, LibC.connect(mtuQuerySocket, InetSocketName.of(address, 1)));
-            ByteBuffer mtu = LibC.allocate(Integer.BYTES);
-            LibC.checked(
-                    operation,
-                    address instanceof Inet6Address
-                            ? LibC.getsockopt(mtuQuerySocket, SOL_IPV6, IPV6_MTU, mtu)
-                            : LibC.getsockopt(mtuQuerySocket, SOL_IP, IP_MTU, mtu));
-            return mtu.getInt(0);
+            int mtu = mtuQuery.read(mtuQuerySocket, address);
+            return mtu >= 0
+                    ? mtu
+                    : LibC.checked(
+                            "find path MTU to " + InetAddressText.format(address.getAddress()) + " from " + name(),
+                            mtu);
         } finally {
             leave();
         }
