@@ -2,7 +2,6 @@ package io.fastdp.mesh.connection;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler.Sharable;
@@ -36,8 +35,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Implements {@link MeshTransport} with TCP, using netty's epoll transport if its native library loads, and NIO
- * otherwise. Its one event loop thread is the mesh loop. Buffers are not pooled, because mesh connections are nearly
- * always idle and a pool would dominate the memory use.
+ * otherwise. Its one event loop thread is the mesh loop. Only one buffer is pooled, because mesh connections are nearly
+ * always idle and a larger pool would dominate the memory use.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // outcomes arrive at listeners; closes and timers need no result
 public final class NettyTransport implements MeshTransport {
@@ -53,6 +52,7 @@ public final class NettyTransport implements MeshTransport {
     private final EventLoop loop;
     private final NettyScheduler scheduler;
     private final boolean epoll;
+    private final SingleBufferAllocator buffers = new SingleBufferAllocator();
     private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
 
     private NettyTransport(boolean epoll) {
@@ -97,7 +97,7 @@ public final class NettyTransport implements MeshTransport {
                 .option(ChannelOption.AUTO_READ, false)
                 .option(ChannelOption.RECVBUF_ALLOCATOR, oneAtATime())
                 .handler(new AcceptGate(acceptor))
-                .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
+                .childOption(ChannelOption.ALLOCATOR, buffers)
                 .childOption(ChannelOption.SO_LINGER, 0)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.AUTO_READ, false)
@@ -124,7 +124,7 @@ public final class NettyTransport implements MeshTransport {
         new Bootstrap()
                 .group(group)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
-                .option(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
+                .option(ChannelOption.ALLOCATOR, buffers)
                 .option(ChannelOption.SO_LINGER, 0)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.AUTO_READ, false)

@@ -55,6 +55,7 @@ public final class PeerConnection implements ByteStream.Listener {
     private MeshScheduler.@Nullable Timer timer;
     private Duration readDeadline = Duration.ZERO;
     private Duration nextHeartbeat = Duration.ZERO;
+    private Duration lastSent = Duration.ZERO;
     private boolean ended;
     private ConnectionFailure failure = ConnectionFailure.OTHER;
     private boolean slowConsumer;
@@ -163,6 +164,7 @@ public final class PeerConnection implements ByteStream.Listener {
     }
 
     private void write(Octets octets) {
+        lastSent = scheduler.uptime();
         writing = true;
         try {
             stream.write(octets.toArray());
@@ -316,13 +318,21 @@ public final class PeerConnection implements ByteStream.Listener {
             return;
         }
         if (now.compareTo(nextHeartbeat) >= 0) {
-            // On whole seconds of the wall clock, so that a peer receives the heartbeats of many others at once.
-            nextHeartbeat = now.plus(HEARTBEAT).minusNanos(scheduler.now().get(ChronoField.NANO_OF_SECOND));
-            send(new ProtocolMessage.Heartbeat());
+            sendHeartbeatIfQuiet(now);
         }
         if (!ended) {
             armTimer(earlier(readDeadline, nextHeartbeat));
         }
+    }
+
+    /** Any message renews the remote's read timeout, so only a quiet connection needs a heartbeat. */
+    private void sendHeartbeatIfQuiet(Duration now) {
+        if (now.minus(lastSent).compareTo(HEARTBEAT.minusSeconds(1)) >= 0) {
+            send(new ProtocolMessage.Heartbeat());
+        }
+        // On whole seconds of the wall clock, so that a peer receives the heartbeats of many others at once.
+        int pastSecond = scheduler.now().plus(lastSent.minus(now)).get(ChronoField.NANO_OF_SECOND);
+        nextHeartbeat = lastSent.plus(HEARTBEAT).minusNanos(pastSecond);
     }
 
     private static Duration earlier(Duration one, Duration other) {

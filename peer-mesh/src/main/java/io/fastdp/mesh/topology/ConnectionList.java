@@ -33,6 +33,9 @@ final class ConnectionList extends AbstractList<ConnectionSummary> implements Ra
 
     private final byte[] flags;
 
+    /** Counted at the first use, and 0 before. Threads that race store the same number. */
+    private int established;
+
     private ConnectionList(int size) {
         namesAndPorts = new long[size];
         hosts = new String[size];
@@ -133,6 +136,17 @@ final class ConnectionList extends AbstractList<ConnectionSummary> implements Ra
                 ? hosts[index].concat(Integer.toString((int) namesAndPorts[index] & MAX_PORT))
                 : hosts[index];
         return new ConnectionSummary(remote(index), address, has(index, OUTBOUND), isEstablished(index));
+    }
+
+    int establishedCount() {
+        int count = established;
+        if (count == 0) {
+            for (byte each : flags) {
+                count += (each & ESTABLISHED) == 0 ? 0 : 1;
+            }
+            established = count;
+        }
+        return count;
     }
 
     PeerName remote(int index) {

@@ -64,12 +64,7 @@ public record PeerDescription(PeerSummary summary, List<ConnectionSummary> conne
 
     /** How many of the connections are established. */
     public int establishedCount() {
-        ConnectionList all = packed();
-        int count = 0;
-        for (int i = 0; i < all.size(); i++) {
-            count += all.isEstablished(i) ? 1 : 0;
-        }
-        return count;
+        return packed().establishedCount();
     }
 
     ConnectionList packed() {

@@ -11,11 +11,15 @@ import io.fastdp.mesh.topology.PeerSummary;
 import io.fastdp.mesh.wire.Features;
 import io.fastdp.mesh.wire.Introduced;
 import io.fastdp.mesh.wire.IntroductionSettings;
+import io.fastdp.mesh.wire.Octets;
 import io.fastdp.mesh.wire.ProtocolHeader;
 import io.fastdp.mesh.wire.ProtocolMessage;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -23,25 +27,13 @@ import org.junit.jupiter.api.Test;
 /** A connection to a silent remote, on an event loop that the test can stall. */
 class PeerConnectionTest implements PeerConnection.Owner, ByteStream, MeshScheduler {
     private final VirtualScheduler timers = new VirtualScheduler();
+    private final List<byte[]> written = new ArrayList<>();
     private Duration stalled = Duration.ZERO;
     private Optional<CloseReason> end = Optional.empty();
 
     @Test
     void timeWithoutAProcessorIsNotTheSilenceOfTheRemote() {
-        PeerSummary self = new PeerSummary(PeerName.of(1), "one", PeerUid.of(1), 0, Optional.empty());
-        Features ours = Features.of(self, 1, false, Optional.empty(), Map.of());
-        new PeerConnection(
-                        this,
-                        true,
-                        this,
-                        new IntroductionSettings(
-                                true,
-                                ProtocolHeader.ALL,
-                                Optional.empty(),
-                                ours,
-                                MeshEnvironment.host().keys()),
-                        this)
-                .start();
+        connection(1).start();
 
         stalled = Duration.ofMinutes(5);
         timers.advance(PeerConnection.HEADER_TIMEOUT.minusMillis(1));
@@ -49,6 +41,45 @@ class PeerConnectionTest implements PeerConnection.Owner, ByteStream, MeshSchedu
 
         timers.advance(Duration.ofMillis(1));
         assertThat(end).contains(CloseReason.TIMEOUT);
+    }
+
+    @Test
+    void heartbeatIsSentOnlyAfterThirtySecondsWithoutAMessage() {
+        PeerConnectionTest other = new PeerConnectionTest();
+        PeerConnection ours = connection(1);
+        PeerConnection theirs = other.connection(2);
+        ours.start();
+        theirs.start();
+        while (!written.isEmpty() || !other.written.isEmpty()) {
+            deliverTo(theirs);
+            other.deliverTo(ours);
+        }
+
+        timers.advance(Duration.ofSeconds(20));
+        ours.send(new ProtocolMessage.OverlayControl(0, 2, Octets.EMPTY));
+        timers.advance(PeerConnection.HEARTBEAT.minusSeconds(1));
+        assertThat(written).hasSize(1);
+
+        timers.advance(Duration.ofSeconds(1));
+        assertThat(written).hasSize(2).last().isEqualTo(new byte[] {0, 0, 0, 1, 0});
+    }
+
+    /** Peer 1 dials. */
+    private PeerConnection connection(int peer) {
+        PeerSummary self = new PeerSummary(PeerName.of(peer), "peer", PeerUid.of(peer), 0, Optional.empty());
+        Features ours = Features.of(self, peer, false, Optional.empty(), Map.of());
+        var settings = new IntroductionSettings(
+                peer == 1,
+                ProtocolHeader.ALL,
+                Optional.empty(),
+                ours,
+                MeshEnvironment.host().keys());
+        return new PeerConnection(this, peer == 1, this, settings, this);
+    }
+
+    private void deliverTo(PeerConnection remote) {
+        written.forEach(bytes -> remote.onBytes(ByteBuffer.wrap(bytes)));
+        written.clear();
     }
 
     @Override
@@ -100,7 +131,9 @@ class PeerConnectionTest implements PeerConnection.Owner, ByteStream, MeshSchedu
     public void start(ByteStream.Listener listener) {}
 
     @Override
-    public void write(byte[] bytes) {}
+    public void write(byte[] bytes) {
+        written.add(bytes);
+    }
 
     @Override
     public void reset() {}
