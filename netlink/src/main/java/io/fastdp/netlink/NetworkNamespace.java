@@ -40,6 +40,8 @@ public final class NetworkNamespace implements Closeable {
                 return thread;
             });
 
+    private static final ThreadLocal<Boolean> BETWEEN_BATCHED_CALLS = ThreadLocal.withInitial(() -> false);
+
     private static final String SELF = "/proc/thread-self/ns/net";
 
     private final AtomicInteger descriptor;
@@ -144,9 +146,35 @@ public final class NetworkNamespace implements Closeable {
      */
     public <T> T call(Callable<T> work) throws IOException {
         int fd = fd();
-        return onNamespaceThread(() -> {
+        Callable<T> inside = () -> {
             LibC.checked("enter network namespace " + name, LibC.setns(fd, LibC.CLONE_NEWNET));
             return work.call();
+        };
+        if (!BETWEEN_BATCHED_CALLS.get()) {
+            return onNamespaceThread(inside);
+        }
+        // A nested call must not move this thread out of the namespace in which the work runs.
+        FutureTask<T> task = new FutureTask<>(inside);
+        BETWEEN_BATCHED_CALLS.set(false);
+        task.run();
+        BETWEEN_BATCHED_CALLS.set(true);
+        return resultOf(task);
+    }
+
+    /**
+     * Runs work that makes many {@linkplain #call calls} on one other thread, which saves two thread switches for each.
+     * Between those calls that thread may be in any namespace, so the work must open its sockets only inside them.
+     *
+     * @throws IOException what {@code work} threw
+     */
+    public static <T> T batch(Callable<T> work) throws IOException {
+        return onNamespaceThread(() -> {
+            BETWEEN_BATCHED_CALLS.set(true);
+            try {
+                return work.call();
+            } finally {
+                BETWEEN_BATCHED_CALLS.remove();
+            }
         });
     }
 
@@ -177,7 +205,6 @@ public final class NetworkNamespace implements Closeable {
     }
 
     /** Runs work on a thread that returns to this process's own namespace afterwards, or ends. */
-    @SuppressWarnings("NullAway") // Null is a result like any other where T allows it.
     private static <T> T onNamespaceThread(Callable<T> work) throws IOException {
         AtomicBoolean back = new AtomicBoolean();
         FutureTask<T> task = new FutureTask<>(() -> {
@@ -193,6 +220,11 @@ public final class NetworkNamespace implements Closeable {
                 throw new IllegalStateException("thread is exiting because it cannot leave a network namespace");
             }
         });
+        return resultOf(task);
+    }
+
+    @SuppressWarnings("NullAway") // Null is a result like any other where T allows it.
+    private static <T> T resultOf(FutureTask<T> task) throws IOException {
         boolean interrupted = false;
         try {
             while (true) {

@@ -201,4 +201,39 @@ class NetworkNamespaceTest {
             }
         }
     }
+
+    @Test
+    void batchEntersEachNamespaceOnOneThread() throws IOException {
+        KernelAccess.requireRoot();
+        try (NetworkNamespace one = NetworkNamespace.create();
+                NetworkNamespace other = NetworkNamespace.create()) {
+            NetworkNamespace.Identity before = here();
+
+            List<NetworkNamespace.Identity> entered = NetworkNamespace.batch(() -> {
+                assertThat(one.call(Thread::currentThread)).isSameAs(Thread.currentThread());
+                return List.of(one.call(NetworkNamespaceTest::here), other.call(NetworkNamespaceTest::here));
+            });
+
+            assertThat(entered).containsExactly(one.identity(), other.identity());
+            assertThat(here()).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void nestedCallInABatchLeavesTheOuterWorkInItsNamespace() throws IOException {
+        KernelAccess.requireRoot();
+        try (NetworkNamespace outer = NetworkNamespace.create();
+                NetworkNamespace inner = NetworkNamespace.create()) {
+            List<NetworkNamespace.Identity> entered = NetworkNamespace.batch(
+                    () -> outer.call(() -> List.of(inner.call(NetworkNamespaceTest::here), here())));
+
+            assertThat(entered).containsExactly(inner.identity(), outer.identity());
+        }
+    }
+
+    private static NetworkNamespace.Identity here() throws IOException {
+        try (NetworkNamespace current = NetworkNamespace.current()) {
+            return current.identity();
+        }
+    }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.controller.attach;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.DirectRoutingResources;
 import io.fastdp.netlink.Errno;
@@ -56,10 +57,11 @@ public final class AttachmentSearch {
 
     List<Attachment> of(Link bridge) throws IOException {
         List<Attachment> found = new ArrayList<>();
-        Collection<List<Link>> hidden = visit(
-                ports(bridge),
-                (port, inside, inner) ->
-                        found.add(Attachment.seen(port, inner.mac(), ContainerEndConfigurer.addresses(inside, inner))));
+        List<Link> ports = ports(bridge);
+        Visitor reader = (port, inside, inner) ->
+                found.add(Attachment.seen(port, inner.mac(), ContainerEndConfigurer.addresses(inside, inner)));
+        Collection<List<Link>> hidden =
+                ports.isEmpty() ? List.of() : NetworkNamespace.batch(() -> visit(ports, reader));
         found.addAll(remembered(bridge, hidden));
         return found;
     }
@@ -121,8 +123,19 @@ public final class AttachmentSearch {
         Map<Integer, List<Link>> wanted = ports.stream()
                 .collect(Collectors.groupingBy(
                         port -> port.details().peerNamespaceId().orElse(-1)));
+        visitAmong(mounts(), wanted, visitor);
+        // A busy host has thousands of processes, and most runtimes mount their namespaces.
+        if (!wanted.isEmpty()) {
+            visitAmong(processes(), wanted, visitor);
+        }
+        return wanted.values();
+    }
+
+    /** @param wanted ports by the id of their peer's namespace; the visited ones are removed */
+    private void visitAmong(List<Path> candidates, Map<Integer, List<Link>> wanted, NamespaceVisitor visitor)
+            throws IOException {
         Set<String> seen = new HashSet<>();
-        for (Path path : candidates()) {
+        for (Path path : candidates) {
             if (wanted.isEmpty()) {
                 break;
             }
@@ -143,7 +156,6 @@ public final class AttachmentSearch {
                 }
             }
         }
-        return wanted.values();
     }
 
     /** Skips further processes in a known namespace, which the symbolic link shows without opening it. */
@@ -170,17 +182,20 @@ public final class AttachmentSearch {
         }
     }
 
-    private static List<Path> candidates() throws IOException {
+    private static List<Path> mounts() throws IOException {
         List<Path> paths = new ArrayList<>();
         for (Path directory : MOUNTS) {
             if (Files.isDirectory(directory)) {
                 list(directory, "*", paths);
             }
         }
+        return paths;
+    }
+
+    private static List<Path> processes() throws IOException {
         List<Path> processes = new ArrayList<>();
         list(PROC, "[0-9]*", processes);
-        processes.forEach(process -> paths.add(process.resolve("ns/net")));
-        return paths;
+        return Lists.transform(processes, process -> process.resolve("ns/net"));
     }
 
     private static void list(Path directory, String glob, List<Path> into) throws IOException {

@@ -2,6 +2,7 @@ package io.fastdp.multicast.snoop;
 
 import io.fastdp.controller.attach.AttachmentSearch;
 import io.fastdp.multicast.membership.MembershipTable;
+import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
@@ -28,12 +29,15 @@ final class KernelMemberships {
         List<Link> hostEnds = search.ports(bridge).stream()
                 .filter(port -> wanted.contains(port.index()))
                 .toList();
-        search.visitNamespaces(
+        if (hostEnds.isEmpty()) {
+            return;
+        }
+        NetworkNamespace.batch(() -> search.visitNamespaces(
                 hostEnds,
                 (namespace, ports) -> AttachmentSearch.inside(namespace, ports, (port, inside, inner) -> {
                     List<InetAddress> groups = namespace.call(() -> read(inner.index()));
                     table.onListed(port.index(), inner.mac(), groups, now);
-                }));
+                })));
     }
 
     private static List<InetAddress> read(LinkIndex link) throws IOException {
