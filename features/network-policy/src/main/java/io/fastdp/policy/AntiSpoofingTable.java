@@ -36,6 +36,9 @@ record AntiSpoofingTable(CompilerSettings settings) {
     /** The multicast bit of a MAC address, which broadcast has too. */
     private static final int GROUP = 1;
 
+    /** Begins the names of the ports that lead to other nodes. No container's port has the hyphen. */
+    private static final String AGENT_PORTS = "vethwe-";
+
     private static final String PODS = "pods";
     private static final String ISOLATED = "isolated";
     private static final String LIMITED = "limited";
@@ -97,20 +100,25 @@ record AntiSpoofingTable(CompilerSettings settings) {
 
     private List<Chain> chains(boolean hasLimited) {
         return List.of(
-                Chain.at(
-                        NftHook.PREROUTING,
-                        AHEAD_OF_ALL,
-                        "sources",
-                        List.of(
-                                // Nearly all frames of pods match this rule.
-                                Rule.of(
-                                        NftVerdict.ACCEPT,
-                                        new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, false),
-                                        Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)),
-                                Rule.of(NftVerdict.goTo(FROM_POD), Match.in(PODS, Field.INCOMING_LINK)))),
+                Chain.at(NftHook.PREROUTING, AHEAD_OF_ALL, "sources", arriving()),
                 Chain.of(FROM_POD, fromPod(hasLimited)),
                 Chain.of(BETWEEN, betweenPods()),
                 FilterChains.refusing(REFUSE, "source", List.of()));
+    }
+
+    /** Every frame passes these rules. One from another node needs no set lookup, and nearly all others need one. */
+    private List<Rule> arriving() {
+        List<Rule> rules = new ArrayList<>(List.of(Rule.of(NftVerdict.ACCEPT, new Match.IncomingPrefix(AGENT_PORTS))));
+        Match isUnicast = new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, false);
+        for (IpVersion family : IpVersion.values()) {
+            Match hasOwnSource = Match.in(SOURCES + family.number(), Field.INCOMING_LINK, Field.source(family));
+            rules.add(
+                    settings.allowMulticast()
+                            ? Rule.of(NftVerdict.ACCEPT, hasOwnSource)
+                            : Rule.of(NftVerdict.ACCEPT, isUnicast, hasOwnSource));
+        }
+        rules.add(Rule.of(NftVerdict.goTo(FROM_POD), Match.in(PODS, Field.INCOMING_LINK)));
+        return rules;
     }
 
     private List<Rule> forwarded() {

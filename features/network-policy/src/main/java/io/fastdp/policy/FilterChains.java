@@ -180,8 +180,9 @@ record FilterChains(CompilerSettings settings) {
     static List<Rule> established() {
         Match established = new Match.Bits(Field.CONNECTION_STATE, Field.ESTABLISHED, true);
         return List.of(
+                // This saves the match on TCP: the next rule accepts other protocols whatever that octet holds.
+                Rule.of(NftVerdict.ACCEPT, hasFlag(TCP_SYN, false), established),
                 Rule.of(NftVerdict.ACCEPT, new Match.IsNot(Field.PROTOCOL, TCP), established),
-                Rule.of(NftVerdict.ACCEPT, established, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_SYN, false)),
                 Rule.of(NftVerdict.ACCEPT, established, Match.is(Field.PROTOCOL, TCP), hasFlag(TCP_ACK, true)),
                 Rule.of(NftVerdict.ACCEPT, new Match.Bits(Field.CONNECTION_STATE, Field.RELATED, true)));
     }

@@ -110,6 +110,26 @@ class AntiSpoofingTableTest {
         assertThat(passes(true, NftHook.PREROUTING, arp)).isEqualTo(passes);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "vethwe-bridge, 99, 10.1.0.9, 0",
+        "vethwe-x001002, 99, fd00::9, 0",
+        "vethweplweb, 5, 10.1.0.5, 1",
+        "vethweplweb, 5, fd00::5, 1"
+    })
+    void ordinaryFrameNeedsAtMostOneLookup(String name, int port, String source, int lookups) {
+        List<Table> tables = state(true).compile().tables();
+        PacketFilter filter = new PacketFilter(tables, tables, lookups);
+
+        Optional<String> refusal = filter.refusal(
+                NftFamily.BRIDGE,
+                NftHook.PREROUTING,
+                frame(port, source, source).from(name));
+
+        assertThat(refusal).isEmpty();
+        assertThat(filter.hasMetCommit()).as("more than %d lookups", lookups).isFalse();
+    }
+
     @Test
     void otherProtocolsOfPodsAreDropped() {
         Packet tagged = new Packet().with(Field.INCOMING_LINK, 5).with(Field.ETHER_TYPE, 0x8100);

@@ -97,6 +97,11 @@ public record NftRule(List<NftExpression> expressions, String comment) {
             return device(Nft.NFT_META_IIFNAME, device, is);
         }
 
+        /** Matches packets that arrived on a device whose name begins with this text. */
+        public Builder incomingWithPrefix(String prefix) {
+            return add(NftExpression.meta(Nft.NFT_META_IIFNAME), NftExpression.compare(true, prefix.getBytes(UTF_8)));
+        }
+
         /** Matches packets that leave through this device, or those that do not. */
         public Builder outgoing(String device, boolean is) {
             return device(Nft.NFT_META_OIFNAME, device, is);

@@ -19,6 +19,9 @@ public sealed interface Match {
     /** The packet's source or destination is this address. */
     record Address(Field field, InetAddress address) implements Match {}
 
+    /** The name of the incoming link begins with this text. */
+    record IncomingPrefix(String prefix) implements Match {}
+
     /** The bits of the field that the mask selects have this value. */
     record Masked(Field field, int mask, int value) implements Match {}
 

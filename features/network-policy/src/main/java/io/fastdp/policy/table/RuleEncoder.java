@@ -135,6 +135,8 @@ public final class RuleEncoder {
             builder.in(notIn.set(), false, notIn.field().field());
         } else if (match instanceof Match.Address address) {
             builder.equal(address.field().field(), FieldValue.address(address.address()), true);
+        } else if (match instanceof Match.IncomingPrefix link) {
+            builder.incomingWithPrefix(link.prefix());
         } else if (match instanceof Match.Masked masked) {
             Field field = masked.field();
             builder.masked(field.field(), field.value(masked.mask()), field.value(masked.value()));

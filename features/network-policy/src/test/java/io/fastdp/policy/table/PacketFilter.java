@@ -27,6 +27,13 @@ public final class PacketFilter {
         private final Map<Field, FieldValue> fields =
                 new EnumMap<>(Map.of(Field.MARK, Field.MARK.value(0), Field.ZERO, Field.ZERO.value(0)));
 
+        private String incomingName = "vethwepl1234567";
+
+        public Packet from(String link) {
+            incomingName = link;
+            return this;
+        }
+
         public Packet with(Field field, FieldValue value) {
             fields.put(field, value);
             if (field == Field.IPV4_DESTINATION || field == Field.IPV6_DESTINATION) {
@@ -156,8 +163,9 @@ public final class PacketFilter {
 
     private boolean matches(Table table, Match match, Packet packet) {
         if (match instanceof Match.In in) {
-            SetSpec set = lookUp(table, in.set());
-            return key(in.key(), packet).filter(key -> contains(set, key)).isPresent();
+            return key(in.key(), packet)
+                    .filter(key -> contains(lookUp(table, in.set()), key))
+                    .isPresent();
         }
         if (match instanceof Match.NotIn notIn) {
             SetSpec set = lookUp(table, notIn.set());
@@ -167,6 +175,9 @@ public final class PacketFilter {
         }
         if (match instanceof Match.Address address) {
             return FieldValue.address(address.address()).equals(packet.fields.get(address.field()));
+        }
+        if (match instanceof Match.IncomingPrefix link) {
+            return packet.incomingName.startsWith(link.prefix());
         }
         if (match instanceof Match.Masked masked) {
             return (packet.mark() & masked.mask()) == masked.value();
