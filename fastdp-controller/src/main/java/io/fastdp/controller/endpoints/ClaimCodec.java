@@ -42,25 +42,38 @@ final class ClaimCodec {
 
     /** Encodes claims into payloads; none for no claims. */
     static List<byte[]> encode(Collection<EndpointClaim> claims) {
-        List<byte[]> payloads = new ArrayList<>();
-        ByteArrayOutputStream payload = start();
-        for (EndpointClaim claim : claims) {
-            if (payload.size() > MAX_PAYLOAD_SIZE) {
-                payloads.add(payload.toByteArray());
-                payload = start();
-            }
-            payload.writeBytes(encode(claim));
+        Payloads payloads = new Payloads();
+        if (claims instanceof StoredClaims stored) {
+            stored.writeTo(payloads);
+        } else {
+            claims.stream().map(ClaimCodec::encode).forEach(octets -> payloads.add(octets, 0, octets.length));
         }
-        if (payload.size() > 1) {
-            payloads.add(payload.toByteArray());
-        }
-        return payloads;
+        payloads.finishCurrent();
+        return payloads.finished;
     }
 
-    private static ByteArrayOutputStream start() {
-        ByteArrayOutputStream payload = new ByteArrayOutputStream();
-        payload.write(FORMAT_VERSION);
-        return payload;
+    /** Collects encoded claims in payloads of a limited size. */
+    static final class Payloads {
+        private final List<byte[]> finished = new ArrayList<>();
+        private final ByteArrayOutputStream current = new ByteArrayOutputStream();
+
+        /** Appends one claim. */
+        void add(byte[] source, int from, int to) {
+            if (current.size() == 0) {
+                current.write(FORMAT_VERSION);
+            }
+            current.write(source, from, to - from);
+            if (current.size() > MAX_PAYLOAD_SIZE) {
+                finishCurrent();
+            }
+        }
+
+        private void finishCurrent() {
+            if (current.size() > 0) {
+                finished.add(current.toByteArray());
+                current.reset();
+            }
+        }
     }
 
     static byte[] encode(EndpointClaim claim) {

@@ -13,9 +13,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +21,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -236,6 +233,9 @@ public final class EndpointClaims {
         Map<PeerName, PeerClaims> changed = new HashMap<>();
         byPeer.forEach((peer, claims) -> {
             boolean away = unknown.test(peer);
+            if (!away && !claims.hasWithdrawals()) {
+                return;
+            }
             PeerClaims rest = claims.without(position -> {
                 long age = epochMillis - EndpointClaim.epochMillis(claims.version(position));
                 return age > WITHDRAWAL_RETENTION.toMillis()
@@ -342,8 +342,7 @@ public final class EndpointClaims {
 
     /** The MTU that a peer's own paths allow; empty if it announced none. */
     public OptionalInt mtu(PeerName peer) {
-        EndpointClaim claim = of(peer).get(MacAddress.ZERO);
-        return claim == null ? OptionalInt.empty() : claim.mtu();
+        return packed(peer).mtu();
     }
 
     private Set<PeerName> aboutPeers(boolean present) {
@@ -367,27 +366,10 @@ public final class EndpointClaims {
         return ofPeers(byPeer.keySet());
     }
 
-    /** The claims of these peers. The list creates each claim when it is read, because there may be 300,000. */
-    List<EndpointClaim> ofPeers(Set<PeerName> peers) {
-        List<PeerClaims> parts =
-                peers.stream().filter(byPeer::containsKey).map(this::packed).toList();
-        int[] starts = new int[parts.size() + 1];
-        for (int i = 0; i < parts.size(); i++) {
-            starts[i + 1] = starts[i] + parts.get(i).size();
-        }
-        return new AbstractList<>() {
-            @Override
-            public EndpointClaim get(int index) {
-                int found = Arrays.binarySearch(starts, Objects.checkIndex(index, size()));
-                int part = found >= 0 ? found : -found - 2;
-                return parts.get(part).claim(index - starts[part]);
-            }
-
-            @Override
-            public int size() {
-                return starts[parts.size()];
-            }
-        };
+    /** The claims of these peers. */
+    StoredClaims ofPeers(Set<PeerName> peers) {
+        return new StoredClaims(
+                peers.stream().filter(byPeer::containsKey).map(this::packed).toList());
     }
 
     /** Increases with every change, so a value has a higher generation than those it was derived from. */

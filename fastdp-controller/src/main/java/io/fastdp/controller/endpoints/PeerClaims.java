@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
@@ -33,10 +34,33 @@ final class PeerClaims extends AbstractMap<MacAddress, EndpointClaim> {
 
     private final byte[] encoded;
 
+    // Periodic work reads these two for every peer.
+    private final boolean hasWithdrawals;
+    private final OptionalInt mtu;
+
     private PeerClaims(long[] macs, int[] offsets, byte[] encoded) {
         this.macs = macs;
         this.offsets = offsets;
         this.encoded = encoded;
+        this.hasWithdrawals = !IntStream.range(0, macs.length).allMatch(this::isPresent);
+        EndpointClaim aboutPeer = get(MacAddress.ZERO);
+        this.mtu = aboutPeer == null ? OptionalInt.empty() : aboutPeer.mtu();
+    }
+
+    boolean hasWithdrawals() {
+        return hasWithdrawals;
+    }
+
+    /** The MTU that the peer announces. */
+    OptionalInt mtu() {
+        return mtu;
+    }
+
+    /** Appends all claims to gossip payloads, without decoding them. */
+    void writeTo(ClaimCodec.Payloads payloads) {
+        for (int position = 0; position < size(); position++) {
+            payloads.add(encoded, offsets[position], offsets[position + 1]);
+        }
     }
 
     /** Returns a copy with these claims, which replace older ones. No two of them may have the same address. */

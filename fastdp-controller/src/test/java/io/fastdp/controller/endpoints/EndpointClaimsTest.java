@@ -14,6 +14,7 @@ import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -302,6 +303,11 @@ class EndpointClaimsTest {
         EndpointClaims full = EndpointClaims.NONE.merge(received).claims();
 
         assertThat(full.all()).hasSize(EndpointClaims.MAX_CLAIMS);
+        assertThat(Arrays.deepEquals(
+                        ClaimCodec.encode(full.all()).toArray(),
+                        ClaimCodec.encode(List.copyOf(full.all())).toArray()))
+                .as("whether stored claims are sent like decoded ones")
+                .isTrue();
         assertThat(full.merge(received).news()).isEmpty();
         assertThat(full.merge(received).refused()).hasSize(3);
         assertThat(full.mergeOwn(List.of(present(99, 1, 1))).news()).hasSize(1);
