@@ -1,5 +1,7 @@
 package io.fastdp.diagnostics.trace;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.device.DeviceNames;
@@ -35,11 +37,13 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reads the host's devices, routes, neighbours and datapath flows for {@code fastdp trace}. It changes nothing.
@@ -111,39 +115,50 @@ final class HostReader implements Closeable {
             return Optional.empty();
         }
         InetAddress next = answer.gateway().orElse(destination);
-        Optional<MacAddress> mac = from.neighbours()
-                .get(link.get().index(), next)
+        Optional<MacAddress> mac = resolve(from, link.get().index(), next);
+        return Optional.of(new Hop(link.get().name(), link.get().isRunning(), next, mac, answer.source()));
+    }
+
+    private static Optional<MacAddress> resolve(RouteNetlink from, LinkIndex link, InetAddress address)
+            throws IOException {
+        return from.neighbours()
+                .get(link, address)
                 .filter(each -> (each.state() & USABLE) != 0)
                 .flatMap(Neighbour::mac);
-        return Optional.of(new Hop(link.get().name(), link.get().isRunning(), next, mac, answer.source()));
+    }
+
+    /** The names of the ports behind which the bridge has these addresses. */
+    private Map<MacAddress, String> ports(Link bridge, Set<MacAddress> macs) throws IOException {
+        Map<MacAddress, String> ports = new HashMap<>();
+        for (MacAddress mac : macs) {
+            Optional<FdbEntry> entry = route.fdb().get(bridge.index(), mac).filter(found -> !found.isLocal());
+            if (entry.isPresent()) {
+                ports.put(
+                        mac,
+                        route.links().get(entry.get().port()).map(Link::name).orElse(""));
+            }
+        }
+        return ports;
     }
 
     /**
      * Reads the host's state for a packet to the target.
      *
      * @param from the source address, if the source is a local pod or this host
+     * @param sender the source address in any case
+     * @param podHop the next hop of a local source pod
      */
-    Host host(String name, Optional<ContainerDevice> source, Optional<InetAddress> from, InetAddress target)
+    Host host(
+            String name,
+            Optional<ContainerDevice> source,
+            Optional<InetAddress> from,
+            InetAddress target,
+            InetAddress sender,
+            Optional<Hop> podHop)
             throws IOException {
         IpVersion version = IpVersion.of(target);
         List<Link> links = route.links().list();
         Optional<Link> bridge = route.links().get(parts.bridge());
-        Map<MacAddress, String> ports = new HashMap<>();
-        Map<InetAddress, MacAddress> neighbours = new HashMap<>();
-        if (bridge.isPresent()) {
-            Map<LinkIndex, String> names = new HashMap<>();
-            links.forEach(link -> names.put(link.index(), link.name()));
-            for (FdbEntry entry : route.fdb().of(bridge.get().index())) {
-                if (!entry.isLocal()) {
-                    ports.put(entry.mac(), names.getOrDefault(entry.port(), ""));
-                }
-            }
-            for (Neighbour each : route.neighbours().of(bridge.get().index())) {
-                if ((each.state() & USABLE) != 0) {
-                    each.mac().ifPresent(mac -> neighbours.put(each.address(), mac));
-                }
-            }
-        }
         HostRoutes routes = routes(links);
         RouteQuestion there = source.isPresent() && bridge.isPresent()
                 ? RouteQuestion.incoming(bridge.get().index(), from.orElseThrow(), target)
@@ -151,6 +166,16 @@ final class HostReader implements Closeable {
         RouteAnswer answer = routes.lookUp(there);
         // Even if the host refuses to route the packet, the bridge may still deliver it.
         Optional<Hop> hop = answer.refusal().isPresent() ? hop(target) : hop(route, target, answer);
+        // Only this packet's entries are read, because a dump takes several seconds among 1000 nodes.
+        List<Hop> hops = Stream.concat(hop.stream(), podHop.stream()).toList();
+        Map<InetAddress, MacAddress> neighbours = new HashMap<>();
+        if (bridge.isPresent()) {
+            for (InetAddress address : Iterables.concat(List.of(target, sender), Lists.transform(hops, Hop::address))) {
+                resolve(route, bridge.get().index(), address).ifPresent(found -> neighbours.put(address, found));
+            }
+        }
+        Set<MacAddress> macs = new HashSet<>(neighbours.values());
+        hops.forEach(each -> each.mac().ifPresent(macs::add));
         Optional<MacAddress> mac = Optional.ofNullable(neighbours.get(target))
                 .or(() -> hop.flatMap(Hop::mac))
                 .or(() ->
@@ -161,7 +186,7 @@ final class HostReader implements Closeable {
                 parts.bridge(),
                 links,
                 addresses(),
-                ports,
+                bridge.filter(link -> link.isOfKind("bridge")).isPresent() ? ports(bridge.get(), macs) : Map.of(),
                 neighbours,
                 hop,
                 routes.refusal(there),

@@ -125,8 +125,8 @@ record TraceContext(
      *
      * @param bridge the name of the container bridge
      * @param own the host's addresses
-     * @param ports the bridge's forwarding database: the port of each MAC address
-     * @param neighbours the bridge's neighbour table, with local and remote addresses
+     * @param ports the bridge's port for the MAC addresses of the packet's ends and next hops
+     * @param neighbours the bridge's neighbour entries for those ends and next hops
      * @param hop the next hop towards the target
      * @param refusal why the host does not route the packet to the target
      * @param replyFault why the host does not route the reply, if the packet leaves the pod network

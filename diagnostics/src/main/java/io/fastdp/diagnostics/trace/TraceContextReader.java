@@ -104,19 +104,17 @@ final class TraceContextReader implements Closeable {
         FirewallSimulator rules = FirewallSimulator.readWithServices(host.kernel(), question.version());
         Target target = target(question, source, destination, rules, chosen);
         InetAddress address = target.address().getAddress();
-        Host seen = host.host(agent.nodeName(), source.pod(), Optional.of(question.source()), address);
+        Optional<TraceContext.Hop> podHop = source.pod().isPresent()
+                ? HostReader.hop(source.pod().get(), Optional.of(question.source()), question.destination())
+                : Optional.empty();
+        Host seen = host.host(
+                agent.nodeName(), source.pod(), Optional.of(question.source()), address, question.source(), podHop);
         Optional<MacAddress> mac = Optional.ofNullable(seen.neighbours().get(address))
                 .or(() -> seen.hop().flatMap(TraceContext.Hop::mac));
         TraceContext.Agent agentView = agent.locate(mac, host);
         TraceContext context = new TraceContext(
                 question,
-                new Source(
-                        source.name(),
-                        source.pod(),
-                        source.pod().isPresent()
-                                ? HostReader.hop(
-                                        source.pod().get(), Optional.of(question.source()), question.destination())
-                                : seen.hop()),
+                new Source(source.name(), source.pod(), source.pod().isPresent() ? podHop : seen.hop()),
                 target,
                 pods,
                 seen,

@@ -101,7 +101,13 @@ public record TraceRpcHandler(
                                     pod,
                                     back),
                             pods,
-                            host.host("", Optional.empty(), Optional.empty(), probe.destination()),
+                            host.host(
+                                    "",
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    probe.destination(),
+                                    probe.source(),
+                                    Optional.empty()),
                             rules,
                             NodeTrafficBlockFinder.of(rules, Optional.of(underlay), meshPort),
                             new Agent(

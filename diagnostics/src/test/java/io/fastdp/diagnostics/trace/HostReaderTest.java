@@ -31,7 +31,13 @@ class HostReaderTest {
 
     private static TraceContext.Host read(NetlinkKernel kernel, String target) throws IOException {
         try (HostReader reader = new HostReader(kernel, FakeNode.NAMES)) {
-            return reader.host("node01", Optional.empty(), Optional.empty(), forString(target));
+            return reader.host(
+                    "node01",
+                    Optional.empty(),
+                    Optional.empty(),
+                    forString(target),
+                    forString(target),
+                    Optional.empty());
         }
     }
 

@@ -1,6 +1,8 @@
 package io.fastdp.diagnostics.doctor.reading;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.report.ConnectionReport;
 import io.fastdp.netlink.EtherTypes;
@@ -86,29 +88,31 @@ public final class TunnelPacketReader implements Callable<Map<String, Long>> {
 
     /** Returns the addresses of the connected nodes, grouped by outgoing device. */
     private Map<NetworkInterface, Set<InetAddress>> expected() throws IOException {
-        Map<NetworkInterface, Set<InetAddress>> expected = new HashMap<>();
+        SetMultimap<InetAddress, InetAddress> bySource = HashMultimap.create();
         for (ConnectionReport connection : connections.stream().limit(MAX_NODES).toList()) {
             String host = connection.host();
             if (connection.isEstablished() && InetAddresses.isInetAddress(host)) {
                 InetAddress address = InetAddresses.forString(host);
-                expected.computeIfAbsent(device(new InetSocketAddress(address, port)), device -> new HashSet<>())
-                        .add(address);
+                bySource.put(sourceFor(new InetSocketAddress(address, port)), address);
             }
+        }
+        // Each search for a device lists all of them, and a node may have one for each peer.
+        Map<NetworkInterface, Set<InetAddress>> expected = new HashMap<>();
+        for (InetAddress source : bySource.keySet()) {
+            NetworkInterface device = NetworkInterface.getByInetAddress(source);
+            if (device == null) {
+                throw new IOException("no device has the address " + source.getHostAddress());
+            }
+            expected.computeIfAbsent(device, any -> new HashSet<>()).addAll(bySource.get(source));
         }
         return expected;
     }
 
-    /** Finds the device that leads to a peer. Connecting a UDP socket sends no packet. */
-    private static NetworkInterface device(InetSocketAddress peer) throws IOException {
+    /** Finds this node's address towards a peer. Connecting a UDP socket sends no packet. */
+    private static InetAddress sourceFor(InetSocketAddress peer) throws IOException {
         try (DatagramChannel channel = DatagramChannel.open()) {
             channel.connect(peer);
-            InetSocketAddress local = (InetSocketAddress) channel.getLocalAddress();
-            NetworkInterface device = NetworkInterface.getByInetAddress(local.getAddress());
-            if (device == null) {
-                throw new IOException(
-                        "no device has the address " + local.getAddress().getHostAddress());
-            }
-            return device;
+            return ((InetSocketAddress) channel.getLocalAddress()).getAddress();
         }
     }
 
