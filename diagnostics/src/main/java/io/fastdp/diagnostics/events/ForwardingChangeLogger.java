@@ -36,10 +36,10 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
     private NeighbourPaths logged = NeighbourPaths.NONE;
     private int knownPaths;
 
-    /** @param tunnel absent if frames go over sleeve */
-    private record Path(Optional<VxlanPath> tunnel, boolean held) {
+    /** @param tunnel its destination; absent if frames go over sleeve */
+    private record Path(Optional<String> tunnel, boolean held) {
         String describe() {
-            return tunnel.map(to -> "over fastdp to " + to.destination()).orElse("over sleeve")
+            return tunnel.map(to -> "over fastdp to " + to).orElse("over sleeve")
                     + (held ? ", without a connection" : "");
         }
     }
@@ -76,7 +76,9 @@ public final class ForwardingChangeLogger implements Consumer<ForwardingState> {
         Map<PeerName, Path> all = new LinkedHashMap<>();
         Set<PeerName> held = links.kept().keySet();
         for (PeerName peer : peers) {
-            links.nextHop(peer).ifPresent(way -> all.put(peer, new Path(way.inKernel(), held.contains(peer))));
+            links.nextHop(peer)
+                    .ifPresent(way ->
+                            all.put(peer, new Path(way.inKernel().map(VxlanPath::destination), held.contains(peer))));
         }
         return all;
     }
