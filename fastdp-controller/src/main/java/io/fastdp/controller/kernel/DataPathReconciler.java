@@ -10,6 +10,7 @@ import io.fastdp.odp.PacketOut;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Maintains the kernel objects with which a node forwards frames, such as openvswitch flows or VXLAN devices, so that
@@ -39,8 +40,8 @@ public interface DataPathReconciler {
      */
     AgentEvent.FlowsUsed audit(Duration recent) throws NetlinkException;
 
-    /** The remote address of a VXLAN device may have changed, so the next audit must read those of all devices. */
-    default void onRemotesChanged() {}
+    /** The remote addresses of these VXLAN devices may have changed, so the next audit must read them. */
+    default void onRemotesChanged(Predicate<LinkIndex> changed) {}
 
     /** Deletes the inherited entries that no plan contains. */
     default void endAdoption() throws NetlinkException {}

@@ -87,7 +87,7 @@ public final class KernelProgrammer implements AutoCloseable {
      * Frames that will be sent together. Other work closes the batch, since a frame must not overtake the encryption
      * that its path needs.
      */
-    private @Nullable List<PacketOut> frames;
+    private @Nullable Batch frames;
 
     /** Octets of all frames that the kernel has not accepted yet. */
     private long waiting;
@@ -97,6 +97,8 @@ public final class KernelProgrammer implements AutoCloseable {
 
     /** The IPsec state of the newest plan, with the policies that take over from the sender filter. */
     private EncryptionPlan unfiltered = EncryptionPlan.NOTHING;
+
+    private record Batch(List<PacketOut> frames, List<Runnable> followUps) {}
 
     /** Creates a programmer that audits nothing before {@link #start}. */
     public KernelProgrammer(
@@ -194,25 +196,36 @@ public final class KernelProgrammer implements AutoCloseable {
 
     /** Sends a frame through the data path, however many are waiting. */
     public synchronized void send(byte[] frame, List<Action> actions) {
-        if (frames == null) {
-            List<PacketOut> begun = new ArrayList<>();
-            run("frames", () -> execute(begun));
-            frames = begun;
-        }
-        frames.add(PacketOut.of(ByteBuffer.wrap(frame), actions));
+        openBatch().frames().add(PacketOut.of(ByteBuffer.wrap(frame), actions));
         waiting += frame.length + FRAME_OVERHEAD;
     }
 
-    private void execute(List<PacketOut> batch) throws NetlinkException {
+    /** Runs an action when the frames queued so far have been sent or have failed. It must not block. */
+    public synchronized void afterFrames(Runnable action) {
+        openBatch().followUps().add(action);
+    }
+
+    private Batch openBatch() {
+        if (frames == null) {
+            Batch begun = new Batch(new ArrayList<>(), new ArrayList<>());
+            run("frames", () -> execute(begun));
+            frames = begun;
+        }
+        return frames;
+    }
+
+    private void execute(Batch batch) throws NetlinkException {
         finish(batch);
         try {
-            tables.send(batch);
+            tables.send(batch.frames());
         } finally {
-            taken(batch);
+            taken(batch.frames());
+            batch.followUps().forEach(Runnable::run);
         }
     }
 
-    private synchronized void finish(List<PacketOut> batch) {
+    @SuppressWarnings("ReferenceEquality") // a later batch may have equal content
+    private synchronized void finish(Batch batch) {
         if (frames == batch) {
             frames = null;
         }
@@ -401,9 +414,7 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Audits the forwarding tables and posts which entries were used. On the programmer's thread. */
     public void audit() throws NetlinkException {
         Duration recent = RECENT.plus(AUDIT_INTERVAL.multipliedBy(intervalsPerAudit() - 1L));
-        if (notifications().takeRemotesChanged()) {
-            tables.onRemotesChanged();
-        }
+        tables.onRemotesChanged(notifications().takeRemotesChanged());
         AgentEvent used = tables.audit(recent);
         followPeerPorts();
         events.post(used);

@@ -185,8 +185,8 @@ public final class EffectRunner implements AgentLoop.Output {
             events.post(new AgentEvent.PathMeasured(connection, fits));
         }
         if (effect.requestsCount()) {
-            // Uses the same queue, so that the request cannot overtake a heartbeat that is still waiting.
-            programmer.run("heartbeat count request", () -> overlay.requestHeartbeatCount(connection));
+            // The request must not overtake a heartbeat that is still waiting.
+            programmer.afterFrames(() -> overlay.requestHeartbeatCount(connection));
         }
     }
 

@@ -80,21 +80,19 @@ public final class BridgeNeighbours {
         }
         // Stays unknown if the kernel cannot be read.
         actual = null;
-        boolean intact = changes.complete() ? agrees(changes, table) : isInKernel(table);
+        boolean intact = changes.complete ? agrees(changes, table) : isInKernel(table);
         actual = intact ? table : null;
         return intact;
     }
 
     private boolean agrees(BridgeNotifications.Changes changes, NeighbourTable table) {
-        return agree(changes.neighbours(), BridgeNeighbours::ownMac, table.neighbours())
-                && agree(changes.forwarding(), this::ownPort, forwarding(table));
+        return agree(changes.neighbours, mac -> mac.isZero() ? Optional.empty() : Optional.of(mac), table.neighbours())
+                && agree(changes.forwarding, this::ownPort, forwarding(table));
     }
 
-    private static <K, E, V> boolean agree(
-            Map<K, Optional<E>> changed, Function<E, Optional<V>> own, Map<K, V> expected) {
+    private static <K, V> boolean agree(Map<K, V> changed, Function<V, Optional<V>> own, Map<K, V> expected) {
         return changed.entrySet().stream()
-                .allMatch(
-                        each -> each.getValue().flatMap(own).equals(Optional.ofNullable(expected.get(each.getKey()))));
+                .allMatch(each -> own.apply(each.getValue()).equals(Optional.ofNullable(expected.get(each.getKey()))));
     }
 
     /** Compares entry by entry, because a copy of large tables would enlarge the heap. */
@@ -134,6 +132,7 @@ public final class BridgeNeighbours {
         NeighbourTable wanted = NeighbourTable.of(desired);
         int changed = send(wanted.from(known()));
         actual = wanted;
+        notifications.setTableSize(wanted.remote().size());
         return changed;
     }
 
@@ -154,6 +153,7 @@ public final class BridgeNeighbours {
         send(after.from(before));
         table.replace(before, after);
         actual = table;
+        notifications.setTableSize(table.remote().size());
         return true;
     }
 
@@ -186,6 +186,7 @@ public final class BridgeNeighbours {
             return 0;
         }
         actual = null;
+        notifications.onWriting(steps.size());
         // Forwarding entries come first: without one, the bridge would answer ARP and then flood the frames.
         route.fdb().putAll(entries(steps.putMacs()));
         int refused = putNeighbours(steps.putNeighbours());
@@ -240,15 +241,24 @@ public final class BridgeNeighbours {
     }
 
     /** The MAC address of a neighbour entry that is the agent's. */
-    private static Optional<MacAddress> ownMac(Neighbour entry) {
+    static Optional<MacAddress> ownMac(Neighbour entry) {
         return entry.isPermanent() && entry.protocol() == PROTOCOL ? entry.mac() : Optional.empty();
     }
 
     /** The {@linkplain BridgeEndpoint#port port} of a forwarding entry that is the agent's. */
     private Optional<LinkIndex> ownPort(FdbEntry entry) {
-        if (!entry.isStatic() || entry.isLocal() || entry.vlan().isPresent() || !ports.contains(entry.port())) {
+        return ownPort(staticPort(entry));
+    }
+
+    private Optional<LinkIndex> ownPort(LinkIndex staticPort) {
+        if (!ports.contains(staticPort)) {
             return Optional.empty();
         }
-        return Optional.of(ports.routerPort().equals(Optional.of(entry.port())) ? LinkIndex.NONE : entry.port());
+        return Optional.of(ports.routerPort().equals(Optional.of(staticPort)) ? LinkIndex.NONE : staticPort);
+    }
+
+    /** The port of a forwarding entry of the kind that the agent adds, and otherwise {@link LinkIndex#NONE}. */
+    static LinkIndex staticPort(FdbEntry entry) {
+        return entry.isStatic() && !entry.isLocal() && entry.vlan().isEmpty() ? entry.port() : LinkIndex.NONE;
     }
 }

@@ -1,13 +1,16 @@
 package io.fastdp.controller.neighbour;
 
+import io.fastdp.base.collect.PackedKeyMap;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.Neighbour;
 import java.net.InetAddress;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Collects the kernel's notifications about the bridge's neighbour and forwarding (FDB) entries between two audits. An
@@ -18,25 +21,32 @@ import java.util.Optional;
  * them. Thread-safe.
  */
 public final class BridgeNotifications {
-    /** More changed entries than these count as lost notifications. */
-    private static final int MAX_ENTRIES = 10_000;
+    /** More changed entries than these, beside those that the agent has written itself, count as lost notifications. */
+    static final int MAX_FOREIGN_CHANGES = 10_000;
 
     private final LinkIndex bridge;
-    private Map<InetAddress, Optional<Neighbour>> neighbours = new HashMap<>();
-    private Map<MacAddress, Optional<FdbEntry>> forwarding = new HashMap<>();
+    private Changes changes = new Changes();
+    private Set<LinkIndex> changedRemotes = new HashSet<>();
     private boolean watched;
-    private boolean complete;
-    private boolean remotesChanged = true;
+    private boolean lacksRemotes = true;
+    private int tableSize;
 
-    /**
-     * The newest state of each entry that has changed; empty if it was deleted.
-     *
-     * @param complete false if other entries may have changed, too
-     */
-    record Changes(
-            Map<InetAddress, Optional<Neighbour>> neighbours,
-            Map<MacAddress, Optional<FdbEntry>> forwarding,
-            boolean complete) {}
+    /** The entries that the agent has written since the last audit, and before it. Their notifications may be late. */
+    private int written;
+
+    private int writtenBefore;
+
+    /** The newest state of each entry that has changed. A node that joins a large cluster writes 300,000, so they are packed. */
+    static final class Changes {
+        /** {@link MacAddress#ZERO} if the entry was deleted, or is not the agent's. */
+        final Map<InetAddress, MacAddress> neighbours = PackedKeyMap.ofAddresses();
+
+        /** {@link LinkIndex#NONE} if the entry was deleted, or is not static. */
+        final Map<MacAddress, LinkIndex> forwarding = NeighbourTable.newPorts();
+
+        /** False if other entries may have changed, too. */
+        boolean complete;
+    }
 
     BridgeNotifications(LinkIndex bridge) {
         this.bridge = bridge;
@@ -44,21 +54,40 @@ public final class BridgeNotifications {
 
     synchronized void onNeighbour(Neighbour neighbour, boolean present) {
         if (neighbour.link().equals(bridge) && hasRoom()) {
-            neighbours.put(neighbour.address(), present ? Optional.of(neighbour) : Optional.empty());
+            Optional<MacAddress> mac = present ? BridgeNeighbours.ownMac(neighbour) : Optional.empty();
+            changes.neighbours.put(neighbour.address(), mac.orElse(MacAddress.ZERO));
         }
     }
 
     synchronized void onEntry(FdbEntry entry, boolean present) {
         // The remotes of a VXLAN device are its own entries for the all-zeros address.
-        remotesChanged |= entry.mac().isZero();
+        lacksRemotes |= changedRemotes.size() >= MAX_FOREIGN_CHANGES;
+        if (entry.mac().isZero() && !lacksRemotes) {
+            changedRemotes.add(entry.port());
+        }
         if (entry.master().filter(bridge::equals).isPresent() && entry.vlan().isEmpty() && hasRoom()) {
-            forwarding.put(entry.mac(), present ? Optional.of(entry) : Optional.empty());
+            changes.forwarding.put(entry.mac(), present ? BridgeNeighbours.staticPort(entry) : LinkIndex.NONE);
         }
     }
 
     private boolean hasRoom() {
-        complete &= neighbours.size() + forwarding.size() < MAX_ENTRIES;
-        return complete;
+        changes.complete &=
+                changes.neighbours.size() + changes.forwarding.size() < MAX_FOREIGN_CHANGES + written + writtenBefore;
+        return changes.complete;
+    }
+
+    /** The agent is about to add or delete so many entries. */
+    synchronized void onWriting(int entries) {
+        written += entries;
+    }
+
+    /** Sets the number of the agent's forwarding entries, with which the cost of a dump grows. */
+    synchronized void setTableSize(int entries) {
+        tableSize = entries;
+    }
+
+    synchronized int tableSize() {
+        return tableSize;
     }
 
     /** Notifications are reported from now on. Until then, every audit reads the whole tables. */
@@ -69,23 +98,25 @@ public final class BridgeNotifications {
 
     /** Notifications may have been missed, so the next audit must read the whole tables. */
     synchronized void onMissed() {
-        complete = false;
-        remotesChanged = true;
+        changes.complete = false;
+        lacksRemotes = true;
     }
 
     /** Returns the changes since the previous call. */
     synchronized Changes take() {
-        Changes changes = new Changes(neighbours, forwarding, complete);
-        neighbours = new HashMap<>();
-        forwarding = new HashMap<>();
-        complete = watched;
-        return changes;
+        Changes taken = changes;
+        changes = new Changes();
+        changes.complete = watched;
+        writtenBefore = written;
+        written = 0;
+        return taken;
     }
 
-    /** Whether the remote address of some VXLAN device may have changed since the previous call. */
-    public synchronized boolean takeRemotesChanged() {
-        boolean changed = remotesChanged;
-        remotesChanged = !watched;
+    /** Returns a test for the VXLAN devices whose remote addresses may have changed since the previous call. */
+    public synchronized Predicate<LinkIndex> takeRemotesChanged() {
+        Predicate<LinkIndex> changed = lacksRemotes ? any -> true : changedRemotes::contains;
+        changedRemotes = new HashSet<>();
+        lacksRemotes = !watched;
         return changed;
     }
 }

@@ -54,9 +54,6 @@ public final class LocalEndpointWatch implements Closeable {
     private final BridgeNotifications notifications;
     private final Thread reader;
 
-    /** The size of the bridge's forwarding table when it was last read, adjusted by the remote endpoints since then. */
-    private int entries;
-
     /** Whether events may have been lost since the complete state was read. */
     private boolean stale = true;
 
@@ -118,7 +115,7 @@ public final class LocalEndpointWatch implements Closeable {
     }
 
     private void receive() throws NetlinkException {
-        stale |= System.nanoTime() - lastRead > REREAD.toNanos() * (1 + entries / ENTRIES_PER_REREAD);
+        stale |= System.nanoTime() - lastRead > REREAD.toNanos() * (1 + notifications.tableSize() / ENTRIES_PER_REREAD);
         if (stale) {
             notifications.onMissed();
             reload();
@@ -142,18 +139,15 @@ public final class LocalEndpointWatch implements Closeable {
             return;
         }
         watch.onLink(link.get());
+        List<FdbEntry> local = new ArrayList<>();
         for (Link port : route.links().portsOf(bridge)) {
             watch.onPort(port);
             view.onLink(port);
-        }
-        List<FdbEntry> local = new ArrayList<>();
-        entries = 0;
-        route.fdb().forEach(bridge, entry -> {
-            entries++;
-            if (!view.leadsToPeers(entry.port())) {
-                local.add(entry);
+            // The kernel walks the whole table for each port that it dumps, and most ports may lead to peers.
+            if (!view.leadsToPeers(port.index())) {
+                local.addAll(route.fdb().ofPort(bridge, port.index()));
             }
-        });
+        }
         listener.post(view.load(link.get().mac(), local, route.addresses().of(bridge)));
     }
 
@@ -203,9 +197,7 @@ public final class LocalEndpointWatch implements Closeable {
         @Override
         public void onFdbChanged(RouteEvent.FdbChanged event) {
             notifications.onEntry(event.entry(), event.present());
-            if (event.entry().isStatic() && view.leadsToPeers(event.entry().port())) {
-                entries = Math.max(0, entries + (event.present() ? 1 : -1));
-            }
+
             view.onEntry(event.entry(), event.present()).ifPresent(listener::post);
         }
 

@@ -2,16 +2,19 @@ package io.fastdp.controller.neighbour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.TestNode;
 import io.fastdp.controller.forwarding.AgentEvent;
+import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.route.FdbEntry;
 import io.fastdp.netlink.route.InterfaceAddress;
 import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.Neighbour;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
@@ -289,6 +292,52 @@ class BridgeWatchKernelTest {
         neighbours.notifications().onMissed();
 
         assertThat(neighbours.isIntact()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyAFloodOfOtherProgramsChangesCausesADump(boolean areOwn) throws Exception {
+        BridgeNeighbours neighbours = node.neighbours();
+        neighbours.notifications().onSubscribed();
+        neighbours.converge(List.of(new BridgeEndpoint(REMOTE, Set.of(ip("10.32.0.99")))));
+        assertThat(neighbours.isIntact()).isTrue();
+        shell("ip neighbour delete 10.32.0.99 dev weave"); // Only a dump can find this.
+        List<BridgeEndpoint> many = IntStream.range(0, BridgeNotifications.MAX_FOREIGN_CHANGES + 10)
+                .mapToObj(number -> new BridgeEndpoint(MacAddress.of(0x0200_0001_0000L + number), Set.of()))
+                .toList();
+
+        LinkIndex port = node.link(DeviceNames.ROUTER_PORT).index();
+        if (areOwn) {
+            neighbours.change(many, List.of());
+        } else {
+            node.route.fdb().putAll(Lists.transform(many, each -> FdbEntry.stat(port, each.mac())));
+        }
+        // The other program's entries are reported as deleted, which agrees with the agent's table.
+        node.route.fdb().ofPort(node.link("weave").index(), port).stream()
+                .filter(entry -> !entry.mac().equals(REMOTE))
+                .forEach(entry -> neighbours.notifications().onEntry(entry, areOwn));
+
+        assertThat(neighbours.isIntact()).isEqualTo(areOwn);
+    }
+
+    @Test
+    void changedRemoteIsReportedForItsDeviceOnly() throws Exception {
+        KernelFeature.VXLAN.require();
+        BridgeNeighbours neighbours = node.neighbours();
+        try (LocalEndpointWatch endpoints = watch(neighbours)) {
+            assertThat(endpoints).isNotNull();
+            await(AgentEvent.LocalsListed.class::isInstance);
+            shell("for n in 1 2; do ip link add tunnel$n master weave type vxlan id $n dstport 6784; done");
+            awaitNotifications("192.0.2.1");
+            var unused = neighbours.notifications().takeRemotesChanged();
+
+            shell("bridge fdb append 00:00:00:00:00:00 dev tunnel1 dst 192.0.2.9");
+            awaitNotifications("192.0.2.2");
+
+            assertThat(neighbours.notifications().takeRemotesChanged())
+                    .accepts(node.link("tunnel1").index())
+                    .rejects(node.link("tunnel2").index());
+        }
     }
 
     /** Notifications arrive in order, so the earlier ones have been handled when a new address is reported. */

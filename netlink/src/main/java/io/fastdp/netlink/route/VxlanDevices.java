@@ -85,10 +85,19 @@ public final class VxlanDevices {
 
     /** The remotes of the devices that are ports of a bridge; devices without any are left out. */
     public Map<LinkIndex, Set<Remote>> remotes(LinkIndex bridge) throws NetlinkException {
+        return dumpRemotes(bridge, LinkIndex.NONE);
+    }
+
+    /** The remotes of one port of a bridge. The kernel walks the bridge's forwarding table once, instead of once for each port. */
+    public Set<Remote> remotes(LinkIndex bridge, LinkIndex device) throws NetlinkException {
+        return dumpRemotes(bridge, device).getOrDefault(device, Set.of());
+    }
+
+    private Map<LinkIndex, Set<Remote>> dumpRemotes(LinkIndex bridge, LinkIndex port) throws NetlinkException {
         var query = new TableSocket.Query<>(
                 "list VXLAN remotes of bridge " + bridge, RTM_GETNEIGH, RTM_NEWNEIGH, VxlanCodec::readRemote);
         Map<LinkIndex, Set<Remote>> remotes = new HashMap<>();
-        for (Map.Entry<LinkIndex, Remote> each : socket.dump(query, NeighbourCodec.listFdb(bridge))) {
+        for (Map.Entry<LinkIndex, Remote> each : socket.dump(query, NeighbourCodec.listFdb(bridge, port))) {
             remotes.computeIfAbsent(each.getKey(), link -> new HashSet<>()).add(each.getValue());
         }
         return remotes;

@@ -86,8 +86,8 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     /** The bridge of relays, once a pass has needed it. */
     private Optional<LinkIndex> relays = Optional.empty();
 
-    /** Whether {@link #devices} have the remotes that the kernel has. */
-    private boolean knowsRemotes;
+    /** The devices whose remotes may differ from those in {@link #devices}. */
+    private final Set<LinkIndex> staleRemotes = new HashSet<>();
 
     private TunnelPlan current = TunnelPlan.EMPTY;
     private Optional<String> problem = Optional.empty();
@@ -122,7 +122,6 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
 
     /** @param withRedirects the devices whose redirects are read; the others are assumed to have kept theirs */
     private void read(Predicate<TunnelId> withRedirects) throws NetlinkException {
-        Map<LinkIndex, Set<Remote>> remotes = remotes();
         Map<TunnelId, TunnelDevice> found = new HashMap<>();
         for (VxlanDevice each : route.vxlan().list()) {
             TunnelId id = TunnelId.of(each.vni());
@@ -133,31 +132,27 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
                         new TunnelDevice(
                                 route,
                                 each,
-                                remotes.getOrDefault(index, Set.of()),
+                                remotes(id, each.link()),
                                 withRedirects.test(id) ? route.redirects().of(index) : knownRedirects(id, index)));
             }
         }
         devices.clear();
         devices.putAll(found);
-        knowsRemotes = true;
+        staleRemotes.clear();
     }
 
     @Override
-    public void onRemotesChanged() {
-        knowsRemotes = false;
+    public void onRemotesChanged(Predicate<LinkIndex> changed) {
+        devices.values().stream().map(TunnelDevice::index).filter(changed).forEach(staleRemotes::add);
     }
 
-    /** Reads the remotes only if they may have changed, because the kernel lists them with the bridge's whole FDB. */
-    private Map<LinkIndex, Set<Remote>> remotes() throws NetlinkException {
-        if (knowsRemotes) {
-            return devices.values().stream().collect(Collectors.toMap(TunnelDevice::index, TunnelDevice::remotes));
+    /** Reads a device's remotes only if they may have changed, because the kernel walks the bridge's whole FDB for that. */
+    private Set<Remote> remotes(TunnelId id, Link link) throws NetlinkException {
+        TunnelDevice known = devices.get(id);
+        if (known != null && known.index().equals(link.index()) && !staleRemotes.contains(link.index())) {
+            return known.remotes();
         }
-        Map<LinkIndex, Set<Remote>> remotes = route.vxlan().remotes(bridge.bridge());
-        Optional<Link> second = route.links().get(DeviceNames.RELAYS);
-        if (second.isPresent()) {
-            remotes.putAll(route.vxlan().remotes(second.get().index()));
-        }
-        return remotes;
+        return link.master().isPresent() ? route.vxlan().remotes(link.master().get(), link.index()) : Set.of();
     }
 
     private Map<Integer, Redirect> knownRedirects(TunnelId id, LinkIndex index) throws NetlinkException {

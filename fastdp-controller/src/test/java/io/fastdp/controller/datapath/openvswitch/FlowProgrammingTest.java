@@ -448,6 +448,22 @@ class FlowProgrammingTest {
     }
 
     @Test
+    void followUpWaitsForItsFramesAndDoesNotSplitTheirBatch() throws Exception {
+        KernelProgrammer programmer = started();
+        CountDownLatch gate = new CountDownLatch(1);
+        List<Integer> sent = new ArrayList<>();
+        programmer.run("wait", gate::await);
+
+        programmer.send(new byte[14], List.of(OUT));
+        programmer.afterFrames(() -> sent.add(kernel.takeExecutions().size()));
+        programmer.send(new byte[14], List.of(OUT));
+        gate.countDown();
+        run(programmer, () -> {});
+
+        assertThat(sent).containsExactly(2);
+    }
+
+    @Test
     void aSlowKernelDropsForwardedFramesButNoHeartbeats() throws Exception {
         KernelProgrammer programmer = started();
         CountDownLatch answer = new CountDownLatch(1);

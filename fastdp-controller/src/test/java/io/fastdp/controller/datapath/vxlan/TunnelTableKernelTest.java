@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
@@ -29,6 +30,8 @@ import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -108,6 +111,25 @@ class TunnelTableKernelTest {
             assertThat(route.vxlan().remotes(bridge)).hasSize(1);
             table.removeUnwanted();
             assertThat(route.vxlan().remotes(bridge)).isEmpty();
+        });
+    }
+
+    @Test
+    void auditReadsTheRemotesOfOnlyTheReportedDevices() throws IOException {
+        inside((tables, route) -> {
+            VxlanDeviceReconciler table = tables.get();
+            LinkIndex bridge = route.links().get("weave").orElseThrow().index();
+            table.want(peers(2));
+            List<LinkIndex> ports = List.copyOf(table.peerPorts().values());
+            for (LinkIndex port : ports) {
+                route.vxlan()
+                        .delete(port, Iterables.getOnlyElement(route.vxlan().remotes(bridge, port)));
+            }
+
+            table.onRemotesChanged(ports.get(0)::equals);
+            table.audit(Duration.ZERO);
+
+            assertThat(route.vxlan().remotes(bridge)).containsOnlyKeys(ports.get(0));
         });
     }
 
