@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.StringTokenizer;
 
 /**
  * A network device's line in {@code /proc/net/dev}. Immutable.
@@ -27,10 +27,13 @@ public record DeviceCounters(String name, Direction received, Direction sent, lo
     }
 
     static DeviceCounters parse(String line) {
-        String[] words = line.strip().split("[:\\s]+", -1);
-        long[] numbers =
-                Stream.of(words).skip(1).mapToLong(Long::parseUnsignedLong).toArray();
-        return new DeviceCounters(words[0], direction(numbers, 0), direction(numbers, COLUMNS), numbers[COLUMNS - 1]);
+        StringTokenizer words = new StringTokenizer(line, ": ");
+        String name = words.nextToken();
+        long[] numbers = new long[2 * COLUMNS];
+        for (int i = 0; i < numbers.length && words.hasMoreTokens(); i++) {
+            numbers[i] = Long.parseUnsignedLong(words.nextToken());
+        }
+        return new DeviceCounters(name, direction(numbers, 0), direction(numbers, COLUMNS), numbers[COLUMNS - 1]);
     }
 
     private static Direction direction(long[] numbers, int first) {

@@ -20,6 +20,7 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.TunnelKey;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -186,7 +187,7 @@ final class FlowMissHandler {
     }
 
     private Transition heartbeat(PeerName source, TunnelKey tunnel) {
-        Optional<NeighbourConnection> found = HeartbeatMonitor.sender(state, source, frame.bytes());
+        Optional<NeighbourConnection> found = HeartbeatMonitor.sender(state, source, ByteBuffer.wrap(frame.bytes()));
         InetAddress from = tunnel.src();
         if (found.isEmpty()) {
             return Transition.to(state);

@@ -6,6 +6,7 @@ import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.odp.Action;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ final class HeartbeatMonitor {
     }
 
     /** The connection that a heartbeat of a peer is valid for. */
-    static Optional<NeighbourConnection> sender(ForwardingState state, PeerName source, byte[] frame) {
+    static Optional<NeighbourConnection> sender(ForwardingState state, PeerName source, ByteBuffer frame) {
         return state.links()
                 .first(
                         source,
@@ -57,7 +58,7 @@ final class HeartbeatMonitor {
     }
 
     /** The connection that a heartbeat is valid for, if the data path does not tell which peer sent it. */
-    static Optional<NeighbourConnection> sender(ForwardingState state, byte[] frame) {
+    static Optional<NeighbourConnection> sender(ForwardingState state, ByteBuffer frame) {
         return state.links()
                 .withUid(HeartbeatFrame.connectionUid(frame))
                 .flatMap(named -> sender(state, named.link().peer(), frame));

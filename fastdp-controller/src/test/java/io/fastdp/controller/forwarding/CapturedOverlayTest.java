@@ -107,7 +107,8 @@ class CapturedOverlayTest {
         assertThat(heartbeats).hasSizeGreaterThan(8).allSatisfy(packet -> {
             long uid = ByteBuffer.wrap(packet.octets()).getLong(14);
             assertThat(packet.octets()).isEqualTo(HeartbeatFrame.encode(uid, MTU));
-            assertThat(HeartbeatFrame.isValid(packet.octets(), uid)).isTrue();
+            assertThat(HeartbeatFrame.isValid(ByteBuffer.wrap(packet.octets()), uid))
+                    .isTrue();
         });
     }
 

@@ -3,6 +3,7 @@ package io.fastdp.ebpf;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import com.google.common.primitives.Ints;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.LinkIndex;
@@ -74,9 +75,9 @@ final class CacheLinks {
         try {
             for (String line : Files.readAllLines(PACKET_SOCKETS)) {
                 List<String> columns = Splitter.on(' ').omitEmptyStrings().splitToList(line);
-                if (columns.size() > INTERFACE_COLUMN
-                        && columns.get(INTERFACE_COLUMN).matches("[1-9][0-9]*")) {
-                    observed.add(new LinkIndex(Integer.parseInt(columns.get(INTERFACE_COLUMN))));
+                Integer link = columns.size() > INTERFACE_COLUMN ? Ints.tryParse(columns.get(INTERFACE_COLUMN)) : null;
+                if (link != null && link > 0) {
+                    observed.add(new LinkIndex(link));
                 }
             }
         } catch (NoSuchFileException e) {

@@ -7,6 +7,7 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.base.retry.Backoff;
 import io.fastdp.guard.GuardStatus.State;
 import io.fastdp.guard.owner.Address;
+import io.fastdp.guard.owner.ClusterAddresses;
 import io.fastdp.guard.owner.Owners;
 import io.fastdp.guard.table.ClaimType;
 import io.fastdp.guard.table.GuardTable;
@@ -25,6 +26,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -48,6 +50,8 @@ final class KernelEnforcer implements Closeable {
     private final OpenProblems problems;
     private volatile GuardStatus status = new GuardStatus(State.ON, Map.of());
     private List<PortAddress> refusals = List.of();
+    private ClusterAddresses remote = ClusterAddresses.EMPTY;
+    private ClusterAddresses owned = ClusterAddresses.EMPTY;
 
     /** The ports that have a chain in the ingress table. */
     private Set<LinkIndex> hooked = Set.of();
@@ -97,8 +101,7 @@ final class KernelEnforcer implements Closeable {
         Set<LinkIndex> ports = owners.ports();
         Set<PortAddress> permitted = new HashSet<>();
         ports.forEach(port -> owners.permitted(port).forEach(address -> permitted.add(new PortAddress(port, address))));
-        var content = new GuardTable.Content(
-                ports, permitted, owners.remote().with(self, owners.local()), owners.reservation());
+        var content = new GuardTable.Content(ports, permitted, owned(self, owners), owners.reservation());
         Map<LinkIndex, String> eligible = Map.copyOf(Maps.filterKeys(ingressPorts, ports::contains));
         Set<Hook> hooks = new HashSet<>();
         eligible.forEach((port, name) -> hooks.add(new Hook.Ingress(
@@ -118,6 +121,17 @@ final class KernelEnforcer implements Closeable {
             writeBridge(content, hooked);
             deleteStaleIngressTable();
         }
+    }
+
+    /** Reuses the last result while nothing changes, so that an audit does not compare the addresses of all nodes. */
+    @SuppressWarnings("ReferenceEquality")
+    private ClusterAddresses owned(PeerName self, Owners owners) {
+        if (remote != owners.remote()
+                || !Objects.equals(owners.local(), owned.byNode().get(self))) {
+            remote = owners.remote();
+            owned = remote.with(self, owners.local());
+        }
+        return owned;
     }
 
     private void deleteStaleIngressTable() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Installs the agent's firewall rules in an nftables table of its own. */
 public final class NftablesBackend implements RuleBackend {
-    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final NftNetlink nft;
     private final TableName name;

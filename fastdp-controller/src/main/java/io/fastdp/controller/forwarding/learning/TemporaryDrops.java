@@ -41,7 +41,7 @@ public record TemporaryDrops<K>(ImmutableMap<K, Duration> since) {
     }
 
     TemporaryDrops<K> without(Predicate<K> condition) {
-        return since.keySet().stream().anyMatch(condition)
+        return !since.isEmpty() && since.keySet().stream().anyMatch(condition)
                 ? new TemporaryDrops<>(ImmutableMap.copyOf(Maps.filterKeys(since, each -> !condition.test(each))))
                 : this;
     }

@@ -29,18 +29,15 @@ public final class HeartbeatFrame {
     }
 
     /** The connection that a received frame names; 0 if the frame is too short. */
-    public static long connectionUid(byte[] frame) {
-        return frame.length < SHORTEST ? 0 : ByteBuffer.wrap(frame).getLong(ETHERNET_HEADER);
+    public static long connectionUid(ByteBuffer frame) {
+        return frame.limit() < SHORTEST ? 0 : frame.getLong(ETHERNET_HEADER);
     }
 
     /** Whether a received frame is a complete heartbeat of this connection. */
-    public static boolean isValid(byte[] frame, long connectionUid) {
-        if (frame.length < SHORTEST) {
-            return false;
-        }
-        ByteBuffer buffer = ByteBuffer.wrap(frame);
-        return buffer.getShort(ETHERNET_HEADER - 2) == 0
-                && buffer.getLong(ETHERNET_HEADER) == connectionUid
-                && Short.toUnsignedInt(buffer.getShort(ETHERNET_HEADER + 8)) == frame.length;
+    public static boolean isValid(ByteBuffer frame, long connectionUid) {
+        return frame.limit() >= SHORTEST
+                && frame.getShort(ETHERNET_HEADER - 2) == 0
+                && frame.getLong(ETHERNET_HEADER) == connectionUid
+                && Short.toUnsignedInt(frame.getShort(ETHERNET_HEADER + 8)) == frame.limit();
     }
 }

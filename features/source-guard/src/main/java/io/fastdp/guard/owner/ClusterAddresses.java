@@ -1,6 +1,7 @@
 package io.fastdp.guard.owner;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerName;
 import java.util.ArrayList;
@@ -19,6 +20,13 @@ public record ClusterAddresses(ImmutableMap<PeerName, RankedAddresses> byNode) {
                 .putAll(byNode)
                 .put(node, addresses)
                 .buildKeepingLast());
+    }
+
+    /** Whether both have the same object for each node. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean sharesAllWith(ClusterAddresses other) {
+        return byNode.size() == other.byNode.size()
+                && Iterables.all(byNode.entrySet(), each -> other.byNode.get(each.getKey()) == each.getValue());
     }
 
     /** Returns the rank of an address's owner, or {@link RankedAddresses#ABSENT}. It searches the table of each node. */

@@ -64,7 +64,7 @@ public final class Owners {
         return Set.copyOf(ports.keySet());
     }
 
-    /** The addresses of the other nodes. */
+    /** The addresses of the other nodes. The same object is returned until they change. */
     public ClusterAddresses remote() {
         return remote;
     }
@@ -82,6 +82,9 @@ public final class Owners {
     }
 
     public void setRemote(ClusterAddresses next) {
+        if (next.sharesAllWith(remote)) {
+            return;
+        }
         next.forEachChangeSince(remote, (address, rank) -> {
             remoteRanks.remove(address);
             onRankChanged(address);
