@@ -7,6 +7,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.odp.PacketOut;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,8 @@ public interface DataPathReconciler {
         }
     };
 
-    /** Sends single frames as their actions say. */
-    void send(List<PacketOut> frames) throws NetlinkException;
+    /** Sends single frames as their actions say. A frame that fails does not stop the others. */
+    void send(List<PacketOut> frames) throws IOException;
 
     /**
      * Repairs what other programs have changed, and reports which senders and paths carried traffic.

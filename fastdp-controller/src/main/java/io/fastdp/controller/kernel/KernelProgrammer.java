@@ -19,6 +19,7 @@ import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.odp.Action;
 import io.fastdp.odp.PacketOut;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -214,7 +215,7 @@ public final class KernelProgrammer implements AutoCloseable {
         return frames;
     }
 
-    private void execute(Batch batch) throws NetlinkException {
+    private void execute(Batch batch) throws IOException {
         finish(batch);
         try {
             tables.send(batch.frames());

@@ -197,7 +197,6 @@ public final class LocalEndpointWatch implements Closeable {
         @Override
         public void onFdbChanged(RouteEvent.FdbChanged event) {
             notifications.onEntry(event.entry(), event.present());
-
             view.onEntry(event.entry(), event.present()).ifPresent(listener::post);
         }
 

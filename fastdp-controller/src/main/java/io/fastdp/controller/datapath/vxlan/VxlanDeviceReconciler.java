@@ -10,6 +10,7 @@ import com.google.common.collect.Sets;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.datapath.BridgeState;
+import io.fastdp.controller.device.BestEffort;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.controller.device.LinkSettings;
 import io.fastdp.controller.forwarding.AgentEvent;
@@ -394,8 +395,8 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
      * working device gets no heartbeat, so that it is reached over sleeve.
      */
     @Override
-    public void send(List<PacketOut> frames) throws NetlinkException {
-        for (PacketOut frame : frames) {
+    public void send(List<PacketOut> frames) throws IOException {
+        BestEffort.run(frames, frame -> {
             boolean heartbeat = frame.frame().getLong(0) == 0;
             List<Action> actions = frame.actions();
             for (int i = 1; i < actions.size(); i++) {
@@ -407,7 +408,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
                     sender.send(frame.frame(), set.tunnel(), output.port().value());
                 }
             }
-        }
+        });
     }
 
     /** A path counts as used if its device or its shared port has sent frames since the previous audit. */

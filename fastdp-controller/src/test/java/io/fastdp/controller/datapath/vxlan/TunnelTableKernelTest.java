@@ -1,6 +1,7 @@
 package io.fastdp.controller.datapath.vxlan;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
@@ -23,13 +24,22 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.KernelFeature;
 import io.fastdp.netlink.MacAddress;
+import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.InetSocketName;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.netlink.route.VxlanDevice.Remote;
+import io.fastdp.odp.Action;
+import io.fastdp.odp.PacketOut;
+import io.fastdp.odp.TunnelKey;
+import io.fastdp.odp.VportNumber;
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
 import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +141,38 @@ class TunnelTableKernelTest {
 
             assertThat(route.vxlan().remotes(bridge)).containsOnlyKeys(ports.get(0));
         });
+    }
+
+    @Test
+    void heartbeatFromAVanishedAddressDoesNotStopTheOthers() throws IOException {
+        inside((tables, route) -> {
+            route.links().setUp(route.links().get("lo").orElseThrow().index());
+            VxlanDeviceReconciler table = tables.get();
+            table.want(peers(1));
+            InetAddress loopback = InetAddress.getLoopbackAddress();
+            try (DatagramSocket peer = new DatagramSocket(0, loopback)) {
+                peer.setSoTimeout(30_000);
+                List<PacketOut> batch = List.of(heartbeat(address(1), peer), heartbeat(loopback, peer));
+
+                assertThatThrownBy(() -> table.send(batch)).isInstanceOf(NetlinkException.class);
+
+                DatagramPacket received = new DatagramPacket(new byte[100], 100);
+                peer.receive(received);
+                assertThat(received.getAddress()).isEqualTo(loopback);
+            }
+        });
+    }
+
+    private static PacketOut heartbeat(InetAddress from, DatagramSocket to) {
+        TunnelKey key = TunnelKey.builder()
+                .id(new TunnelId(ShortId.of(1), ShortId.of(2)).value())
+                .src(from)
+                .dst(to.getLocalAddress())
+                .ttl(1)
+                .build();
+        return PacketOut.of(
+                ByteBuffer.allocate(24),
+                List.of(new Action.SetTunnel(key), new Action.Output(new VportNumber(to.getLocalPort()))));
     }
 
     @Test
