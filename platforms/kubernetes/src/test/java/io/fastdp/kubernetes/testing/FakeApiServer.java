@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -274,15 +275,16 @@ public final class FakeApiServer implements Closeable {
     private void answer(HttpExchange exchange) throws IOException {
         String request = exchange.getRequestMethod() + " " + exchange.getRequestURI();
         byte[] body = exchange.getRequestBody().readAllBytes();
-        Optional<Fault> fault;
-        boolean known;
-        synchronized (this) {
-            requests.add(request);
-            fault = faults.apply(request);
-            String shown = exchange.getRequestHeaders().getFirst("Authorization");
-            known = token.isEmpty() || ("Bearer " + token).equals(shown);
-        }
-        fault.ifPresent(FakeApiServer::delay);
+        answer(exchange, request, body);
+    }
+
+    /** The lock is held from accepting a watch until it is registered, so that a test that ends watches misses none. */
+    private synchronized void answer(HttpExchange exchange, String request, byte[] body) throws IOException {
+        requests.add(request);
+        Optional<Fault> fault = faults.apply(request);
+        String shown = exchange.getRequestHeaders().getFirst("Authorization");
+        boolean known = token.isEmpty() || ("Bearer " + token).equals(shown);
+        fault.ifPresent(this::delay);
         if (fault.isPresent() && fault.get().status() != Fault.OK) {
             fail(exchange, fault.get());
         } else if (!known) {
@@ -295,13 +297,15 @@ public final class FakeApiServer implements Closeable {
         }
     }
 
-    private static void delay(Fault fault) {
-        if (fault.delayMillis() > 0) {
-            try {
-                Thread.sleep(fault.delayMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+    /** Releases the lock meanwhile. */
+    private synchronized void delay(Fault fault) {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(fault.delayMillis());
+        try {
+            while (System.nanoTime() < end) {
+                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
             }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -415,37 +419,35 @@ public final class FakeApiServer implements Closeable {
     }
 
     /** @throws IOException the watch is cut off: the server then closes the connection at once */
-    private void watch(HttpExchange exchange, int octets) throws IOException {
+    private synchronized void watch(HttpExchange exchange, int octets) throws IOException {
         long version = Long.parseLong(parameter(exchange, "resourceVersion", "0"));
         long end = System.nanoTime() + 1_000_000_000L * Long.parseLong(parameter(exchange, "timeoutSeconds", "300"));
         String resource = paths.getOrDefault(exchange.getRequestURI().getPath(), "");
         exchange.sendResponseHeaders(200, 0);
         OutputStream out = exchange.getResponseBody();
         int left = octets;
-        synchronized (this) {
-            Optional<List<FakeObjects.Change>> missed = objects.since(resource, version);
-            Watch watch = new Watch(resource);
-            missed.ifPresent(changes -> changes.forEach(change -> watch.events.add(change.event())));
-            if (missed.isEmpty()) {
-                watch.events.add(Map.of("type", "ERROR", "object", status(410, "too old resource version")));
-                end = System.nanoTime();
-            }
-            watches.add(watch);
-            try {
-                do {
-                    while (!watch.events.isEmpty() && left > 0) {
-                        left -= write(out, watch.events.remove(0), left);
-                    }
-                    if (left <= 0 || !watches.contains(watch)) {
-                        throw new IOException("cut off");
-                    }
-                    wait(100);
-                } while (System.nanoTime() < end);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            } finally {
-                watches.remove(watch);
-            }
+        Optional<List<FakeObjects.Change>> missed = objects.since(resource, version);
+        Watch watch = new Watch(resource);
+        missed.ifPresent(changes -> changes.forEach(change -> watch.events.add(change.event())));
+        if (missed.isEmpty()) {
+            watch.events.add(Map.of("type", "ERROR", "object", status(410, "too old resource version")));
+            end = System.nanoTime();
+        }
+        watches.add(watch);
+        try {
+            do {
+                while (!watch.events.isEmpty() && left > 0) {
+                    left -= write(out, watch.events.remove(0), left);
+                }
+                if (left <= 0 || !watches.contains(watch)) {
+                    throw new IOException("cut off");
+                }
+                wait(100);
+            } while (System.nanoTime() < end);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            watches.remove(watch);
         }
         out.close();
     }
