@@ -62,7 +62,7 @@ final class IpsecReconciler {
     /** Associations whose request failed without a clear outcome; the next audit finds out. */
     private final Set<Association> uncertain = new HashSet<>();
 
-    /** The time at which each association or policy became unwanted. */
+    /** The time at which each association or policy became unwanted, or was {@link Replaced}. */
     private final Map<Object, Duration> unwanted = new HashMap<>();
 
     /** Associations that get no grace period once they are unwanted. */
@@ -73,6 +73,9 @@ final class IpsecReconciler {
     private boolean wanted;
 
     private ImmutableSet<Association> reported = ImmutableSet.of();
+
+    /** The kernel encrypts with an unwanted association until it is replaced, so its waiting time starts again then. */
+    private record Replaced(Association association) {}
 
     /**
      * Adopts the associations and policies that an earlier agent left.
@@ -204,9 +207,10 @@ final class IpsecReconciler {
         Set<Object> still = new HashSet<>();
         for (Association association : Set.copyOf(associations)) {
             if (!current.associations().containsKey(association) && !isKept(association)) {
-                still.add(association);
-                if (revoked.contains(association)
-                        || isDue(association, now, isReplaced(association) ? IN_FLIGHT : GRACE)) {
+                boolean replaced = isReplaced(association);
+                Object waiting = replaced ? new Replaced(association) : association;
+                still.add(waiting);
+                if (revoked.contains(association) || isDue(waiting, now, replaced ? IN_FLIGHT : GRACE)) {
                     remove(association);
                 }
             }

@@ -116,6 +116,20 @@ class IpsecReconcilerTest {
     }
 
     @Test
+    void aKeyThatIsReplacedLateStaysForTheFramesInFlight() throws NetlinkException {
+        table.want(plan(in(0x1000), out(0x1001)));
+        table.want(plan(in(0x2000)));
+
+        now = Duration.ofSeconds(5);
+        table.want(plan(in(0x2000), out(0x2001)));
+        assertThat(inKernel()).contains(out(0x1001));
+
+        now = now.plus(IpsecReconciler.IN_FLIGHT);
+        table.audit();
+        assertThat(inKernel()).doesNotContain(out(0x1001));
+    }
+
+    @Test
     void theKeysOfAPeerWhoseAgentIsAwayStay() throws NetlinkException {
         table.want(plan(in(0x1000), out(0x1001)));
         table.want(kept());
