@@ -150,10 +150,6 @@ record AntiSpoofingTable(CompilerSettings settings) {
                     Match.in(SOURCES + "4", Field.INCOMING_LINK, Field.IPV4_SOURCE)));
             rules.add(Rule.of(NftVerdict.DROP, new Match.Bits(Field.FRAME_DESTINATION_BEGIN, GROUP, true)));
         }
-        for (IpVersion family : IpVersion.values()) {
-            rules.add(Rule.of(
-                    NftVerdict.ACCEPT, Match.in(SOURCES + family.number(), Field.INCOMING_LINK, Field.source(family))));
-        }
         if (hasLimited) {
             // The forward hook does not see the frames for the node itself.
             rules.add(Rule.of(
