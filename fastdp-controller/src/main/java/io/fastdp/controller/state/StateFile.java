@@ -3,6 +3,7 @@ package io.fastdp.controller.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 
+import com.google.common.collect.ObjectArrays;
 import io.fastdp.base.file.AtomicFile;
 import io.fastdp.netlink.IoReason;
 import java.io.IOException;
@@ -37,13 +38,13 @@ public final class StateFile {
     }
 
     /**
-     * Replaces the content.
+     * Replaces the content with the concatenation of these parts.
      *
      * @throws IOException if the disk is full, read-only or broken; the old content is unchanged
      */
-    public void write(byte[] content) throws IOException {
+    public void write(byte[]... parts) throws IOException {
         Files.createDirectories(path.getParent());
-        Path temporary = AtomicFile.prepare(path, header(content), content);
+        Path temporary = AtomicFile.prepare(path, ObjectArrays.concat(header(parts), parts));
         AtomicFile.keepAs(path, sibling(".old"));
         AtomicFile.move(temporary, path);
     }
@@ -121,9 +122,11 @@ public final class StateFile {
         }
     }
 
-    private static byte[] header(byte[] content) {
+    private static byte[] header(byte[]... parts) {
         CRC32C crc = new CRC32C();
-        crc.update(content);
+        for (byte[] part : parts) {
+            crc.update(part);
+        }
         return String.format("%s%08x\n", MAGIC, crc.getValue()).getBytes(UTF_8);
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Preconditions;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
+import com.google.common.primitives.Ints;
 import io.fastdp.guard.gossip.OwnerCodec;
 import io.fastdp.guard.owner.PortAllocation;
 import io.fastdp.guard.owner.RankedAddresses;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The content of the file {@code owners}. Immutable.
@@ -30,7 +32,8 @@ record SavedOwners(String bootId, List<PortAllocation> ports, List<byte[]> gossi
 
     private static final byte FORMAT_VERSION = 1;
 
-    byte[] encode() {
+    /** Returns the content in parts, because joining the payloads of a large cluster would enlarge the heap. */
+    byte[][] encode() {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         out.writeByte(FORMAT_VERSION);
         write(bootId.getBytes(UTF_8), out);
@@ -41,8 +44,10 @@ record SavedOwners(String bootId, List<PortAllocation> ports, List<byte[]> gossi
             out.writeLong(each.rank());
             OwnerCodec.writeRanks(each.addresses().toMap(), out);
         }
-        gossip.forEach(payload -> write(payload, out));
-        return out.toByteArray();
+        return Stream.concat(
+                        Stream.of(out.toByteArray()),
+                        gossip.stream().flatMap(payload -> Stream.of(Ints.toByteArray(payload.length), payload)))
+                .toArray(byte[][]::new);
     }
 
     static SavedOwners decode(byte[] content) throws IOException {

@@ -3,6 +3,7 @@ package io.fastdp.guard;
 import static io.fastdp.guard.owner.TestAddresses.ranked;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Bytes;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
@@ -37,7 +38,7 @@ class OwnerStoreTest {
         }
 
         try (OwnerStore store = open()) {
-            assertThat(store.load().encode()).isEqualTo(SAVED.encode());
+            assertThat(store.load().encode()).isDeepEqualTo(SAVED.encode());
         }
     }
 
@@ -65,7 +66,7 @@ class OwnerStoreTest {
 
     @Test
     void malformedContentIsRefusedWithOneException() {
-        assertThat(Fuzzing.run(1, List.of(SAVED.encode()), IOException.class, SavedOwners::decode))
+        assertThat(Fuzzing.run(1, List.of(Bytes.concat(SAVED.encode())), IOException.class, SavedOwners::decode))
                 .isPositive();
     }
 

@@ -5,7 +5,6 @@ import io.fastdp.netlink.MacAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -70,8 +69,11 @@ public record Address(long high, long low) implements Comparable<Address> {
 
     /** The address in network order. */
     public byte[] octets() {
-        byte[] all = ByteBuffer.allocate(16).putLong(high).putLong(low).array();
-        return Arrays.copyOfRange(all, all.length - kind().length, all.length);
+        byte[] octets = new byte[kind().length];
+        for (int i = 0; i < octets.length; i++) {
+            octets[octets.length - 1 - i] = (byte) ((i < Long.BYTES ? low : high) >>> (i % Long.BYTES * Byte.SIZE));
+        }
+        return octets;
     }
 
     /** Converts an address that {@linkplain #isMac is a MAC address}. */
