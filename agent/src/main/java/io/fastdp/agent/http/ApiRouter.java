@@ -51,8 +51,8 @@ final class ApiRouter {
         return access;
     }
 
-    void addSample(MetricsSample sample) {
-        history.add(sample);
+    MetricsHistory history() {
+        return history;
     }
 
     CompletionStage<ApiResponse> handle(ListenerRole surface, ApiRequest request) {

@@ -90,16 +90,18 @@ public final class HttpApi implements AutoCloseable {
         return listeners.isControlBoundToLoopback();
     }
 
-    /** Starts sampling for the web page's plots, every 15 seconds. */
+    /** Starts sampling for the web page's plots. */
     public void startSampling() {
-        listeners.every(
-                MetricsHistory.PERIOD,
-                () -> addSample(MetricsSample.of(control.status(), control.counters(), Instant.now())));
+        listeners.every(MetricsHistory.PERIOD, () -> {
+            if (router.history().onPeriod()) {
+                addSample(MetricsSample.of(control.status(), control.counters(), Instant.now()));
+            }
+        });
     }
 
     /** Adds a sample to the web page's plots. */
     public void addSample(MetricsSample sample) {
-        router.addSample(sample);
+        router.history().add(sample);
     }
 
     /** The bound address of a listener, with the actual port if port 0 was requested. */

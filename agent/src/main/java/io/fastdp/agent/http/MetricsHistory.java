@@ -12,18 +12,23 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Stores the last hour of metrics for the plots on the agent's web status page, with one sample every 15 seconds. It
- * also records when each current problem began. Thread-safe.
+ * Stores the last hour of metrics for the plots on the agent's web status page, with one sample every 15 seconds, or
+ * fewer in a large cluster. It also records when each current problem began. Thread-safe.
  */
 final class MetricsHistory {
     static final Duration PERIOD = Duration.ofSeconds(15);
 
     private static final int LENGTH = 240;
+    /** A sample reads all connections and devices, so one period is skipped for each multiple of this many connections. */
+    private static final int CONNECTIONS_PER_SKIP = 250;
+
     private static final double HUNDREDTHS = 100;
 
     private final Deque<Sample> samples = new ArrayDeque<>(LENGTH);
     private final ProblemStartTimes firstSeen = new ProblemStartTimes();
     private Optional<MetricsSample> last = Optional.empty();
+    private int periodsPerSample = 1;
+    private int periodsSinceSample;
 
     /** Rates are averages since the previous sample. */
     private record Sample(
@@ -40,10 +45,19 @@ final class MetricsHistory {
     /** Octets per second in the copies of multicast frames. */
     private record MulticastRates(long sent, long suppressed) {}
 
+    /** Counts one {@link #PERIOD}, and returns whether a sample is due. */
+    synchronized boolean onPeriod() {
+        return ++periodsSinceSample >= periodsPerSample;
+    }
+
     synchronized void add(MetricsSample now) {
+        periodsSinceSample = 0;
+        periodsPerSample = 1 + (now.fastdp() + now.sleeve()) / CONNECTIONS_PER_SKIP;
         firstSeen.update(now.conditions(), now.time());
         last.ifPresent(before -> {
-            if (samples.size() == LENGTH) {
+            long oldest = now.time().getEpochSecond() - LENGTH * PERIOD.toSeconds();
+            while (samples.size() == LENGTH
+                    || (!samples.isEmpty() && samples.getFirst().second() <= oldest)) {
                 samples.removeFirst();
             }
             samples.addLast(sample(before, now));
@@ -86,7 +100,7 @@ final class MetricsHistory {
     /** Columns of the same length, oldest first. */
     synchronized JsonObject fields() {
         JsonObject fields = new JsonObject()
-                .with("period", PERIOD.toSeconds())
+                .with("period", PERIOD.toSeconds() * periodsPerSample)
                 .with("time", column(Sample::second))
                 .with("fastdp", column(Sample::fastdp))
                 .with("sleeve", column(Sample::sleeve))

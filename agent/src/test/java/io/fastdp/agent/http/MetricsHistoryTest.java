@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MetricsHistoryTest {
     private static final Instant BEGIN = Instant.ofEpochSecond(1_000_000);
@@ -38,13 +40,16 @@ class MetricsHistoryTest {
         assertThat(column("blocked")).containsExactly(5.0);
     }
 
-    @Test
-    void anHourIsKeptAndNoMore() {
-        for (int i = 0; i < 1000; i++) {
-            history.add(moment(i * 15, i, Set.of()));
+    @ParameterizedTest
+    @CsvSource({"3, 240", "249, 240", "250, 120", "999, 60"})
+    void anHourIsKeptWithFewerSamplesInALargeCluster(int connections, int samples) {
+        for (int i = 0; i <= 1000; i++) {
+            if (history.onPeriod()) {
+                history.add(moment(i * 15, connections, i, Set.of()));
+            }
         }
 
-        assertThat(column("time")).hasSize(240).last().isEqualTo(1_000_000L + 999 * 15);
+        assertThat(column("time")).hasSize(samples).last().isEqualTo(1_000_000L + 1000 * 15);
     }
 
     @Test
@@ -74,9 +79,13 @@ class MetricsHistoryTest {
     }
 
     private static MetricsSample moment(int second, long counter, Set<Problem.Key> lines) {
+        return moment(second, 3, counter, lines);
+    }
+
+    private static MetricsSample moment(int second, int connections, long counter, Set<Problem.Key> lines) {
         return new MetricsSample(
                 BEGIN.plusSeconds(second),
-                3,
+                connections,
                 0,
                 0,
                 Optional.of(new MetricsSample.Traffic(counter * 10, 0)),
