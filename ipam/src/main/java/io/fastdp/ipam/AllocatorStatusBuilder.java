@@ -87,7 +87,7 @@ record AllocatorStatusBuilder(
 
     private String summary() {
         if (!ledger.ring().isEmpty()) {
-            boolean reachable = ledger.ring().shares().keySet().stream().anyMatch(peers::isReachable);
+            boolean reachable = ledger.ring().entries().stream().anyMatch(entry -> peers.isReachable(entry.peer()));
             if (!reachable) {
                 return "all IP ranges owned by unreachable peers - use 'rmpeer' if they are dead";
             }

@@ -31,6 +31,7 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
     /** The interval at which an unchanged announcement is renewed. */
     public static final Duration RENEWAL = Duration.ofHours(1);
 
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMinutes(1);
     private static final Logger LOG = LoggerFactory.getLogger(AnnouncementTable.class);
 
     protected final PeerName self;
@@ -40,6 +41,8 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
     private final Map<PeerName, Entry<T>> nodes = new HashMap<>();
     private final TableOverflow overflow;
     private int used;
+    private long generation;
+    private long expiredAt;
     private boolean warned;
 
     /**
@@ -65,9 +68,24 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
 
     /** Returns a copy of the announcements of all nodes, including this one, and forgets expired ones. */
     public final synchronized Map<PeerName, T> all() {
-        nodes.values().removeIf(each -> !isCurrent(each.version()));
-        used = nodes.values().stream().mapToInt(Entry::size).sum();
+        expire();
         return new HashMap<>(Maps.transformValues(nodes, Entry::content));
+    }
+
+    /** A number that grows when an announcement changes, or within a minute after one has expired. */
+    public final synchronized long generation() {
+        if (Math.abs(clock.millis() - expiredAt) >= EXPIRY_INTERVAL.toMillis()) {
+            expire();
+        }
+        return generation;
+    }
+
+    private void expire() {
+        expiredAt = clock.millis();
+        if (nodes.values().removeIf(each -> !isCurrent(each.version()))) {
+            used = nodes.values().stream().mapToInt(Entry::size).sum();
+            generation++;
+        }
     }
 
     protected final synchronized Optional<Entry<T>> entry(PeerName node) {
@@ -113,6 +131,7 @@ public abstract class AnnouncementTable<T> implements ComparedGossiper {
     }
 
     private void put(PeerName node, Entry<T> next) {
+        generation++;
         Entry<T> before = nodes.put(node, next);
         used += next.size() - (before == null ? 0 : before.size());
     }

@@ -5,6 +5,7 @@ import com.google.common.collect.Sets;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.endpoints.EndpointClaim;
 import io.fastdp.controller.endpoints.EndpointClaims;
+import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.guard.owner.Address;
 import io.fastdp.guard.owner.ClusterAddresses;
 import io.fastdp.guard.owner.RankedAddresses;
@@ -17,12 +18,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Combines what the other nodes announce into the addresses that they own. Not thread-safe. */
 final class RemoteOwners {
     private Map<PeerName, Inferred> inferred = Map.of();
+    private long lastGeneration;
+    private @Nullable EndpointClaims lastClaims;
+    private @Nullable RoutingTable lastRoutes;
 
     private record Inferred(Map<MacAddress, EndpointClaim> from, RankedAddresses addresses) {}
+
+    /** Whether a source of the other nodes' addresses has changed since the previous call. */
+    @SuppressWarnings("ReferenceEquality") // unchanged tables are the same objects
+    boolean takeChanged(long gossipGeneration, EndpointClaims claims, RoutingTable routes) {
+        boolean changed = gossipGeneration != lastGeneration || claims != lastClaims || routes != lastRoutes;
+        lastGeneration = gossipGeneration;
+        lastClaims = claims;
+        lastRoutes = routes;
+        return changed;
+    }
 
     /**
      * Returns the addresses of the other nodes. A node that is neither reachable nor held keeps only its allocations, since

@@ -285,6 +285,9 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     }
 
     private void readRemote(ForwardingState state) {
+        if (!remote.takeChanged(gossip.generation(), state.endpoints().claims(), state.routingTable())) {
+            return;
+        }
         Set<PeerName> reachable = Sets.difference(state.routingTable().peers().keySet(), Set.of(self));
         owners.setRemote(remote.of(gossip.others(), state.endpoints().claims(), reachable));
     }

@@ -46,7 +46,11 @@ final class LinkReader {
     /** The attributes that are specific to a kind of link; empty if the link is of another kind, or has none. */
     static Optional<AttributeReader> kindData(ByteBuffer payload, String kind) {
         AttributeReader all = new FixedHeader(payload, IFINFOMSG, "ifinfomsg").attributes();
-        if (!read(payload).isOfKind(kind) || !all.seek(IFLA_LINKINFO)) {
+        if (!all.seek(IFLA_LINKINFO)) {
+            return Optional.empty();
+        }
+        AttributeReader named = all.nested();
+        if (!named.seek(IFLA_INFO_KIND) || !named.string().equals(kind)) {
             return Optional.empty();
         }
         AttributeReader info = all.nested();

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -36,6 +37,9 @@ final class SharedPortEntries {
 
     /** The ports that the next audits read again. */
     private final Deque<LinkIndex> unchecked = new ArrayDeque<>();
+
+    /** The ports that the next change compares with the kernel. */
+    private final Set<LinkIndex> due = new HashSet<>();
 
     private ReachableEndpoints endpoints = ReachableEndpoints.NONE;
     private Map<PeerName, Target> targets = Map.of();
@@ -57,6 +61,7 @@ final class SharedPortEntries {
     void put(ReachableEndpoints now, Map<PeerName, Target> wanted, Set<LinkIndex> ports, Predicate<Remote> isKept)
             throws NetlinkException {
         actual.keySet().retainAll(ports);
+        due.retainAll(actual.keySet());
         stale.clear();
         if (ports.isEmpty()) {
             endpoints = now;
@@ -66,7 +71,7 @@ final class SharedPortEntries {
         Sets.symmetricDifference(wanted.entrySet(), targets.entrySet()).forEach(each -> moved.add(each.getKey()));
         Set<MacAddress> changed = new HashSet<>();
         for (LinkIndex port : ports) {
-            if (!actual.containsKey(port)) {
+            if (!actual.containsKey(port) || (due.remove(port) && !isIntact(port))) {
                 changed.addAll(read(port).keySet());
                 wanted.forEach((peer, target) -> {
                     if (target.port().equals(port)) {
@@ -103,6 +108,13 @@ final class SharedPortEntries {
         }
     }
 
+    private boolean isIntact(LinkIndex port) throws NetlinkException {
+        Map<MacAddress, Remote> known = actual.getOrDefault(port, Map.of());
+        List<VxlanEntry> found = route.vxlan().entries(bridge, port);
+        return found.size() == known.size()
+                && found.stream().allMatch(entry -> entry.remote().equals(known.get(entry.mac())));
+    }
+
     private Map<MacAddress, Remote> read(LinkIndex port) throws NetlinkException {
         Map<MacAddress, Remote> entries = PackedKeyMap.ofNumbers(MacAddress.class, MacAddress::toLong, MacAddress::of);
         Map<Remote, Remote> distinct = new HashMap<>();
@@ -134,6 +146,6 @@ final class SharedPortEntries {
         if (unchecked.isEmpty()) {
             unchecked.addAll(actual.keySet());
         }
-        actual.remove(unchecked.poll());
+        Optional.ofNullable(unchecked.poll()).ifPresent(due::add);
     }
 }

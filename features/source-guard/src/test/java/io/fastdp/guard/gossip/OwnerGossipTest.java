@@ -53,6 +53,20 @@ class OwnerGossipTest {
     }
 
     @Test
+    void theGenerationGrowsOnlyWithAChangeOrAnExpiry() {
+        long empty = receiver.generation();
+        receiver.onGossip(payload(sender.announce(FIRST)));
+        long announced = receiver.generation();
+        assertThat(announced).isGreaterThan(empty);
+
+        now = now.plus(OwnerGossip.LIFETIME);
+        assertThat(receiver.generation()).isEqualTo(announced);
+
+        now = now.plusSeconds(60);
+        assertThat(receiver.generation()).isGreaterThan(announced);
+    }
+
+    @Test
     void anAnnouncementExpiresUnlessItIsRenewed() {
         byte[] first = payload(sender.announce(FIRST));
         receiver.onGossip(first);
