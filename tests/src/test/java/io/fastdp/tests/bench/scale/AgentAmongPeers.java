@@ -34,8 +34,8 @@ record AgentAmongPeers(Variant variant, int nodes, int pods) {
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
 
-    /** Two audits of a large cluster, which read the tables that the start has filled, and find the paths idle. */
-    private static final Duration SETTLING = Duration.ofSeconds(55);
+    /** Among 1000 nodes, the start is followed by two audits 40 s apart, and by saving the address owners after 100 s. */
+    private static final Duration SETTLING = Duration.ofSeconds(110);
 
     private static final Duration BETWEEN_PODS = Duration.ofMillis(200);
     private static final int PODS = 100;
