@@ -10,7 +10,6 @@ import io.fastdp.controller.forwarding.path.OfferedKey;
 import io.fastdp.mesh.MeshView;
 import io.fastdp.mesh.connection.CloseReason;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.wire.Octets;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.xfrm.Association;
 import io.fastdp.netlink.xfrm.InstalledAssociation;
@@ -88,8 +87,8 @@ public sealed interface AgentEvent {
      */
     record FrameRelayed(PeerName source, PeerName destination, MissedFrame frame) implements AgentEvent {}
 
-    /** A heartbeat arrived on one of the VXLAN devices. Only the connection UID in it identifies its sender. */
-    record HeartbeatArrived(Octets frame) implements AgentEvent {}
+    /** A complete heartbeat arrived on one of the VXLAN devices. Only its connection UID identifies its sender. */
+    record HeartbeatArrived(long connectionUid) implements AgentEvent {}
 
     /** The other end sent the key for frames to it. */
     record KeyAgreed(long connection, EspKey theirs) implements PeerMessage {}

@@ -262,7 +262,7 @@ public final class ForwardingStateMachine {
     }
 
     private Transition onHeartbeatArrived(AgentEvent.HeartbeatArrived event) {
-        return HeartbeatMonitor.sender(state, event.frame().toBuffer())
+        return HeartbeatMonitor.sender(state, event.connectionUid())
                 .map(neighbour -> HeartbeatMonitor.received(
                         state, neighbour, neighbour.link().remote(), now))
                 .orElseGet(() -> Transition.to(state));

@@ -49,19 +49,12 @@ final class HeartbeatMonitor {
 
     /** The connection that a heartbeat of a peer is valid for. */
     static Optional<NeighbourConnection> sender(ForwardingState state, PeerName source, ByteBuffer frame) {
-        return state.links()
-                .first(
-                        source,
-                        n -> n.confirmed()
-                                && n.excluded().isEmpty()
-                                && HeartbeatFrame.isValid(frame, n.connectionUid()));
+        return state.links().first(source, n -> n.beats() && HeartbeatFrame.isValid(frame, n.connectionUid()));
     }
 
     /** The connection that a heartbeat is valid for, if the data path does not tell which peer sent it. */
-    static Optional<NeighbourConnection> sender(ForwardingState state, ByteBuffer frame) {
-        return state.links()
-                .withUid(HeartbeatFrame.connectionUid(frame))
-                .flatMap(named -> sender(state, named.link().peer(), frame));
+    static Optional<NeighbourConnection> sender(ForwardingState state, long connectionUid) {
+        return state.links().withUid(connectionUid).filter(NeighbourConnection::beats);
     }
 
     /** Accepts a valid heartbeat; the first one is acknowledged. */

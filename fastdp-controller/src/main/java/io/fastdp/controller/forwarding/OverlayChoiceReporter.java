@@ -15,8 +15,11 @@ final class OverlayChoiceReporter {
 
     /** Reports the overlays that were chosen to the mesh and the log. */
     static Transition withChoices(NeighbourPaths before, Transition step) {
-        List<Effect> effects = new ArrayList<>(step.effects());
         NeighbourPaths links = step.next().links();
+        if (links.forwardsLike(before)) {
+            return step; // the usual case, at every heartbeat
+        }
+        List<Effect> effects = new ArrayList<>(step.effects());
         for (NeighbourConnection after : links.changedSince(before)) {
             Optional<NeighbourConnection> old = before.connection(after.connection());
             Carrier is = links.carrier(after);

@@ -45,7 +45,7 @@ public final class EventQueue implements EventSink {
     private final Queue<AgentEvent> control = new ArrayDeque<>();
     private final Multiset<Long> peerMessages = HashMultiset.create();
     private final Queue<AgentEvent> misses = new ArrayDeque<>();
-    private final Queue<AgentEvent> countRequests = new ArrayDeque<>();
+    private final Queue<Posted> countRequests = new ArrayDeque<>();
 
     /** Ordered by generation, since two threads may post their changes in the wrong order. */
     private final LatestValue<MeshView> view = new LatestValue<>(MeshView::generation);
@@ -56,6 +56,8 @@ public final class EventQueue implements EventSink {
 
     /** Whether an event waits that must not be delayed. */
     private boolean urgent;
+
+    private record Posted(AgentEvent event, long nanoTime) {}
 
     @Override
     public void post(AgentEvent event) {
@@ -96,7 +98,11 @@ public final class EventQueue implements EventSink {
             claims.put(changed.claims());
         } else if (!(event instanceof AgentEvent.PeerMessage message)
                 || peerMessages.add(message.connection(), 1) < MAX_PEER_MESSAGES) {
-            (event instanceof AgentEvent.HeartbeatCountRequested ? countRequests : control).add(event);
+            if (event instanceof AgentEvent.HeartbeatCountRequested) {
+                countRequests.add(new Posted(event, System.nanoTime()));
+            } else {
+                control.add(event);
+            }
         }
     }
 
@@ -104,8 +110,9 @@ public final class EventQueue implements EventSink {
      * Waits for events.
      *
      * @param timeout longest wait
-     * @param batching how long to wait for further events while all are heartbeats or their counts
-     * @return all waiting events in the order to handle them; empty after the timeout
+     * @param batching how long to wait for further events while all are heartbeats or their counts. A request for a
+     *     count stays queued for at least half of that time, because its heartbeat is read by another thread
+     * @return the waiting events in the order to handle them; empty after the timeout
      * @throws InterruptedException the queue was closed, or the thread interrupted
      */
     List<AgentEvent> take(Duration timeout, Duration batching) throws InterruptedException {
@@ -122,7 +129,7 @@ public final class EventQueue implements EventSink {
             if (closed) {
                 throw new InterruptedException("the queue is closed");
             }
-            return takeAll();
+            return takeAll(System.nanoTime() - batching.toNanos() / 2);
         } finally {
             lock.unlock();
         }
@@ -132,14 +139,15 @@ public final class EventQueue implements EventSink {
         return control.isEmpty() && misses.isEmpty() && countRequests.isEmpty() && view.isEmpty() && claims.isEmpty();
     }
 
-    private List<AgentEvent> takeAll() {
+    private List<AgentEvent> takeAll(long requestsUntil) {
         List<AgentEvent> batch = takeControl();
         view.take().map(AgentEvent.MeshChanged::new).ifPresent(batch::add);
         claims.take().map(AgentEvent.EndpointsChanged::new).ifPresent(batch::add);
         batch.addAll(misses);
         misses.clear();
-        batch.addAll(countRequests);
-        countRequests.clear();
+        while (!countRequests.isEmpty() && countRequests.element().nanoTime() - requestsUntil <= 0) {
+            batch.add(countRequests.remove().event());
+        }
         urgent = false;
         return batch;
     }

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.MissedFrame;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.wire.Octets;
 import io.fastdp.odp.FlowKey;
 import io.fastdp.odp.FlowKeys;
 import io.fastdp.odp.VportNumber;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EventQueueTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration FOREVER = Duration.ofDays(1);
-    private static final AgentEvent HEARTBEAT = new AgentEvent.HeartbeatArrived(Octets.EMPTY);
+    private static final AgentEvent HEARTBEAT = new AgentEvent.HeartbeatArrived(1);
     private static final AgentEvent REQUEST = new AgentEvent.HeartbeatCountRequested(1);
 
     private final EventQueue queue = new EventQueue();
@@ -165,7 +164,7 @@ class EventQueueTest {
 
         queue.post(urgent);
 
-        assertThat(taken.get(30, TimeUnit.SECONDS)).hasSize(4);
+        assertThat(taken.get(30, TimeUnit.SECONDS)).hasSize(3).contains(urgent).doesNotContain(REQUEST);
     }
 
     @Test
@@ -174,8 +173,19 @@ class EventQueueTest {
         queue.post(HEARTBEAT);
         assertThat(queue.take(FOREVER, Duration.ofMillis(1))).containsExactly(HEARTBEAT);
 
+        queue.post(HEARTBEAT);
+        assertThat(queue.take(Duration.ofMillis(1), FOREVER)).containsExactly(HEARTBEAT);
+    }
+
+    @Test
+    @Timeout(30)
+    void aRequestAtTheEndOfABatchWaitsForItsHeartbeat() throws InterruptedException {
         queue.post(REQUEST);
-        assertThat(queue.take(Duration.ofMillis(1), FOREVER)).containsExactly(REQUEST);
+        assertThat(queue.take(Duration.ZERO, FOREVER)).isEmpty();
+
+        queue.post(HEARTBEAT);
+
+        assertThat(queue.take(FOREVER, Duration.ofMillis(10))).containsExactly(HEARTBEAT, REQUEST);
     }
 
     @Test

@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 
 /**
  * A pool of one direct buffer, for the socket reads and writes of one event loop. Nearly all messages are small and are
- * released before the next one, and allocating native memory for each costs as much as its system call. The pooled buffer
- * cannot grow. Confined to that loop.
+ * released before the next one, so they need no native memory of their own. The pooled buffer cannot grow.
+ * Confined to that loop.
  */
 final class SingleBufferAllocator extends AbstractByteBufAllocator {
     static final int CAPACITY = 4096;

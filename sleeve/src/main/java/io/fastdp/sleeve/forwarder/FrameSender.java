@@ -60,6 +60,7 @@ final class FrameSender {
             state.counts().drop(SleeveDrop.NO_PATH);
             return true;
         }
+        state.onTraffic();
         if (!broadcast) { // one broadcast would count as use of every path
             link.path().onFrameSent();
         }

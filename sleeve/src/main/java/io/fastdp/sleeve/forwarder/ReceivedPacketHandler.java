@@ -107,6 +107,7 @@ final class ReceivedPacketHandler {
         } else if (source == state.self()) {
             state.counts().drop(SleeveDrop.LOOP);
         } else {
+            state.onTraffic();
             Reach origin = state.table().reach(source);
             if (origin == null) {
                 state.counts().drop(SleeveDrop.UNKNOWN_PEER);

@@ -23,7 +23,7 @@ final class SleeveLink {
     private final int headerLength;
     private final ChannelQueue dontFragment;
     private final ChannelQueue mayFragment;
-    private Duration nextTick = SleevePath.NEVER;
+    private long nextTickNanos = Long.MAX_VALUE;
     private @Nullable PathSources sources;
     private boolean hasOpened;
 
@@ -74,15 +74,19 @@ final class SleeveLink {
 
     /** To be called after each method of the path that changes it; returns whether it accepts other sources. */
     boolean pathChanged() {
-        nextTick = path.nextTick();
-        PathSources before = sources;
-        sources = path.sources();
-        return !sources.equals(before);
+        Duration nextTick = path.nextTick();
+        nextTickNanos = nextTick.equals(SleevePath.NEVER) ? Long.MAX_VALUE : nextTick.toNanos();
+        PathSources next = path.sources();
+        if (next.equals(sources)) {
+            return false;
+        }
+        sources = next;
+        return true;
     }
 
-    /** When the path has work to do; stored, since asking the path creates objects. */
-    Duration nextTick() {
-        return nextTick;
+    /** When the path has work to do, or {@link Long#MAX_VALUE}. It is stored here, because each tick compares all links. */
+    long nextTickNanos() {
+        return nextTickNanos;
     }
 
     /** Decrypts received packets; null if they are not sealed. */

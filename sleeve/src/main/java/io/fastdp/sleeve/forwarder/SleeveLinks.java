@@ -62,6 +62,10 @@ final class SleeveLinks {
         return all.values();
     }
 
+    List<SleeveLink> confirmed() {
+        return confirmed;
+    }
+
     /** The confirmed link of a handle. */
     @Nullable
     SleeveLink towards(long handle) {

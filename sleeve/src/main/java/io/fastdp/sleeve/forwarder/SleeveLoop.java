@@ -34,6 +34,8 @@ final class SleeveLoop implements Runnable {
     private static final int LASTING_FAILURES = 100;
 
     private static final Duration FAILURE_PAUSE = Duration.ofMillis(10);
+    /** Lets one wake-up serve many heartbeats. It is well below the time after which a peer repeats an MTU probe. */
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(2);
 
     private final SleeveSockets sockets;
     private final SleeveInbox inbox;
@@ -103,6 +105,9 @@ final class SleeveLoop implements Runnable {
             paths.tick();
             finish();
             failures = 0;
+            if (ready == PACKETS && pending == 0 && state.hasManyIdlePaths()) {
+                LockSupport.parkNanos(IDLE_PAUSE.toNanos());
+            }
             return true;
         } catch (NetlinkClosedException e) {
             return false;

@@ -78,15 +78,23 @@ final class SleevePaths {
         if (nextTick.compareTo(state.now()) > 0) {
             return;
         }
-        Duration first = SleevePath.NEVER;
-        for (SleeveLink link : state.links().all()) {
-            if (link.nextTick().compareTo(state.now()) <= 0) {
+        long now = state.now().toNanos();
+        long first = Long.MAX_VALUE;
+        for (SleeveLink link : state.links().confirmed()) {
+            if (link.nextTickNanos() <= now) {
                 link.path().setPathCount(state.links().all().size());
                 run(link, link.path().tick(state.now()));
             }
-            first = link.nextTick().compareTo(first) < 0 ? link.nextTick() : first;
+            first = Math.min(first, link.nextTickNanos());
         }
-        nextTick = first;
+        nextTick = SleevePath.NEVER;
+        tickBy(first);
+    }
+
+    private void tickBy(long nanos) {
+        if (nanos != Long.MAX_VALUE && (nextTick.equals(SleevePath.NEVER) || nanos < nextTick.toNanos())) {
+            nextTick = Duration.ofNanos(nanos);
+        }
     }
 
     /** When {@link #tick} may have work to do. */
@@ -103,7 +111,7 @@ final class SleevePaths {
 
     private void run(SleeveLink link, List<PathEffect> effects) {
         changed |= link.pathChanged();
-        nextTick = link.nextTick().compareTo(nextTick) < 0 ? link.nextTick() : nextTick;
+        tickBy(link.nextTickNanos());
         if (!effects.isEmpty()) {
             EffectRunner performer = new EffectRunner(link);
             effects.forEach(effect -> effect.runBy(performer));

@@ -110,7 +110,8 @@ public final class SleevePath {
      * then also expire on whole seconds, so that one wake-up serves many paths.
      */
     public void setPathCount(int paths) {
-        Duration interval = BETWEEN_IDLE_CHECKS.multipliedBy(paths);
+        // Duration.multipliedBy computes with BigDecimal, which is too slow for every tick.
+        Duration interval = Duration.ofMillis(BETWEEN_IDLE_CHECKS.toMillis() * paths);
         idleCheckInterval = interval.compareTo(MTU_CHECK) > 0 ? min(interval, MTU_RETRY) : Duration.ZERO;
     }
 

@@ -427,4 +427,26 @@ class SleeveFramesTest {
         one.capture(frame(TWO, ONE, 100));
         assertThat(two.delivered).last().isEqualTo(frame(TWO, ONE, 100));
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void manyPathsCountAsIdleUntilOneCarriesAFrame(boolean sends) {
+        pair(Optional.empty());
+        underlay.pass(Duration.ofSeconds(11));
+        assertThat(one.state.hasManyIdlePaths()).as("with one path").isFalse();
+        for (int number = 3; number < 103; number++) {
+            underlay.connect(one, underlay.node(number), Optional.empty());
+        }
+        assertThat(one.state.hasManyIdlePaths()).as("with only heartbeats").isTrue();
+
+        if (sends) {
+            one.capture(frame(TWO, ONE, 100));
+        } else {
+            two.capture(frame(ONE, TWO, 100));
+        }
+        assertThat(one.state.hasManyIdlePaths()).isFalse();
+
+        underlay.pass(Duration.ofSeconds(11));
+        assertThat(one.state.hasManyIdlePaths()).isTrue();
+    }
 }

@@ -6,10 +6,10 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.controller.datapath.vxlan.TunnelSockets.Frames;
 import io.fastdp.controller.forwarding.AgentEvent;
 import io.fastdp.controller.forwarding.EventSink;
+import io.fastdp.controller.forwarding.path.HeartbeatFrame;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Role;
 import io.fastdp.controller.forwarding.plan.TunnelPlan.Tunnel;
 import io.fastdp.mesh.peer.PeerName;
-import io.fastdp.mesh.wire.Octets;
 import io.fastdp.netlink.Errno;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.packet.FrameBatch;
@@ -42,6 +42,11 @@ final class TunnelReader implements AutoCloseable {
     private static final int BATCH = 8;
     private static final int MAX_FRAME = 1 << 16;
     private static final Duration RETRY = Duration.ofSeconds(1);
+    /** With more neighbours than these, the thread pauses between two reads, so that one wake-up serves many heartbeats. */
+    private static final int MANY_NEIGHBOURS = 100;
+    /** Shorter than the time for which the agent loop holds back a request for a count. */
+    private static final Duration PAUSE = Duration.ofMillis(2);
+
     private static final Logger LOG = LoggerFactory.getLogger(TunnelReader.class);
 
     private final LinkIndex routerPort;
@@ -54,6 +59,7 @@ final class TunnelReader implements AutoCloseable {
     private volatile Map<LinkIndex, Tunnel> tunnels = Map.of();
     private volatile Map<LinkIndex, Set<Frames>> wanted;
     private volatile @Nullable PacketPoll waiting;
+    private volatile boolean pauses;
     private volatile boolean closed;
 
     /** Relays another peer's frame over sleeve; must not block. */
@@ -100,6 +106,8 @@ final class TunnelReader implements AutoCloseable {
             }
         });
         tunnels = Map.copyOf(devices);
+        // Further links may have containers' frames, which must not wait.
+        pauses = links.size() == 1 && redirecting.size() > MANY_NEIGHBOURS;
         if (!links.equals(wanted)) {
             wanted = links;
             wake();
@@ -137,6 +145,9 @@ final class TunnelReader implements AutoCloseable {
                         receive(open.get(i), links);
                     }
                 }
+                if (pauses && batch.count() < BATCH) {
+                    LockSupport.parkNanos(PAUSE.toNanos());
+                }
             }
         }
     }
@@ -163,8 +174,10 @@ final class TunnelReader implements AutoCloseable {
         ByteBuffer bytes = batch.memory().bytes();
         int at = batch.offset(frame);
         if (bytes.getLong(at) == 0 && bytes.getInt(at + Long.BYTES) == 0) {
-            if (captured.contains(Frames.HEARTBEATS)) {
-                events.post(new AgentEvent.HeartbeatArrived(Octets.of(copy(bytes, at, batch.length(frame)))));
+            ByteBuffer heartbeat = bytes.slice(at, batch.length(frame));
+            long connectionUid = HeartbeatFrame.connectionUid(heartbeat);
+            if (captured.contains(Frames.HEARTBEATS) && HeartbeatFrame.isValid(heartbeat, connectionUid)) {
+                events.post(new AgentEvent.HeartbeatArrived(connectionUid));
             }
         } else if (captured.contains(Frames.ALL) || (captured.contains(Frames.GROUPS) && (bytes.get(at) & 1) != 0)) {
             Tunnel tunnel = tunnels.get(batch.link(frame));

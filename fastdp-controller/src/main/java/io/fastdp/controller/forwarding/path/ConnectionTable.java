@@ -217,9 +217,12 @@ final class ConnectionTable extends AbstractMap<Long, NeighbourConnection> {
         }
         List<NeighbourConnection> changed = new ArrayList<>();
         for (int number = 0; number < before.blocks.length && this != before; number++) {
+            if (blocks[number] == before.blocks[number]) {
+                continue;
+            }
             NeighbourConnection[] is = blocks[number].connections;
             NeighbourConnection[] was = before.blocks[number].connections;
-            for (int i = 0; is != was && i < was.length; i++) {
+            for (int i = 0; i < was.length; i++) {
                 if (is[i] == was[i]) {
                     continue;
                 }

@@ -358,7 +358,8 @@ public record NeighbourConnection(
                 .isPresent();
     }
 
-    private boolean beats() {
+    /** Whether the connection sends and accepts heartbeats. */
+    public boolean beats() {
         return confirmed() && excluded.isEmpty();
     }
 
