@@ -216,11 +216,6 @@ public final class PolicyState {
         return valid.size() == sources.size() ? sources : valid;
     }
 
-    /** Sets the addresses of a node that has no labels. */
-    public void node(String name, Collection<InetAddress> addresses) {
-        node(name, Map.of(), addresses);
-    }
-
     /** Sets the labels and addresses of a node, which are empty if it was deleted. Returns whether the tables may change. */
     public boolean node(String name, Map<String, String> labels, Collection<InetAddress> addresses) {
         boolean matters = nodes.put(name, labels, addresses) && selectsNodes();

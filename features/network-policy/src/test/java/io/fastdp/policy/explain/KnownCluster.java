@@ -42,8 +42,8 @@ public final class KnownCluster implements PolicyControl {
 
     public KnownCluster() {
         state.network(List.of(Range.of(IpPrefix.parse("10.32.0.0/12"))));
-        state.node("n1", List.of(address("10.0.0.1")));
-        state.node("n2", List.of(address("10.0.0.2")));
+        state.node("n1", Map.of(), List.of(address("10.0.0.1")));
+        state.node("n2", Map.of(), List.of(address("10.0.0.2")));
         state.changed(Kind.NAMESPACE, tree("{'metadata':{'name':'shop'}}"));
         state.changed(Kind.NAMESPACE, tree("{'metadata':{'name':'test'}}"));
         pod("shop", "web-0", "n1", "10.32.0.2");
