@@ -46,9 +46,24 @@ record SuspectPeers(Optional<MeshView> view, ImmutableSet<HalfOpen> halfOpen, Im
         Set<HalfOpen> found = new HashSet<>(halfOpen);
         disconnected.forEach(peer -> found.add(new HalfOpen(peer, next.self())));
         view.ifPresent(before -> addEnded(before, next, found));
-        found.removeIf(it -> it.openAt().equals(next.self()) || !it.isIn(next.topology()));
+        found.removeIf(it -> it.openAt().equals(next.self()) || !(it.isIn(next.topology()) || isReopening(it, next)));
         Set<PeerName> silent = found.stream().map(HalfOpen::openAt).collect(Collectors.toSet());
         return new SuspectPeers(Optional.of(next), ImmutableSet.copyOf(found), unreachableWithout(silent, next));
+    }
+
+    /**
+     * Whether a new connection is not established yet, and the suspect peer has reported nothing since the last view. Its
+     * other connections may then be those of its previous process, which prove no detour.
+     */
+    private boolean isReopening(HalfOpen ended, MeshView next) {
+        Topology topology = next.topology();
+        return halfOpen.contains(ended)
+                && topology.peer(ended.closedAt())
+                        .flatMap(it -> it.connectionTo(ended.openAt()))
+                        .filter(it -> !it.established())
+                        .isPresent()
+                && view.flatMap(before -> before.topology().peer(ended.openAt()))
+                        .equals(topology.peer(ended.openAt()));
     }
 
     /** A new connection is one-sided for a moment too, so only those count that both ends have reported before. */

@@ -78,6 +78,9 @@ final class ClusterSimulation {
         private final int number;
         private final ForwardingFixture agent;
         private final Set<Integer> connections = new TreeSet<>();
+        /** The mesh reports a new connection before it is established. */
+        private final Set<Integer> pending = new TreeSet<>();
+
         private final Map<PeerName, PeerDescription> known = new TreeMap<>();
         private boolean running = true;
         private long started;
@@ -117,8 +120,9 @@ final class ClusterSimulation {
                     new PeerSummary(name(number), "", PeerUid.of(number), ++sequence, Optional.of(ShortId.of(number)));
             hear(List.of(new PeerDescription(
                     summary,
-                    connections.stream()
-                            .map(peer -> new ConnectionSummary(name(peer), "", number < peer, true))
+                    Sets.union(connections, pending).stream()
+                            .map(peer ->
+                                    new ConnectionSummary(name(peer), "", number < peer, connections.contains(peer)))
                             .toList())));
         }
 
@@ -140,9 +144,9 @@ final class ClusterSimulation {
                     .topology();
             on(new AgentEvent.MeshChanged(
                     new MeshView(name(number), topology, Routes.of(topology), topology.shortIds(), ++sequence)));
-            for (int peer : connections) {
+            for (int peer : Sets.union(connections, pending)) {
                 after(random.nextInt(MAX_DELAY), () -> {
-                    if (workingConnections.contains(Set.of(number, peer))) {
+                    if (workingConnections.contains(Set.of(number, peer)) && member(peer).running) {
                         member(peer).hear(all);
                     }
                 });
@@ -161,6 +165,8 @@ final class ClusterSimulation {
                 connection = connection.encrypted(ConnectionEncryptionTest.OFFERING);
             }
             on(new AgentEvent.ConnectionPrepared(connection));
+            pending.add(peer);
+            describe();
         }
 
         void establish(int peer) {
@@ -168,6 +174,7 @@ final class ClusterSimulation {
                     kind == Kind.SLEEVE
                             ? new AgentEvent.SleeveEstablished(peer)
                             : new AgentEvent.HeartbeatAcknowledged(peer));
+            pending.remove(peer);
             connections.add(peer);
             describe();
         }
@@ -263,6 +270,7 @@ final class ClusterSimulation {
         member.running = true;
         member.started = now;
         member.connections.clear();
+        member.pending.clear();
         member.known.clear();
         member.describe();
         member.program();

@@ -58,6 +58,21 @@ class HeldPeersSimulationTest {
         });
     }
 
+    /** The hung agent goes on reporting its connection to the old process, which looks like a detour. */
+    @InKernel
+    void aSlowRestartBesideAHungAgentLosesNoFrame(Kind kind) {
+        simulate(kind, true, (cluster, size, random) -> {
+            cluster.stop(size);
+            List<Integer> peers = kill(cluster, 1);
+            cluster.run(HeldPeers.PREFER.toMillis() + 1000, cluster::assertDelivery);
+
+            cluster.start(1);
+            reconnect(cluster, 1, peers.stream().filter(peer -> peer != size).toList(), 1000, random);
+
+            cluster.run(5000, cluster::assertDelivery);
+        });
+    }
+
     @InKernel
     void aPeerWhoseConnectionsAllTimeOutLosesNoFrame(Kind kind) {
         simulate(kind, true, (cluster, size, random) -> {
