@@ -3,9 +3,7 @@ package io.fastdp.policy;
 import io.fastdp.netlink.IpVersion;
 import io.fastdp.netlink.nft.FieldType;
 import io.fastdp.netlink.nft.FieldValue;
-import io.fastdp.netlink.nft.NftHook;
 import io.fastdp.netlink.nft.NftVerdict;
-import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.model.PolicyType;
 import io.fastdp.policy.table.Chain;
@@ -19,33 +17,17 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
- * Builds the fixed nftables chains of network policy enforcement, which do not depend on any policy. They take packets
- * from the netfilter hooks and look them up in verdict maps, which have an entry for each local pod. Stateless.
- *
- * <p>Only new connections are evaluated: first by the chain {@code egress} if the source is a local pod, and then by
- * the chain {@code ingress} if the destination is one. Both run after DNAT, so that they see the pod behind a Service,
- * and before SNAT. Packets that this host sends or receives itself pass neither, so a pod and its own node always reach
- * each other. kube-proxy in IPVS mode forwards packets through the output hook. The chains recognise those by their
- * non-local source, and evaluate them too.
+ * Builds the fixed nftables chains of network policy enforcement, which do not depend on any policy. They take new
+ * connections from {@link BaseChains} and look them up in verdict maps, which have an entry for each local pod.
+ * Stateless.
  *
  * <p>While the cluster has a ClusterNetworkPolicy, {@link TierChains} evaluates the connections of local pods instead of
  * the verdict maps, and also those to their own node.
- *
- * <p>The chains also mark this host's own connections to pods on other nodes. Such a connection has the host's bridge
- * address as its source, but so does a connection that the host only forwards with SNAT. To let the other node tell
- * them apart, the chains set a DSCP bit, called the label, in the first packets of the host's own connections. They
- * clear the bit in all other packets, so that a pod cannot impersonate its node.
  */
 record FilterChains(CompilerSettings settings) {
-    /** After DNAT (-100) and before the host's own filter (0). */
-    private static final int EGRESS_PRIORITY = -10;
-
-    private static final int INGRESS_PRIORITY = -5;
-
     static final int ICMPV6 = 58;
     static final int TCP = 6;
     private static final int TCP_SYN = 2;
@@ -53,6 +35,8 @@ record FilterChains(CompilerSettings settings) {
 
     /** For pods that policies isolate in the other direction only. */
     static final String OPEN = "open";
+
+    static final String KNOWN_SOURCES = "egress-known";
 
     /** Counts and drops packets that belong to no connection and cannot start one. */
     private static final String STRAY = "refuse-stray";
@@ -85,44 +69,14 @@ record FilterChains(CompilerSettings settings) {
     }
 
     /**
-     * All chains that do not depend on policies.
+     * The regular chains that do not depend on policies.
      *
      * @param own names of the sets of addresses that only pods of this node can have
-     * @param network names of the sets of the addresses of all pods, if they are known
-     * @param pods a network that contains every IPv4 address in those sets and in the verdict maps, if they are known
      * @param hasTiers whether the table has the chains of {@link TierChains}
      */
-    List<Chain> chains(
-            Collection<IpVersion> families,
-            Map<IpVersion, String> own,
-            Map<IpVersion, String> network,
-            Optional<IpPrefix> pods,
-            boolean hasTiers,
-            NameChains names) {
+    List<Chain> chains(Collection<IpVersion> families, Map<IpVersion, String> own, boolean hasTiers) {
         List<Chain> chains = new ArrayList<>();
         for (PolicyType type : PolicyType.values()) {
-            int priority = type == PolicyType.EGRESS ? EGRESS_PRIORITY : INGRESS_PRIORITY;
-            Rule evaluate = Rule.of(NftVerdict.jump(opened(type)));
-            // A packet returns from the jump only if it fell off the end of a pod's chain.
-            Rule undecided = Rule.of(NftVerdict.goTo(unknown(type)));
-            List<Rule> forward = new ArrayList<>(type == PolicyType.EGRESS ? names.inForward() : List.of());
-            forward.addAll(established());
-            forward.addAll(List.of(evaluate, undecided));
-            chains.add(Chain.at(NftHook.FORWARD, priority, type.toString(), forward));
-            Match isOwn = Match.is(Field.SOURCE_TYPE, Field.OWN_ADDRESS);
-            List<Rule> output = new ArrayList<>();
-            pods.ifPresent(all -> output.add(withoutPod(type, all)));
-            output.addAll(type == PolicyType.EGRESS ? names.inOutput() : List.of());
-            output.addAll(established());
-            if (type == PolicyType.EGRESS) {
-                // The set spares packets to other hosts a route lookup.
-                network.forEach((family, set) -> output.add(Rule.of(
-                        new RuleAction.Label(Field.service(family), true),
-                        Match.in(set, Field.destination(family)),
-                        isOwn)));
-            }
-            output.addAll(List.of(Rule.of(NftVerdict.ACCEPT, isOwn), evaluate, undecided));
-            chains.add(Chain.at(NftHook.OUTPUT, priority, type + "-ipvs", output));
             List<Rule> opened = dispatch(type, families, own, hasTiers);
             if (type == PolicyType.INGRESS) {
                 for (IpVersion family : IpVersion.values()) {
@@ -151,12 +105,18 @@ record FilterChains(CompilerSettings settings) {
         return chains;
     }
 
-    /** Accepts packets that concern no pod. Tunnel packets would pass all other rules, since their flows have no replies. */
-    private static Rule withoutPod(PolicyType type, IpPrefix pods) {
-        Match toOther = new Match.Outside(Field.IPV4_DESTINATION, pods);
-        return type == PolicyType.EGRESS
-                ? Rule.of(NftVerdict.ACCEPT, toOther, new Match.Outside(Field.IPV4_SOURCE, pods))
-                : Rule.of(NftVerdict.ACCEPT, toOther);
+    /**
+     * The chain that replaces {@code egress-new} while that would accept all local pods. It only refuses unknown pods, and
+     * returns all other packets.
+     */
+    Chain knownSources(Collection<IpVersion> families, Map<IpVersion, String> own) {
+        List<Rule> rules = new ArrayList<>();
+        for (IpVersion family : families) {
+            rules.addAll(exemptions(PolicyType.EGRESS, family, NftVerdict.RETURN));
+            rules.add(Rule.of(NftVerdict.RETURN, isLocal(PolicyType.EGRESS, family)));
+        }
+        rules.addAll(refuseOwn(PolicyType.EGRESS, own));
+        return Chain.of(KNOWN_SOURCES, rules);
     }
 
     /** The names of the drop counters, which equal those of their chains. */
@@ -169,7 +129,8 @@ record FilterChains(CompilerSettings settings) {
                 unknown(PolicyType.INGRESS));
     }
 
-    private static String opened(PolicyType type) {
+    /** The chain that gives its verdict to a new connection. */
+    static String opened(PolicyType type) {
         return type + "-new";
     }
 
@@ -187,6 +148,13 @@ record FilterChains(CompilerSettings settings) {
                 Rule.of(NftVerdict.ACCEPT, new Match.Bits(Field.CONNECTION_STATE, Field.RELATED, true)));
     }
 
+    /** Rules that give a verdict to all packets that {@link #established} would not accept, and to a few that it would. */
+    static List<Rule> unlessEstablished(NftVerdict verdict) {
+        return List.of(
+                Rule.of(verdict, new Match.IsNot(Field.CONNECTION_STATE, Field.ESTABLISHED)),
+                Rule.of(verdict, hasFlag(TCP_SYN, true)));
+    }
+
     private static Match hasFlag(int flag, boolean is) {
         return new Match.Bits(Field.TCP_FLAGS, flag, is);
     }
@@ -195,9 +163,8 @@ record FilterChains(CompilerSettings settings) {
             PolicyType type, Collection<IpVersion> families, Map<IpVersion, String> own, boolean hasTiers) {
         List<Rule> rules = new ArrayList<>();
         for (IpVersion family : families) {
-            rules.addAll(exemptions(type, family));
-            Field pod = field(type, family);
-            Match isLocal = Match.in(SELVES + family.number(), pod, pod);
+            rules.addAll(exemptions(type, family, NftVerdict.ACCEPT));
+            Match isLocal = isLocal(type, family);
             if (hasTiers) {
                 rules.add(Rule.of(NftVerdict.goTo(TierChains.entry(type)), isLocal));
             } else {
@@ -206,9 +173,20 @@ record FilterChains(CompilerSettings settings) {
                 rules.add(Rule.of(NftVerdict.goTo(unknown(type)), isLocal));
             }
         }
-        own.forEach((family, set) ->
-                rules.add(Rule.of(NftVerdict.goTo(unknown(type)), Match.in(set, field(type, family)))));
+        rules.addAll(refuseOwn(type, own));
         return rules;
+    }
+
+    private static Match isLocal(PolicyType type, IpVersion family) {
+        return Match.in(SELVES + family.number(), field(type, family), field(type, family));
+    }
+
+    /** Rules that refuse the rest of this node's addresses, which belong to no known pod. */
+    private static List<Rule> refuseOwn(PolicyType type, Map<IpVersion, String> own) {
+        return own.entrySet().stream()
+                .map(set ->
+                        Rule.of(NftVerdict.goTo(unknown(type)), Match.in(set.getValue(), field(type, set.getKey()))))
+                .toList();
     }
 
     /** The chain that only looks a local pod up in the verdict maps. */
@@ -220,16 +198,16 @@ record FilterChains(CompilerSettings settings) {
         return Rule.of(new RuleAction.Dispatch(List.of(field(type, family)), map(type, family)));
     }
 
-    /** Rules that accept the packets to which no policy applies. */
-    List<Rule> exemptions(PolicyType type, IpVersion family) {
+    /** Rules that give a verdict to the packets to which no policy applies. */
+    List<Rule> exemptions(PolicyType type, IpVersion family, NftVerdict verdict) {
         List<Rule> rules = new ArrayList<>();
         if (family == IpVersion.IPV6) {
-            rules.addAll(neighbourDiscovery(NftVerdict.ACCEPT));
+            rules.addAll(neighbourDiscovery(verdict));
         }
         // Multicast destinations are in no verdict map, so ingress needs no such rule.
         if (type == PolicyType.EGRESS && settings.allowMulticast()) {
             rules.add(Rule.of(
-                    NftVerdict.ACCEPT,
+                    verdict,
                     // Saves the interval set lookup for nearly all packets.
                     new Match.Between(Field.destinationFirstOctet(family), family == IpVersion.IPV4 ? 224 : 255, 255),
                     Match.in(GROUPS + family.number(), Field.destination(family))));

@@ -272,15 +272,24 @@ final class NodePolicyCompiler {
                         table.add(set);
                         network.put(family, set.name());
                     });
-            filter.chains(
-                            families,
-                            ownSets,
-                            network,
-                            network.containsKey(IpVersion.IPV4) ? Optional.of(ipv4OfPods()) : Optional.empty(),
-                            hasTiers(),
-                            names)
-                    .forEach(table::add);
+            filter.chains(families, ownSets, hasTiers()).forEach(table::add);
+            BaseChains base = new BaseChains(
+                    network, network.containsKey(IpVersion.IPV4) ? Optional.of(ipv4OfPods()) : Optional.empty(), names);
+            if (restrictsEgress()) {
+                base.separate().forEach(table::add);
+            } else {
+                table.add(filter.knownSources(families, ownSets));
+                base.combined().forEach(table::add);
+            }
             return network;
+        }
+
+        /** A pod that is isolated only for ingress counts, because its stray packets are refused. */
+        private boolean restrictsEgress() {
+            return hasTiers()
+                    || families.stream()
+                            .flatMap(family -> verdicts(PolicyType.EGRESS, family).values().stream())
+                            .anyMatch(verdict -> !verdict.equals(NftVerdict.ACCEPT));
         }
 
         /** A local container may have an address outside the network's range. */

@@ -124,7 +124,7 @@ record TierChains(FilterChains filter, Set<IpVersion> families) {
                 .map(family -> Rule.of(goTo(TO_NODE), Match.in(nodeSubjects(family), Field.source(family))))
                 .toList();
         List<Rule> rules = new ArrayList<>(FilterChains.established());
-        families.forEach(family -> rules.addAll(filter.exemptions(PolicyType.EGRESS, family)));
+        families.forEach(family -> rules.addAll(filter.exemptions(PolicyType.EGRESS, family, ACCEPT)));
         // A cache such as NodeLocal DNSCache turns conntrack off, so that none of an allowed packet's flags matter
         // here.
         String allowed = TO_NODE + "-allowed";

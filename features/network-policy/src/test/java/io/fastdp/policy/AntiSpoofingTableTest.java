@@ -119,7 +119,7 @@ class AntiSpoofingTableTest {
     })
     void ordinaryFrameNeedsAtMostOneLookup(String name, int port, String source, int lookups) {
         List<Table> tables = state(true).compile().tables();
-        PacketFilter filter = new PacketFilter(tables, tables, lookups);
+        PacketFilter filter = new PacketFilter(tables, tables, 1 + lookups); // Entering the base chain counts too.
 
         Optional<String> refusal = filter.refusal(
                 NftFamily.BRIDGE,

@@ -48,20 +48,24 @@ class PacketInFlightTest {
         }
         NAMESPACES.forEach(name -> world.putNamespace(RandomObjects.object("name", name, "labels", Map.of())));
         for (int i = 0; i < LOCAL_PODS + REMOTE_PODS; i++) {
-            world.addPod(RandomObjects.object(
-                    "ns",
-                    NAMESPACES.get(i % 2),
-                    "name",
-                    "pod" + i,
-                    "labels",
-                    Map.of(),
-                    "ips",
-                    List.of("10.1.0." + i, "fd00::" + i),
-                    "node",
-                    i < LOCAL_PODS ? "here" : "there",
-                    "phase",
-                    "Running"));
+            addPod(NAMESPACES.get(i % 2), "pod" + i, i < LOCAL_PODS ? "here" : "there", "10.1.0." + i, "fd00::" + i);
         }
+    }
+
+    private void addPod(String namespace, String name, String node, String... addresses) {
+        world.addPod(Map.of(
+                "ns",
+                namespace,
+                "name",
+                name,
+                "labels",
+                Map.of(),
+                "ips",
+                List.of(addresses),
+                "node",
+                node,
+                "phase",
+                "Running"));
     }
 
     @ParameterizedTest
@@ -99,6 +103,32 @@ class PacketInFlightTest {
         }
 
         assertThat(refused).isBetween(STEPS, STEPS * (FLOWS - 1));
+    }
+
+    /** The node's only isolated pod comes and goes, and with it the base chains for egress. */
+    @ParameterizedTest
+    @EnumSource(names = {"FORWARD", "OUTPUT"})
+    void addressStaysBlockedWhileItChangesBetweenUnknownAndIsolated(NftHook hook) {
+        state.network(List.of(FilterChains.range("10.1.0.0/24")));
+        state.own(List.of(FilterChains.range("10.1.0.128/25")));
+        world.putNamespace(RandomObjects.object("name", "closed", "labels", Map.of()));
+        world.putPolicy(Map.of(
+                "metadata", Map.of("namespace", "closed", "name", "none"),
+                "spec", Map.of("podSelector", Map.of(), "policyTypes", List.of("Egress"))));
+        List<Table> without = state.compile().tables();
+        addPod("closed", "late", "here", "10.1.0.200");
+        List<Table> with = state.compile().tables();
+        assertThat(without.get(0).chains()).doesNotContainKey("egress");
+
+        for (List<List<Table>> change : List.of(List.of(without, with), List.of(with, without))) {
+            List<Table> staged = TableDiff.staged(change.get(0), change.get(1));
+            for (String source : List.of("10.1.0.200", "10.1.0.0")) {
+                var flow = new AttemptedConnection(Nodes.address(source), Nodes.address("192.0.2.1"), UDP, 53);
+                boolean allowed = source.equals("10.1.0.0");
+                assertThroughout(change.get(0), staged, hook, flow, allowed, "first commit");
+                assertThroughout(staged, change.get(1), hook, flow, allowed, "second commit");
+            }
+        }
     }
 
     private void change() {

@@ -14,10 +14,12 @@ import io.fastdp.policy.PolicyState.Desired;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.model.NamespacedName;
+import io.fastdp.policy.table.Chain;
 import io.fastdp.policy.table.Field;
 import io.fastdp.policy.table.PacketFilter;
 import io.fastdp.policy.table.PacketFilter.Packet;
 import io.fastdp.policy.table.Ranges.Range;
+import io.fastdp.policy.table.RuleAction;
 import io.fastdp.policy.table.RuleEncoder;
 import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.TableDiff;
@@ -27,6 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the policy compiler on one node, "here", with pods of the namespace "shop". */
 class PolicyStateTest {
@@ -61,11 +65,14 @@ class PolicyStateTest {
         listAll();
     }
 
-    private static Optional<String> refusal(Desired desired, InetAddress source, InetAddress destination) {
-        Packet packet = Nodes.packet(new AttemptedConnection(source, destination, 6, 80))
+    private static Packet syn(InetAddress source, InetAddress destination) {
+        return Nodes.packet(new AttemptedConnection(source, destination, 6, 80))
                 .with(Field.CONNECTION_STATE, Nodes.NEW)
                 .with(Field.TCP_FLAGS, 2);
-        return new PacketFilter(desired.tables()).refusal(NftFamily.INET, NftHook.FORWARD, packet);
+    }
+
+    private static Optional<String> refusal(Desired desired, InetAddress source, InetAddress destination) {
+        return new PacketFilter(desired.tables()).refusal(NftFamily.INET, NftHook.FORWARD, syn(source, destination));
     }
 
     private static final String FROM_CLIENTS = "{'podSelector': {'matchLabels': {'app': 'web'}},"
@@ -192,6 +199,59 @@ class PolicyStateTest {
         assertThat(refusal(state.compile(), OTHER, WEB)).contains("egress of an unknown pod");
         assertThat(refusal(state.compile(), WEB, OTHER)).contains("ingress of an unknown pod");
         assertThat(refusal(state.compile(), CLIENT, WEB)).isEmpty();
+    }
+
+    @Test
+    void freeAddressOfTheNodeMaySendMulticast() {
+        addShop();
+        state.own(List.of(FilterChains.range("10.2.0.0/16")));
+
+        assertThat(refusal(state.compile(), OTHER, address("224.0.0.22"))).isEmpty();
+    }
+
+    private List<String> baseChains() {
+        return state.compile().tables().get(0).chains().values().stream()
+                .filter(chain -> chain.chain().base().isPresent())
+                .map(Chain::name)
+                .toList();
+    }
+
+    @Test
+    void egressHasBaseChainsOnlyWhileAPolicySelectsALocalPod() {
+        addShop();
+        state.changed(Kind.POLICY, policy("client", "{'podSelector': {'matchLabels': {'app': 'client'}}}"));
+        assertThat(baseChains()).containsExactlyInAnyOrder("ingress", "ingress-ipvs");
+
+        state.changed(Kind.POLICY, policy("web", FROM_CLIENTS));
+        assertThat(baseChains()).containsExactlyInAnyOrder("egress", "egress-ipvs", "ingress", "ingress-ipvs");
+
+        state.deleted(Kind.POLICY, new NamespacedName("shop", "web"));
+        assertThat(baseChains()).containsExactlyInAnyOrder("ingress", "ingress-ipvs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onlyTheHostsOwnConnectionsCarryTheLabel(boolean hasIsolatedPod) {
+        addShop();
+        state.network(List.of(FilterChains.range("10.0.0.0/8")));
+        state.changed(Kind.POLICY, policy("web", hasIsolatedPod ? FROM_CLIENTS : FROM_CLIENTS.replace("web", "db")));
+        PacketFilter filter = new PacketFilter(state.compile().tables());
+
+        Packet own = syn(address("10.1.0.254"), CLIENT).with(Field.SOURCE_TYPE, Field.OWN_ADDRESS);
+        assertThat(filter.refusal(NftFamily.INET, NftHook.OUTPUT, own)).isEmpty();
+        assertThat(own.isLabelled()).isTrue();
+        for (NftHook hook : List.of(NftHook.FORWARD, NftHook.OUTPUT)) {
+            // A SYN is established if conntrack still has an earlier connection between its ports.
+            for (int connection : List.of(Nodes.NEW, Field.ESTABLISHED)) {
+                Packet forged = syn(WEB, CLIENT)
+                        .with(Field.CONNECTION_STATE, connection)
+                        .with(Field.IPV4_SERVICE, RuleAction.LABEL);
+                assertThat(filter.refusal(NftFamily.INET, hook, forged)).isEmpty();
+                assertThat(forged.isLabelled())
+                        .as("%s, state %d", hook, connection)
+                        .isFalse();
+            }
+        }
     }
 
     @Test

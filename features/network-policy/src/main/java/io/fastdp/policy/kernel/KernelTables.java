@@ -44,6 +44,9 @@ public final class KernelTables implements Closeable {
     /** A placeholder for rules in the kernel that differ from the desired ones. */
     private static final Rule FOREIGN = Rule.of(new RuleAction.Count("foreign"));
 
+    /** The name of a table that exists only within a transaction. */
+    private static final String TRIAL = "fastdp-trial";
+
     private final NftNetlink nft;
     /** Whether the kernel can send TCP resets. */
     private boolean canReset;
@@ -85,7 +88,7 @@ public final class KernelTables implements Closeable {
 
     /** Tries an action by creating such a rule and deleting it in the same transaction. */
     private boolean accepts(NftFamily family, RuleEncoder encoder, RuleAction action) {
-        TableChanges trial = new TableChanges(new TableName(family, "fastdp-trial"));
+        TableChanges trial = new TableChanges(new TableName(family, TRIAL));
         try {
             nft.commit(List.of(
                     trial.addTable(),
@@ -178,6 +181,9 @@ public final class KernelTables implements Closeable {
         List<Table> staged = TableDiff.staged(from, to);
         try {
             commit(from, staged);
+            if (hooks(staged) > hooks(from)) {
+                awaitPacketsInFlight();
+            }
             try {
                 commit(staged, to);
             } catch (RefusedChangeException e) {
@@ -193,6 +199,26 @@ public final class KernelTables implements Closeable {
             throw e;
         }
         written = Optional.of(List.copyOf(to));
+    }
+
+    private static long hooks(List<Table> tables) {
+        return tables.stream()
+                .flatMap(table -> table.chains().values().stream())
+                .filter(chain -> chain.chain().base().isPresent())
+                .count();
+    }
+
+    /**
+     * Waits for the packets that are inside a netfilter hook, which miss a base chain that was just added. The kernel waits
+     * for an RCU grace period when it aborts a transaction, so this sends one that fails.
+     */
+    private void awaitPacketsInFlight() throws NetlinkException {
+        TableChanges trial = new TableChanges(new TableName(NftFamily.INET, TRIAL));
+        try {
+            nft.commit(List.of(trial.addTable(), trial.deleteTable(), trial.deleteTable()));
+        } catch (RefusedChangeException expected) {
+            // The second deletion finds no table.
+        }
     }
 
     /**
@@ -267,7 +293,7 @@ public final class KernelTables implements Closeable {
             List<NftRule> found = rules.getOrDefault(chain.name(), List.of());
             Chain known = wanted.get(chain.name());
             boolean same = known != null && known.chain().equals(chain) && areSame(name, known.rules(), found);
-            foundChains.add(same ? known : new Chain(chain, List.of(FOREIGN)));
+            foundChains.add(same ? known : new Chain(chain, List.of(FOREIGN), false));
         }
         List<SetSpec> foundSets = new ArrayList<>();
         for (NftSet set : sets) {

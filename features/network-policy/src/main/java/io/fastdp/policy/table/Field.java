@@ -34,7 +34,7 @@ public enum Field {
     TCP_FLAGS(FieldType.PROTOCOL, PacketField.transport(13, 1)),
     /** The number of answer records in a DNS message over UDP. */
     DNS_ANSWERS(FieldType.PORT, PacketField.transport(14, 2)),
-    /** Bits: {@link #INVALID}, {@link #ESTABLISHED}, {@link #RELATED}. */
+    /** Has exactly one bit, such as {@link #INVALID}, {@link #ESTABLISHED} or {@link #RELATED}. */
     CONNECTION_STATE(FieldType.MARK, PacketField.CONNECTION_STATE),
     /** 0 in the direction in which the connection was opened, and 1 in a reply. */
     CONNECTION_DIRECTION(FieldType.PROTOCOL, PacketField.CONNECTION_DIRECTION),

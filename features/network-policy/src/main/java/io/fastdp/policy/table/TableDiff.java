@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * further. Confined to one thread.
  *
  * <p>A packet that is being filtered during a commit may see a mix of old and new content (ADR 40). Tables that carry
- * traffic are therefore changed in two transactions. The first only adds the new chains, sets and counters, which no
- * packet reaches yet (see {@link #staged}). The second switches to the desired tables. A whole table is replaced only
+ * traffic are therefore changed in two transactions. The first only adds the new chains, sets and counters, which change
+ * no verdict yet (see {@link #staged}). The second switches to the desired tables. A whole table is replaced only
  * if a set or chain changes its type, which the kernel cannot do in place.
  */
 public final class TableDiff {
@@ -50,8 +50,8 @@ public final class TableDiff {
     }
 
     /**
-     * The present tables with the new chains, sets and counters of the wanted ones. No packet reaches the new parts
-     * yet, so the staged tables decide exactly as the present ones.
+     * The present tables with the new chains, sets and counters of the wanted ones. They decide exactly as the present
+     * tables. A base chain gets packets at once, so it is left out unless it is {@link Chain#staged}.
      */
     public static List<Table> staged(Collection<Table> have, Collection<Table> want) {
         return have.stream()
@@ -67,10 +67,8 @@ public final class TableDiff {
         List<SetSpec> newSets = want.sets().values().stream()
                 .filter(set -> !have.sets().containsKey(set.name()))
                 .toList();
-        // A base chain would get packets at once.
         List<Chain> newChains = want.chains().values().stream()
-                .filter(chain -> !have.chains().containsKey(chain.name())
-                        && chain.chain().base().isEmpty())
+                .filter(chain -> !have.chains().containsKey(chain.name()) && chain.isStaged())
                 .toList();
         if (newSets.isEmpty() && newChains.isEmpty()) {
             return have;

@@ -50,6 +50,10 @@ public final class PacketFilter {
             return with(field, field.value(number));
         }
 
+        public boolean isLabelled() {
+            return Field.IPV4_SERVICE.value(RuleAction.LABEL).equals(fields.get(Field.IPV4_SERVICE));
+        }
+
         public int mark() {
             return (int) number(Field.MARK, fields.get(Field.MARK));
         }
@@ -67,10 +71,11 @@ public final class PacketFilter {
     }
 
     /**
-     * A filter for one packet that is in flight while a transaction is committed. The packet keeps the rules that it
-     * entered with, so chains that the transaction adds are empty for it. Sets and maps answer from the newest generation.
+     * A filter for one packet that is in flight while a transaction is committed. The packet keeps the rules with which it
+     * entered a base chain, so chains that the transaction adds are empty for it. It misses added base chains altogether.
+     * Sets and maps answer from the newest generation.
      *
-     * @param lookupsUntilCommit how many lookups the old generation answers
+     * @param lookupsUntilCommit how many lookups the old generation answers; entering a base chain counts as one
      */
     public PacketFilter(Collection<Table> tables, Collection<Table> next, int lookupsUntilCommit) {
         this.tables = tables;
@@ -85,15 +90,17 @@ public final class PacketFilter {
 
     /** A deleted set keeps its elements until no packet uses it. */
     private SetSpec lookUp(Table table, String name) {
-        SetSpec old = table.sets().get(name);
+        return lookUp(table).sets().getOrDefault(name, table.sets().get(name));
+    }
+
+    private Table lookUp(Table table) {
         if (--lookupsUntilCommit >= 0) {
-            return old;
+            return table;
         }
         return next.stream()
                 .filter(each -> each.name().equals(table.name()))
                 .findFirst()
-                .map(each -> each.sets().get(name))
-                .orElse(old);
+                .orElse(table);
     }
 
     /** Whether the packet passes all chains at a hook; the reason that was logged if it does not. */
@@ -114,11 +121,16 @@ public final class PacketFilter {
                 base -> base.chain().chain().base().orElseThrow().priority()));
         for (Base base : bases) {
             List<String> log = new ArrayList<>();
-            if (pass(base.table(), base.chain(), packet, log).equals(NftVerdict.DROP)) {
+            Table entered = lookUp(base.table());
+            if (pass(entered, chain(entered, base.chain().name()), packet, log).equals(NftVerdict.DROP)) {
                 return Optional.of(String.join(", ", log));
             }
         }
         return Optional.empty();
+    }
+
+    private static Chain chain(Table table, String name) {
+        return table.chains().getOrDefault(name, Chain.of(name, List.of()));
     }
 
     /** Returns {@code CONTINUE} if the chain has no verdict. */
@@ -149,7 +161,7 @@ public final class PacketFilter {
             if (verdict.equals(NftVerdict.RETURN)) {
                 break;
             } else if (!verdict.chain().isEmpty()) {
-                Chain target = table.chains().getOrDefault(verdict.chain(), Chain.of(verdict.chain(), List.of()));
+                Chain target = chain(table, verdict.chain());
                 NftVerdict there = pass(table, target, packet, log);
                 if (verdict.equals(NftVerdict.goTo(target.name())) || !there.equals(NftVerdict.CONTINUE)) {
                     return there;

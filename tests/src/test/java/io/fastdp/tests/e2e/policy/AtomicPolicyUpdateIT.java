@@ -3,15 +3,22 @@ package io.fastdp.tests.e2e.policy;
 import static io.fastdp.tests.lab.policy.VerdictFlood.ALLOWED;
 import static io.fastdp.tests.lab.policy.VerdictFlood.FORBIDDEN;
 
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.policy.PolicyState.Kind;
+import io.fastdp.policy.model.NamespacedName;
+import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.testing.SimulatedCluster;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.VerdictFlood;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -23,8 +30,12 @@ class AtomicPolicyUpdateIT {
 
     private static final Map<String, Object> WORLD = Map.of(
             "namespaces", List.of(Map.of("name", "shop", "labels", Map.of())),
-            "nodes", List.of(Map.of("name", "n1", "ips", List.of("192.0.2.1"))),
+            "nodes", List.of(node(1)),
             "pods", List.of(pod("client", 1), pod("server", 2), pod("third", 3)));
+
+    private static Map<String, Object> node(int number) {
+        return Map.of("name", "n" + number, "ips", List.of("192.0.2." + number));
+    }
 
     private static Map<String, Object> pod(String name, int number) {
         return Map.of(
@@ -52,6 +63,57 @@ class AtomicPolicyUpdateIT {
             VerdictFlood.assertVerdictsHold(site.network(), "shop/client", "shop/server", server, () -> {
                 for (int i = 0; i < CHANGES; i++) {
                     changes.make(i);
+                    site.sync();
+                }
+            });
+        }
+    }
+
+    /** The client is the node's only isolated pod, so the base chains for egress come and go with it. */
+    @Test
+    void nothingLeaksWhileAnAddressChangesBetweenUnknownAndIsolated() throws Exception {
+        try (AgentlessPolicyCluster site = new AgentlessPolicyCluster(WORLD)) {
+            site.sync(state -> state.own(List.of(Range.of(IpPrefix.parse("10.44.0.0/24")))));
+            Changes changes = new Changes(site.cluster(), "Egress");
+            VerdictFlood.Changes isolate = () -> {
+                changes.put("closed", "client", Changes.port(1));
+                changes.label("client", "client", "blue");
+                site.sync();
+            };
+            NamespacedName client = new NamespacedName("shop", "client");
+            int port = site.network().attachments("n1").stream()
+                    .filter(each -> each.pod().equals(Optional.of(client)))
+                    .findFirst()
+                    .orElseThrow()
+                    .link();
+            VerdictFlood.assertStaysBlocked(site.network(), "shop/client", "shop/server", "10.44.0.2", isolate, () -> {
+                for (int i = 0; i < CHANGES / 2; i++) {
+                    site.sync(state -> {
+                        state.detach(port);
+                        state.deleted(Kind.POD, client);
+                    });
+                    isolate.make();
+                }
+            });
+        }
+    }
+
+    /** The server, on another node, blocks the forbidden port. */
+    @Test
+    void nothingIsLostWhileTheOnlyPolicyOfANodeComesAndGoes() throws Exception {
+        Map<String, Object> server = new HashMap<>(pod("server", 2));
+        server.put("node", "n2");
+        Map<String, Object> world = new HashMap<>(WORLD);
+        world.put("pods", List.of(pod("client", 1), server));
+        world.put("nodes", List.of(node(1), node(2)));
+        try (AgentlessPolicyCluster site = new AgentlessPolicyCluster(world)) {
+            new Changes(site.cluster(), "Ingress").put("server", "server", Changes.port(ALLOWED));
+            site.sync();
+            VerdictFlood.assertVerdictsHold(site.network(), "shop/client", "shop/server", "10.44.0.2", () -> {
+                for (int i = 0; i < CHANGES / 2; i++) {
+                    new Changes(site.cluster(), "Egress").put("client", "client", Changes.port(ALLOWED));
+                    site.sync();
+                    site.cluster().deletePolicy("shop/client");
                     site.sync();
                 }
             });

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** A simulated cluster in network namespaces, with each node's policy tables installed directly, without agents. */
 public final class AgentlessPolicyCluster implements Closeable {
@@ -76,6 +77,11 @@ public final class AgentlessPolicyCluster implements Closeable {
 
     /** Plugs pods in and out, and writes the tables of all nodes. */
     public void sync() throws IOException {
+        sync(state -> {});
+    }
+
+    /** The same, with a last change to the state of each node. */
+    public void sync(Consumer<PolicyState> change) throws IOException {
         network.sync();
         for (Map.Entry<String, PolicyState> node : states.entrySet()) {
             Collection<AttachedContainer> now = network.attachments(node.getKey());
@@ -86,6 +92,7 @@ public final class AgentlessPolicyCluster implements Closeable {
                 node.getValue().attach(each);
                 before.add(each.link());
             }
+            change.accept(node.getValue());
             tables.get(node.getKey()).write(node.getValue().compile().tables());
         }
     }

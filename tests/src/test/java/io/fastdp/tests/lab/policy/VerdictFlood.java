@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -44,6 +45,19 @@ public final class VerdictFlood {
     /** Asserts that every datagram to the allowed port arrives, and none to the forbidden one. */
     public static void assertVerdictsHold(
             ProbeRunner.Ends ends, String from, String to, String address, Changes changes) throws Exception {
+        assertVerdicts(ends, from, to, address, Optional.empty(), changes);
+    }
+
+    /** Asserts that a datagram arrives before {@code block}, and none to either port during the changes that follow it. */
+    public static void assertStaysBlocked(
+            ProbeRunner.Ends ends, String from, String to, String address, Changes block, Changes changes)
+            throws Exception {
+        assertVerdicts(ends, from, to, address, Optional.of(block), changes);
+    }
+
+    private static void assertVerdicts(
+            ProbeRunner.Ends ends, String from, String to, String address, Optional<Changes> block, Changes changes)
+            throws Exception {
         try (NftNetlink nft = ends.inside(to, () -> NftNetlink.open(NetlinkKernel.host()));
                 DatagramChannel client = ends.inside(from, DatagramChannel::open)) {
             countArrivals(nft);
@@ -52,6 +66,9 @@ public final class VerdictFlood {
             // The first datagram waits for the neighbour to be resolved.
             client.send(ByteBuffer.allocate(1), allowed);
             awaitArrivals(nft, 1);
+            if (block.isPresent()) {
+                block.get().make();
+            }
 
             AtomicBoolean isOver = new AtomicBoolean();
             FutureTask<Long> flood = new FutureTask<>(() -> flood(client, allowed, forbidden, isOver));
@@ -65,7 +82,7 @@ public final class VerdictFlood {
 
             System.out.println("sent " + sent + " datagrams to each port; arrived: " + arrivals(nft));
             assertThat(arrivals(nft).get(FORBIDDEN)).as("leaked of %d", sent).isZero();
-            awaitArrivals(nft, 1 + sent);
+            awaitArrivals(nft, block.isPresent() ? 1 : 1 + sent);
         }
     }
 
