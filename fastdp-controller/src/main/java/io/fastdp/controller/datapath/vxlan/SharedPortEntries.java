@@ -71,8 +71,12 @@ final class SharedPortEntries {
         Sets.symmetricDifference(wanted.entrySet(), targets.entrySet()).forEach(each -> moved.add(each.getKey()));
         Set<MacAddress> changed = new HashSet<>();
         for (LinkIndex port : ports) {
-            if (!actual.containsKey(port) || (due.remove(port) && !isIntact(port))) {
-                changed.addAll(read(port).keySet());
+            if (actual.containsKey(port) && !due.remove(port)) {
+                continue;
+            }
+            List<VxlanEntry> found = route.vxlan().entries(bridge, port);
+            if (!isKnown(port, found)) {
+                changed.addAll(adopt(port, found).keySet());
                 wanted.forEach((peer, target) -> {
                     if (target.port().equals(port)) {
                         moved.add(peer);
@@ -108,17 +112,17 @@ final class SharedPortEntries {
         }
     }
 
-    private boolean isIntact(LinkIndex port) throws NetlinkException {
-        Map<MacAddress, Remote> known = actual.getOrDefault(port, Map.of());
-        List<VxlanEntry> found = route.vxlan().entries(bridge, port);
-        return found.size() == known.size()
+    private boolean isKnown(LinkIndex port, List<VxlanEntry> found) {
+        Map<MacAddress, Remote> known = actual.get(port);
+        return known != null
+                && found.size() == known.size()
                 && found.stream().allMatch(entry -> entry.remote().equals(known.get(entry.mac())));
     }
 
-    private Map<MacAddress, Remote> read(LinkIndex port) throws NetlinkException {
+    private Map<MacAddress, Remote> adopt(LinkIndex port, List<VxlanEntry> found) {
         Map<MacAddress, Remote> entries = PackedKeyMap.ofNumbers(MacAddress.class, MacAddress::toLong, MacAddress::of);
         Map<Remote, Remote> distinct = new HashMap<>();
-        for (VxlanEntry entry : route.vxlan().entries(bridge, port)) {
+        for (VxlanEntry entry : found) {
             entries.put(entry.mac(), distinct.computeIfAbsent(entry.remote(), first -> first));
         }
         actual.put(port, entries);
