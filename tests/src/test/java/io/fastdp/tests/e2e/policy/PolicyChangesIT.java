@@ -8,11 +8,14 @@ import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.NewConnectionStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -24,7 +27,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Allowed connections always succeed and denied ones never do, while policies change and while the API server is down.
+ * Allowed connections always succeed and denied ones never do, while policies change, while the API server is down, and
+ * while the agent is replaced by another release.
  */
 @AnyKernel
 class PolicyChangesIT {
@@ -225,6 +229,51 @@ class PolicyChangesIT {
 
                 traffic.assertRight();
             }
+        }
+    }
+
+    @Test
+    @Thorough
+    void policiesHoldThroughAnUpgradeAndARollback() throws Exception {
+        try (KubernetesNode kubernetes = new KubernetesNode()) {
+            Random random = new Random(SEED);
+            put(kubernetes, "in", true, true, random);
+            put(kubernetes, "out", false, true, random);
+            silenceDb(kubernetes);
+            kubernetes.launch(Releases.latestProgram());
+            kubernetes.awaitEnforced();
+            try (Traffic traffic = Traffic.start(kubernetes)) {
+                upgradeAndRollBack(kubernetes, traffic::goOn);
+
+                traffic.assertRight();
+            }
+        }
+    }
+
+    @Test
+    @Thorough
+    void nodeWithoutIsolatedPodsLosesNothingInAnUpgradeAndARollback() throws Exception {
+        try (KubernetesNode kubernetes = new KubernetesNode()) {
+            silenceDb(kubernetes);
+            kubernetes.launch(Releases.latestProgram());
+            kubernetes.awaitEnforced();
+            TestPod web = kubernetes.run("web-0");
+            TestPod open = kubernetes.run("open-0");
+            web.awaitPing(open, () -> kubernetes.status() + kubernetes.agent().log());
+            try (NewConnectionStream stream = new NewConnectionStream(web, open, 5000)) {
+                upgradeAndRollBack(kubernetes, () -> stream.awaitMore(ENOUGH));
+
+                assertThat(stream.end()).isEqualTo(stream.tried());
+            }
+        }
+    }
+
+    private static void upgradeAndRollBack(KubernetesNode kubernetes, Runnable awaitTraffic) {
+        for (Path program : List.of(Environment.program(), Releases.latestProgram())) {
+            kubernetes.agent().stop();
+            kubernetes.launch(program);
+            kubernetes.awaitEnforced();
+            awaitTraffic.run();
         }
     }
 
