@@ -53,7 +53,8 @@ public final class BuildJobNetwork implements Closeable {
 
     /** @param more variables of the agents */
     public BuildJobNetwork(String... more) throws IOException {
-        variables = Stream.concat(Stream.of("IPALLOC_RANGE6=" + Lab.IPV6_RANGE), Stream.of(more))
+        // The source guard removes a hook 30 s after a pod has started, which would drop a held datagram (ADR 68).
+        variables = Stream.concat(Stream.of("IPALLOC_RANGE6=" + Lab.IPV6_RANGE, "SOURCE_GUARD=0"), Stream.of(more))
                 .toArray(String[]::new);
     }
 
