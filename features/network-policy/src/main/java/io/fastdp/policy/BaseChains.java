@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Builds the base chains of the filter table, which take packets from the netfilter hooks and pass new connections to
@@ -49,8 +48,8 @@ record BaseChains(Map<IpVersion, String> network, Optional<IpPrefix> pods, NameC
      */
     List<Chain> separate() {
         List<Chain> chains = new ArrayList<>();
-        chains(EGRESS, Set.of(EGRESS)).forEach(chain -> chains.add(chain.staged()));
-        chains.addAll(chains(INGRESS, Set.of(INGRESS)));
+        chains(EGRESS, /* checksEgress= */ true).forEach(chain -> chains.add(chain.staged()));
+        chains.addAll(chains(INGRESS, /* checksEgress= */ false));
         return chains;
     }
 
@@ -59,12 +58,10 @@ record BaseChains(Map<IpVersion, String> network, Optional<IpPrefix> pods, NameC
      * FilterChains#knownSources} can decide on egress.
      */
     List<Chain> combined() {
-        return chains(INGRESS, Set.of(EGRESS, INGRESS));
+        return chains(INGRESS, /* checksEgress= */ true);
     }
 
-    /** @param checked the directions that the chains check, which include {@code type} */
-    private List<Chain> chains(PolicyType type, Set<PolicyType> checked) {
-        boolean checksEgress = checked.contains(EGRESS);
+    private List<Chain> chains(PolicyType type, boolean checksEgress) {
         List<Rule> evaluation = new ArrayList<>();
         if (checksEgress && type != EGRESS) {
             evaluation.add(Rule.of(NftVerdict.jump(FilterChains.KNOWN_SOURCES)));
