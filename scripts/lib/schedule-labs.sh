@@ -10,7 +10,7 @@ slowest="$slowest VxlanDevicesIT SourceGuardLifecycleIT DockerPluginIT CniPlugin
 
 # The releases from which tests upgrade.
 previous_release=290da586
-latest_release=9fc7b004
+latest_release=19bd310c
 
 cpus=$(sed -n 's/^Cpus_allowed_list:[[:space:]]*//p' /proc/self/status)
 first_cpu=${cpus%%[,-]*}

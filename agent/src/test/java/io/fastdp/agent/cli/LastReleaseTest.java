@@ -52,7 +52,8 @@ class LastReleaseTest {
         COMMIT_290DA586("290da586", true, "state.json", "ipam.journal", "exposed", "names"),
         VERSION_0_5_0("0.5.0", true, "state.json", "ipam.journal", "exposed", "names", "owners"),
         COMMIT_6AE3D3F6("6ae3d3f6", true, "state.json", "ipam.journal", "exposed", "names", "owners"),
-        VERSION_0_6_0("0.6.0", true, "state.json", "ipam.journal", "exposed", "names", "owners");
+        VERSION_0_6_0("0.6.0", true, "state.json", "ipam.journal", "exposed", "names", "owners"),
+        COMMIT_19BD310C("19bd310c", true, "state.json", "ipam.journal", "exposed", "names", "owners");
 
         private final Path folder;
         private final boolean servesNames;

@@ -140,7 +140,7 @@ class DomainNamePolicyIT {
             network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("1.ok.test")));
 
             network.agent().stop();
-            kubernetes.launch(Releases.latestProgram(), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+            kubernetes.launch(Releases.previousProgram(), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
             kubernetes.awaitEnforced();
 
             network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("2.no.test")));
