@@ -8,11 +8,9 @@ import io.fastdp.agent.feature.GuardFeature;
 import io.fastdp.agent.feature.IsolationFeature;
 import io.fastdp.agent.http.HttpApi;
 import io.fastdp.agent.policy.PolicyFirewall;
-import io.fastdp.agent.policy.PolicyNetwork;
 import io.fastdp.agent.status.AgentStatus;
 import io.fastdp.agent.status.CounterCollector;
 import io.fastdp.agent.status.HostCollector;
-import io.fastdp.agent.status.RouterCollector;
 import io.fastdp.agent.status.StatusCollector;
 import io.fastdp.agent.teardown.NodeTeardown;
 import io.fastdp.base.concurrent.Closer;
@@ -59,6 +57,7 @@ import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.secondary.HostIsolation;
 import io.fastdp.controller.startup.AdoptedState;
 import io.fastdp.controller.startup.DeviceSetupContext;
+import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateWriter;
 import io.fastdp.diagnostics.events.ForwardingChangeLogger;
@@ -244,8 +243,10 @@ final class AgentAssembly {
         adopted.ipsec().ifPresent(ipsec -> encryption.watch(programmer, parts));
         OverlaySwitch overlay = overlay(dataPath, sleeve);
         EndpointGossip gossip = endpointGossip(adopted);
-        StateWriter writer = parts.add(new StateWriter(file, gossip, clock, problems));
-        Mesh mesh = parts.add(mesh(initial.live().self(), overlay));
+        Mesh mesh = mesh(initial.live().self(), overlay);
+        KnownPeers known = KnownPeers.follow(mesh, adopted.knownPeers());
+        StateWriter writer = parts.add(new StateWriter(file, gossip, known, clock, problems));
+        parts.add(mesh);
         GossipChannel channel = mesh.channel(EndpointGossip.CHANNEL, gossip);
         EffectRunner effects = new EffectRunner(
                 dataPath,
@@ -260,8 +261,9 @@ final class AgentAssembly {
                 queue);
         AgentLoop loop = parts.add(new AgentLoop(initial, queue, effects, clock));
         addresses = store.map(journal -> addressing(journal, mesh));
+        addresses.ifPresent(it -> it.shareNickNames(known));
         ForwardingComponents forwarder =
-                new ForwardingComponents(mesh, gossip, overlay, loop, programmer, dataPath, sleeve);
+                new ForwardingComponents(mesh, known, gossip, overlay, loop, programmer, dataPath, sleeve);
         return startHost(node, forwarder, attacher, adopted, ports, () -> {
             LOG.info("Leaving the network");
             gossip.leave(channel);
@@ -327,20 +329,18 @@ final class AgentAssembly {
 
     private PolicyHost policyHost(DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host) {
         Mesh mesh = forwarder.mesh();
-        BridgeType type = forwarder.dataPath().devices().type();
         Runnable clearCache = features.get(CacheFeature.Running.class).cache()::clear;
         return new PolicyHost(
                 kernel,
                 host.forPolicies(forwarder.programmer()),
-                new PolicyNetwork(type, allocator(), config.ipam(), mesh, forwarder.loop()::state, clearCache),
+                forwarder.forPolicies(allocator(), config.ipam(), clearCache),
                 new PolicyFirewall(firewall, () -> node.selector().restartIfWeaveNpcChanged(restart(mesh))),
                 api::serveMetrics);
     }
 
     private StatusCollector status(DeviceSetupContext node, ForwardingComponents forwarder, HostBridge host) {
         return new StatusCollector(
-                new RouterCollector(
-                        forwarder.mesh(), forwarder.loop()::state, clock, forwarder.dataPath(), node.mtu()::current),
+                forwarder.router(clock, node.mtu()),
                 new HostCollector(
                         host.devices(),
                         host.gateway(),

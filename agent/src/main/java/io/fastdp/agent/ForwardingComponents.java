@@ -1,6 +1,8 @@
 package io.fastdp.agent;
 
+import io.fastdp.agent.policy.PolicyNetwork;
 import io.fastdp.agent.status.CounterCollector;
+import io.fastdp.agent.status.RouterCollector;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.config.LaunchConfig;
@@ -16,18 +18,22 @@ import io.fastdp.controller.loop.EventQueue;
 import io.fastdp.controller.membership.PathRevoker;
 import io.fastdp.controller.mtu.PodMtuReconciler;
 import io.fastdp.controller.overlay.OverlaySwitch;
+import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.dns.DnsService;
+import io.fastdp.ipam.service.AllocatorService;
 import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.sleeve.forwarder.SleeveForwarder;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The components that forward frames to other nodes. */
 record ForwardingComponents(
         Mesh mesh,
+        KnownPeers known,
         EndpointGossip gossip,
         OverlaySwitch overlay,
         AgentLoop loop,
@@ -55,6 +61,10 @@ record ForwardingComponents(
         programmer.every(PRUNE_INTERVAL, "stale announcements", () -> {
             RoutingTable now = loop.state().routingTable();
             gossip.prune(peer -> now.peer(peer).isEmpty());
+            Set<PeerName> announcing = gossip.claims().knownPeers();
+            known.prune(peer -> now.peer(peer).isPresent()
+                    || announcing.contains(peer)
+                    || mesh.view().topology().peer(peer).isPresent());
         });
     }
 
@@ -68,6 +78,14 @@ record ForwardingComponents(
 
     PathRevoker revoker(EventQueue queue) {
         return new PathRevoker(loop::state, queue, programmer);
+    }
+
+    PolicyNetwork forPolicies(Optional<AllocatorService> allocator, LaunchConfig.Ipam options, Runnable clearCache) {
+        return new PolicyNetwork(dataPath.devices().type(), allocator, options, known, loop::state, clearCache);
+    }
+
+    RouterCollector router(Supplier<Duration> clock, PodMtuReconciler mtu) {
+        return new RouterCollector(mesh, known, loop::state, clock, dataPath, mtu::current);
     }
 
     CounterCollector counters(ProgrammerCounters kernel, EventQueue queue, EndpointMoveCounter moves) {

@@ -150,6 +150,8 @@ public final class Allocator implements AllocatorLogic {
             }
         } else if (event instanceof WeaveNetPeers weaveNetPeers) {
             peers.weaveNetPeers(weaveNetPeers.peers());
+        } else if (event instanceof AllocatorEvent.NickNamesRestored restored) {
+            peers.restore(restored.nickNames(), ledger.ring().shares().keySet()::contains);
         } else if (event instanceof PeersExpected expected) {
             election.expect(expected.peers());
             takeover.expect(expected.peers());
@@ -182,6 +184,7 @@ public final class Allocator implements AllocatorLogic {
         if (!quarantineIfSeparated()) {
             ledger.quarantine().onConnectedTick();
         }
+        peers.announceRestored(now);
         election.tick();
         takeover.tick(now, clock);
         exchange.tick(now);

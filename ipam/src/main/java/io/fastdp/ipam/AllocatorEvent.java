@@ -157,6 +157,9 @@ public sealed interface AllocatorEvent {
      */
     record WeaveNetPeers(Set<PeerName> peers) implements AllocatorEvent {}
 
+    /** The nicknames that this node knew before its restart. It follows {@link Start}. */
+    record NickNamesRestored(Map<PeerName, String> nickNames) implements AllocatorEvent {}
+
     /**
      * A peer's state arrived in a broadcast or in periodic gossip.
      *

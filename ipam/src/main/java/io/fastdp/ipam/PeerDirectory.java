@@ -1,15 +1,18 @@
 package io.fastdp.ipam;
 
+import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Tracks the peers that the allocator knows: their nicknames, and which of them are reachable in the mesh. Not
@@ -22,8 +25,14 @@ final class PeerDirectory {
     /** A peer unreachable for this long counts as unreachable since the start. */
     private static final Duration UNREACHABLE_HISTORY = Duration.ofHours(1);
 
+    /** How long a restored nickname is not gossiped: a running peer reports its own by then, and may have changed it. */
+    private static final Duration RESTORED_DELAY = Duration.ofSeconds(30);
+
     private final PeerId self;
     private final TreeMap<PeerName, String> nickNames = new TreeMap<>();
+    /** The nicknames from before a restart that are not in {@link #nickNames} yet. */
+    private final TreeMap<PeerName, String> restored = new TreeMap<>();
+
     private Set<PeerName> reachable = Set.of();
     private Set<PeerName> weaveNetPeers = Set.of();
     /** When each unreachable peer was last reachable, if it ever was. */
@@ -42,7 +51,7 @@ final class PeerDirectory {
     }
 
     String nickName(PeerName peer) {
-        return nickNames.getOrDefault(peer, "");
+        return nickNames.getOrDefault(peer, restored.getOrDefault(peer, ""));
     }
 
     /** Name and nickname, for log lines. */
@@ -52,6 +61,7 @@ final class PeerDirectory {
 
     void learn(Map<PeerName, String> heard) {
         heard.forEach((peer, nickName) -> {
+            restored.remove(peer);
             boolean room = nickNames.size() < MAX_PEERS || nickNames.containsKey(peer);
             if (room && !peer.equals(self.name()) && !nickName.equals(nickNames.put(peer, nickName))) {
                 changed = true;
@@ -59,7 +69,21 @@ final class PeerDirectory {
         });
     }
 
+    void restore(Map<PeerName, String> saved, Predicate<PeerName> keep) {
+        saved.forEach((peer, nickName) -> {
+            if (keep.test(peer) && !nickNames.containsKey(peer)) {
+                restored.put(peer, nickName);
+            }
+        });
+    }
+
+    /** Begins to gossip the restored nicknames of the peers that stay away, so that new peers learn them too. */
+    void announceRestored(Instant now) {
+        learn(new TreeMap<>(Maps.filterKeys(restored, peer -> isMissing(peer, RESTORED_DELAY, now))));
+    }
+
     void forgetUnless(Predicate<PeerName> keep) {
+        restored.keySet().removeIf(keep.negate());
         changed |= nickNames.keySet().removeIf(peer -> !isReachable(peer) && !keep.test(peer));
     }
 
@@ -104,10 +128,10 @@ final class PeerDirectory {
 
     /** The peer with this nickname, the lowest name of several; else the peer with this name. */
     Optional<PeerName> find(String text) {
-        Optional<PeerName> byNickName = nickNames.entrySet().stream()
+        Optional<PeerName> byNickName = Stream.concat(nickNames.entrySet().stream(), restored.entrySet().stream())
                 .filter(entry -> entry.getValue().equals(text))
                 .map(Map.Entry::getKey)
-                .findFirst();
+                .min(Comparator.naturalOrder());
         return byNickName.or(() -> parse(text));
     }
 

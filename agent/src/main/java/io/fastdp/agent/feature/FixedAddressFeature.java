@@ -2,8 +2,10 @@ package io.fastdp.agent.feature;
 
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.agent.status.Metrics;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.config.LaunchConfig;
+import io.fastdp.controller.state.StateFile;
 import io.fastdp.diagnostics.report.RouterReport;
 import io.fastdp.diagnostics.rpc.PeerRpc;
 import io.fastdp.firewall.table.AgentTable;
@@ -81,7 +83,9 @@ final class FixedAddressFeature implements Feature<FixedStatus> {
                         node.attached(),
                         node.serviceRanges(),
                         context.problems());
-                fixed = Optional.of(context.parts().add(new FixedAddresses(range, parts)));
+                StateFile file = new StateFile(AgentFile.FIXED_ADDRESSES.path(
+                        context.config().identity().dbPrefix()));
+                fixed = Optional.of(context.parts().add(new FixedAddresses(range, file, parts)));
             });
         }
 

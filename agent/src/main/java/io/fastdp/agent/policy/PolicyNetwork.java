@@ -1,15 +1,15 @@
 package io.fastdp.agent.policy;
 
+import com.google.common.base.Suppliers;
 import io.fastdp.controller.addressing.IpamIntegration;
 import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.endpoints.Endpoint;
 import io.fastdp.controller.forwarding.EndpointTable;
 import io.fastdp.controller.forwarding.ForwardingState;
-import io.fastdp.ipam.AllocatorStatus;
+import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.ipam.service.AllocatorService;
-import io.fastdp.mesh.Mesh;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.netlink.route.IpPrefix;
@@ -17,9 +17,11 @@ import io.fastdp.policy.enforcement.PolicyHost;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -28,7 +30,7 @@ public record PolicyNetwork(
         BridgeType bridge,
         Optional<AllocatorService> addresses,
         LaunchConfig.Ipam options,
-        Mesh mesh,
+        KnownPeers known,
         Supplier<ForwardingState> state,
         Runnable cacheClearer)
         implements PolicyHost.Network {
@@ -66,32 +68,22 @@ public record PolicyNetwork(
                 .toList();
     }
 
-    /** The MAC address of a bridge is the name of its peer. */
+    /** The MAC address of a bridge is the name of its peer, whose nickname is the name of its node. */
     @Override
-    public SortedMap<InetAddress, String> bridges() {
+    public SortedMap<InetAddress, String> bridges(Function<InetAddress, Optional<String>> nodeAt) {
         SortedMap<InetAddress, String> bridges = new TreeMap<>(Comparator.comparing(InetAddress::getHostAddress));
+        Supplier<Map<PeerName, InetAddress>> hosts = Suppliers.memoize(known::addresses);
         EndpointTable endpoints = state.get().endpoints();
         for (PeerName peer : endpoints.announcing()) {
             Endpoint other = endpoints.remote().get(MacAddress.of(peer.value()));
             if (other != null && other.peer().equals(peer)) {
-                String node = nodeOf(peer);
+                String node = Optional.of(known.nickName(peer))
+                        .filter(name -> !name.isEmpty())
+                        .or(() -> Optional.ofNullable(hosts.get().get(peer)).flatMap(nodeAt))
+                        .orElse("");
                 other.addresses().forEach(address -> bridges.put(address, node));
             }
         }
         return bridges;
-    }
-
-    /** Its nickname; after a start the allocator knows it before the mesh does. */
-    private String nodeOf(PeerName peer) {
-        return mesh.view()
-                .topology()
-                .peer(peer)
-                .map(known -> known.summary().nickName())
-                .filter(name -> !name.isEmpty())
-                .or(() -> addresses.flatMap(host -> host.status().entries().stream()
-                        .filter(entry -> entry.peer().equals(peer))
-                        .map(AllocatorStatus.Entry::nickName)
-                        .findFirst()))
-                .orElse("");
     }
 }

@@ -10,6 +10,7 @@ import io.fastdp.controller.device.BridgeType;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.VxlanPath;
 import io.fastdp.controller.mtu.PodMtu;
+import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.diagnostics.report.DataPathReport;
 import io.fastdp.diagnostics.report.OverlayReport;
 import io.fastdp.diagnostics.report.PeerReport;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public record RouterCollector(
         Mesh peers,
+        KnownPeers known,
         Supplier<ForwardingState> forwarding,
         Supplier<Duration> clock,
         DataPath dataPath,
@@ -54,7 +57,7 @@ public record RouterCollector(
     public RouterReport report() {
         MeshStatus mesh = peers.status();
         ForwardingState state = forwarding.get();
-        Map<PeerName, String> nickNames = new HashMap<>();
+        Map<PeerName, String> nickNames = new HashMap<>(known.nickNames());
         mesh.peers().forEach(p -> nickNames.put(p.summary().name(), p.summary().nickName()));
         PodMtu pods = mtu.get();
         BridgeState bridge = dataPath.devices();
@@ -78,7 +81,7 @@ public record RouterCollector(
                 hasDatapath ? new CaptureStats(Optional.of(dataPath.upcalls().misses())) : CaptureStats.NONE,
                 lazy(() -> MacStatusBuilder.of(state, nickNames, clock.get(), Instant.now())),
                 held(state, nickNames),
-                lost(nickNames.keySet()),
+                lost(mesh),
                 Optional.of(new RouterReport.PodMtu(pods.mtu(), pods.why(), pods.blackHole())));
     }
 
@@ -102,9 +105,11 @@ public record RouterCollector(
                 mesh.port());
     }
 
-    private List<LostPeer> lost(Set<PeerName> known) {
-        return peers.lastAddresses().entrySet().stream()
-                .filter(peer -> !known.contains(peer.getKey()))
+    private List<LostPeer> lost(MeshStatus mesh) {
+        Set<PeerName> present =
+                mesh.peers().stream().map(peer -> peer.summary().name()).collect(Collectors.toSet());
+        return known.addresses().entrySet().stream()
+                .filter(peer -> !present.contains(peer.getKey()))
                 .map(peer -> new LostPeer(peer.getKey().toString(), InetAddresses.toAddrString(peer.getValue())))
                 .sorted(Comparator.comparing(LostPeer::name))
                 .toList();

@@ -30,6 +30,7 @@ class AgentFileTest {
                         "kubeadm-network.old",
                         "names.changes",
                         "password-use",
+                        "fixed-addresses",
                         "ipam.journal.bak",
                         "data.db"))
                 .containsExactlyInAnyOrder("ipam.journal.bak", "data.db");

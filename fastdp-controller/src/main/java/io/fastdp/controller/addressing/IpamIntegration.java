@@ -8,6 +8,7 @@ import io.fastdp.controller.config.LaunchConfig;
 import io.fastdp.controller.endpoints.EndpointClaims;
 import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.kernel.KernelProgrammer;
+import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.ipam.Allocator;
 import io.fastdp.ipam.AllocatorConfig;
 import io.fastdp.ipam.AllocatorEvent;
@@ -93,6 +94,12 @@ public final class IpamIntegration {
 
     public AllocatorService host() {
         return host;
+    }
+
+    /** Gives the allocator the nicknames that the previous agent knew, and passes on those that it learns. */
+    public void shareNickNames(KnownPeers known) {
+        host.post(new AllocatorEvent.NickNamesRestored(known.nickNames()));
+        host.listen(status -> known.onRing(status.entries()));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.NeighbourPaths;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.kernel.InstalledIpsec;
+import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.controller.state.SavedState;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.controller.state.StateJournal;
@@ -18,6 +19,7 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -31,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * {@code HostGateway} the bridge's addresses. {@code KernelProgrammer} later deletes the inherited kernel entries that
  * this agent does not need.
  *
- * @param saved the routing table and the VXLAN paths, from {@code state.json}
+ * @param saved the routing table, the VXLAN paths and the peers' nicknames, from {@code state.json}
  * @param claims the peers' announcements of their MAC and IP addresses, from the same file
  * @param savedTargets the peers to connect to, from the IP address allocator's journal; absent if allocation is off
  * @param kernel the data path's flows or devices
@@ -91,6 +93,11 @@ public record AdoptedState(
                 .toList();
         return ForwardingState.adopted(
                 self, ports, shortId.map(routes::withSelf).orElse(routes), paths, claims);
+    }
+
+    /** The nicknames and addresses that the previous agent knew. */
+    public Map<PeerName, KnownPeers.Entry> knownPeers() {
+        return saved.map(SavedState::knownPeers).orElse(Map.of());
     }
 
     /** The peers to dial: with {@code --resume} the saved ones. */

@@ -16,8 +16,11 @@ import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
 import io.fastdp.netlink.MacAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -31,6 +34,7 @@ import java.util.Optional;
  * @param peers the peers that were reachable
  * @param relays pairs of peers for which this node is the relay
  * @param links the paths to neighbours
+ * @param known the nicknames and addresses of peers, including absent ones
  * @param claims endpoints by MAC address, of all peers
  */
 public record SavedState(
@@ -40,6 +44,7 @@ public record SavedState(
         List<Peer> peers,
         List<Relay> relays,
         List<Path> links,
+        List<KnownPeer> known,
         List<ClaimEntry> claims) {
 
     /** See {@link RoutingTable.PeerEntry}; {@code broadcastFrom} is empty if there is none. */
@@ -56,6 +61,9 @@ public record SavedState(
 
     /** See {@link NeighbourPaths.Kept}. Files of older versions lack {@code encrypted}; their paths were not encrypted. */
     public record Path(String peer, String local, String remote, int udpPort, boolean encrypted) {}
+
+    /** See {@link KnownPeers.Entry}; {@code address} is empty if there is none. */
+    public record KnownPeer(String name, String nickName, String address) {}
 
     /** See {@link EndpointClaim}. */
     public record ClaimEntry(String peer, String mac, long version, boolean present, List<String> addresses) {}
@@ -83,6 +91,7 @@ public record SavedState(
                                         r.to().toString()))
                                 .toList(),
                         links.build(),
+                        List.of(),
                         List.of())
                 .with(claims.all());
     }
@@ -93,7 +102,20 @@ public record SavedState(
     }
 
     SavedState withEntries(List<ClaimEntry> others) {
-        return new SavedState(name, shortId, ownBroadcastTo, peers, relays, links, others);
+        return new SavedState(name, shortId, ownBroadcastTo, peers, relays, links, known, others);
+    }
+
+    SavedState withKnown(Map<PeerName, KnownPeers.Entry> entries) {
+        List<KnownPeer> others = entries.entrySet().stream()
+                .map(each -> new KnownPeer(
+                        each.getKey().toString(),
+                        each.getValue().nickName(),
+                        each.getValue()
+                                .address()
+                                .map(InetAddresses::toAddrString)
+                                .orElse("")))
+                .toList();
+        return new SavedState(name, shortId, ownBroadcastTo, peers, relays, links, others, claims);
     }
 
     private static Peer peer(RoutingTable.PeerEntry entry) {
@@ -147,7 +169,7 @@ public record SavedState(
         try {
             var unused = PeerName.parse(name);
             routingTable();
-            paths();
+            knownPeers();
             endpointClaims();
             return this;
         } catch (IllegalArgumentException e) {
@@ -200,6 +222,22 @@ public record SavedState(
                                 p.udpPort()),
                         p.encrypted()))
                 .toList();
+    }
+
+    /** The saved nicknames and addresses. The files of older versions have only the addresses of their paths. */
+    public Map<PeerName, KnownPeers.Entry> knownPeers() {
+        Map<PeerName, KnownPeers.Entry> entries = new HashMap<>();
+        for (NeighbourPaths.Kept path : paths()) {
+            entries.put(
+                    path.link().peer(),
+                    new KnownPeers.Entry("", Optional.of(path.link().remote())));
+        }
+        for (KnownPeer peer : known) {
+            Optional<InetAddress> address =
+                    Optional.of(peer.address()).filter(text -> !text.isEmpty()).map(InetAddresses::forString);
+            entries.put(PeerName.parse(peer.name()), new KnownPeers.Entry(peer.nickName(), address));
+        }
+        return entries;
     }
 
     /** The saved endpoints. */

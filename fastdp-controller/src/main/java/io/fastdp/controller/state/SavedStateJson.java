@@ -6,6 +6,7 @@ import io.fastdp.base.json.JsonField;
 import io.fastdp.base.json.JsonFieldException;
 import io.fastdp.base.json.JsonObject;
 import io.fastdp.controller.state.SavedState.ClaimEntry;
+import io.fastdp.controller.state.SavedState.KnownPeer;
 import io.fastdp.controller.state.SavedState.Path;
 import io.fastdp.controller.state.SavedState.Peer;
 import io.fastdp.controller.state.SavedState.Relay;
@@ -55,6 +56,7 @@ final class SavedStateJson {
                     required(root.get("peers"), peers),
                     required(root.get("relays"), relays),
                     required(root.get("links"), links),
+                    List.copyOf(root.get("known").listOrEmpty(SavedStateJson::knownPeer)),
                     required(root.get("claims"), claims));
         } catch (JsonFieldException | IOException e) {
             throw new IOException("not a saved state: " + e.getMessage(), e);
@@ -105,6 +107,13 @@ final class SavedStateJson {
                 flag(link.get("encrypted")));
     }
 
+    private static KnownPeer knownPeer(JsonField peer) {
+        return new KnownPeer(
+                peer.get("name").string(),
+                peer.get("nickName").string(),
+                peer.get("address").string());
+    }
+
     private static ClaimEntry claim(JsonField claim) {
         return new ClaimEntry(
                 claim.get("peer").string(),
@@ -122,7 +131,8 @@ final class SavedStateJson {
                     .with("ownBroadcastTo", state.ownBroadcastTo())
                     .with("peers", Lists.transform(state.peers(), SavedStateJson::toJson))
                     .with("relays", Lists.transform(state.relays(), SavedStateJson::toJson))
-                    .with("links", Lists.transform(state.links(), SavedStateJson::toJson));
+                    .with("links", Lists.transform(state.links(), SavedStateJson::toJson))
+                    .with("known", Lists.transform(state.known(), SavedStateJson::toJson));
         }
         return Json.write(json.with("claims", Lists.transform(state.claims(), SavedStateJson::toJson)));
     }
@@ -152,6 +162,13 @@ final class SavedStateJson {
                 .with("remote", link.remote())
                 .with("udpPort", link.udpPort())
                 .with("encrypted", link.encrypted());
+    }
+
+    private static JsonObject toJson(KnownPeer peer) {
+        return new JsonObject()
+                .with("name", peer.name())
+                .with("nickName", peer.nickName())
+                .with("address", peer.address());
     }
 
     private static JsonObject toJson(ClaimEntry claim) {

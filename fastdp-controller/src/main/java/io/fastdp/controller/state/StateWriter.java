@@ -45,6 +45,7 @@ public final class StateWriter implements AutoCloseable {
 
     private final StateFile file;
     private final EndpointGossip endpoints;
+    private final KnownPeers known;
     private final Supplier<Duration> clock;
     private final Logger log;
     private final ScheduledExecutorService thread;
@@ -72,20 +73,27 @@ public final class StateWriter implements AutoCloseable {
      * @param clock the monotonic time since the agent's start
      * @param problems records write failures for the status pages
      */
-    public StateWriter(StateFile file, EndpointGossip endpoints, Supplier<Duration> clock, OpenProblems problems) {
-        this(file, endpoints, clock, LoggerFactory.getLogger(StateWriter.class), ownThread(), problems);
+    public StateWriter(
+            StateFile file,
+            EndpointGossip endpoints,
+            KnownPeers known,
+            Supplier<Duration> clock,
+            OpenProblems problems) {
+        this(file, endpoints, known, clock, LoggerFactory.getLogger(StateWriter.class), ownThread(), problems);
     }
 
     /** For tests, with their own logger and executor. */
     StateWriter(
             StateFile file,
             EndpointGossip endpoints,
+            KnownPeers known,
             Supplier<Duration> clock,
             Logger log,
             ScheduledExecutorService thread,
             OpenProblems problems) {
         this.file = file;
         this.endpoints = endpoints;
+        this.known = known;
         this.clock = clock;
         this.log = log;
         this.thread = thread;
@@ -141,7 +149,7 @@ public final class StateWriter implements AutoCloseable {
         if (state.isEmpty() || isDeleted) {
             return;
         }
-        SavedState mesh = SavedState.of(state.get(), EndpointClaims.NONE);
+        SavedState mesh = SavedState.of(state.get(), EndpointClaims.NONE).withKnown(known.entries());
         EndpointClaims claims = endpoints.claims();
         Written before = written;
         // After a failure, a full snapshot is written.

@@ -31,6 +31,7 @@ class SavedStateTest {
             List.of(new Peer(TWO, 8, TWO, TWO, TWO, List.of(THREE)), new Peer(THREE, 9, TWO, TWO, "", List.of())),
             List.of(new Relay(TWO, THREE, TWO, THREE)),
             List.of(new Path(TWO, "172.17.0.1", "172.17.0.2", 6784, true)),
+            List.of(new SavedState.KnownPeer(THREE, "db", "fd00::3")),
             List.of(
                     new ClaimEntry(TWO, "02:00:00:00:00:01", 1L << 40, true, List.of("10.32.0.1", "fd00::1")),
                     new ClaimEntry(TWO, "00:00:00:00:00:00", -1, false, List.of())));
@@ -51,7 +52,8 @@ class SavedStateTest {
                         + "\"broadcastTo\":[]}],\"relays\":[{\"source\":\"00:00:00:00:00:02\","
                         + "\"destination\":\"00:00:00:00:00:03\",\"from\":\"00:00:00:00:00:02\","
                         + "\"to\":\"00:00:00:00:00:03\"}],\"links\":[{\"peer\":\"00:00:00:00:00:02\","
-                        + "\"local\":\"172.17.0.1\",\"remote\":\"172.17.0.2\",\"udpPort\":6784,\"encrypted\":true}],\"claims\":["
+                        + "\"local\":\"172.17.0.1\",\"remote\":\"172.17.0.2\",\"udpPort\":6784,\"encrypted\":true}],"
+                        + "\"known\":[{\"name\":\"00:00:00:00:00:03\",\"nickName\":\"db\",\"address\":\"fd00::3\"}],\"claims\":["
                         + "{\"peer\":\"00:00:00:00:00:02\",\"mac\":\"02:00:00:00:00:01\",\"version\":1099511627776,"
                         + "\"present\":true,\"addresses\":[\"10.32.0.1\",\"fd00::1\"]},{\"peer\":\"00:00:00:00:00:02\","
                         + "\"mac\":\"00:00:00:00:00:00\",\"version\":-1,\"present\":false,\"addresses\":[]}]}");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.net.InetAddresses;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.testing.RecordedLog;
@@ -13,6 +14,7 @@ import io.fastdp.controller.forwarding.ContainerPorts;
 import io.fastdp.controller.forwarding.DatapathPorts;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.routing.RoutingTable;
+import io.fastdp.ipam.AllocatorStatus;
 import io.fastdp.mesh.gossip.GossipChannel;
 import io.fastdp.mesh.peer.PeerName;
 import io.fastdp.mesh.peer.ShortId;
@@ -28,6 +30,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -43,6 +47,10 @@ class StateWriterTest {
     private static final GossipChannel NOWHERE =
             new MeshHarness(1).start(1).mesh().channel(EndpointGossip.CHANNEL, gossip());
 
+    private final KnownPeers known = new KnownPeers(
+            Map.of(PeerName.of(2), new KnownPeers.Entry("db", Optional.empty())),
+            () -> Map.of(PeerName.of(2), InetAddresses.forString("192.0.2.2")));
+
     @TempDir
     private Path folder = Path.of("");
 
@@ -51,7 +59,7 @@ class StateWriterTest {
     }
 
     private StateWriter writer() {
-        return new StateWriter(file(), gossip(), () -> Duration.ZERO, new OpenProblems());
+        return new StateWriter(file(), gossip(), known, () -> Duration.ZERO, new OpenProblems());
     }
 
     private static EndpointGossip gossip() {
@@ -75,6 +83,22 @@ class StateWriterTest {
         SavedState saved = SavedState.fromJson(file().read().orElseThrow());
         assertThat(saved.shortId()).isEqualTo(8);
         assertThat(saved.name()).isEqualTo(SELF.toString());
+    }
+
+    @Test
+    void nicknamesAndAddressesOfAbsentPeersAreSaved() throws IOException {
+        ManualScheduler hand = new ManualScheduler();
+        StateWriter writer = hand.writer();
+        hand.change(writer, 2000, 7);
+
+        known.onRing(List.of(new AllocatorStatus.Entry("10.32.0.0", 256, PeerName.of(3), "web", false, 1)));
+        hand.change(writer, 2001, 7);
+        hand.change(writer, 2002, 7);
+
+        assertThat(saved().knownPeers())
+                .isEqualTo(Map.of(
+                        PeerName.of(2), new KnownPeers.Entry("db", Optional.of(InetAddresses.forString("192.0.2.2"))),
+                        PeerName.of(3), new KnownPeers.Entry("web", Optional.empty())));
     }
 
     @Test
@@ -264,7 +288,7 @@ class StateWriterTest {
         }
 
         StateWriter writer() {
-            return new StateWriter(file(), endpoints, () -> now, log, this, problems);
+            return new StateWriter(file(), endpoints, known, () -> now, log, this, problems);
         }
 
         @Override

@@ -9,6 +9,8 @@ import io.fastdp.controller.attach.AttachedContainers;
 import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.AttachmentService;
 import io.fastdp.controller.config.Ipv6Range;
+import io.fastdp.controller.state.DeferredWriter;
+import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.fixed.gossip.AddressUseGossip;
 import io.fastdp.fixed.gossip.Holder;
@@ -63,6 +65,9 @@ public final class FixedAddresses implements Closeable {
     private static final Duration START_TIME = Duration.ofSeconds(3);
 
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(6);
+    /** It is multiplied by the number of nodes, with which the file's size and its rate of changes grow. */
+    private static final Duration SAVE_DELAY = Duration.ofMillis(100);
+
     private static final int MAX_PENDING = 4096;
     private static final String CAUSE = "fixed range";
 
@@ -70,6 +75,7 @@ public final class FixedAddresses implements Closeable {
     private final Node node;
     private final AddressUseGossip gossip;
     private final GossipChannel channel;
+    private final DeferredWriter writer;
     private final ClusterAddressUses uses;
     private final SupervisedLoop loop;
     private final Stopwatch uptime = Stopwatch.createStarted();
@@ -95,14 +101,25 @@ public final class FixedAddresses implements Closeable {
             Supplier<List<IpPrefix>> services,
             OpenProblems problems) {}
 
-    /** Registers with the mesh, which must not have started yet. */
-    public FixedAddresses(Cidr range, Node node) {
+    /**
+     * Registers with the mesh, which must not have started yet.
+     *
+     * @param file keeps the other nodes' announcements for the next agent
+     */
+    public FixedAddresses(Cidr range, StateFile file, Node node) {
         this.range = range;
         this.node = node;
         this.loop = new SupervisedLoop("fixed", "Cannot update the fixed addresses", node.problems());
         this.uses = new ClusterAddressUses(range);
         this.view = new ClusterAddressUses.View(new FixedStatus(range, List.of(), Optional.empty()), Map.of(), false);
-        this.gossip = new AddressUseGossip(node.mesh().view().self(), InstantSource.system(), this::changed);
+        this.gossip = new AddressUseGossip(node.mesh().view().self(), InstantSource.system(), this::onAnnouncement);
+        file.read().ifPresent(gossip::restore);
+        this.writer = new DeferredWriter(
+                file,
+                "fastdp-holders",
+                node.problems(),
+                "after a restart, an address of an unreachable node could be assigned again",
+                gossip::toLines);
         node.problems().watch(gossip.overflow());
         this.channel = node.mesh().channel(AddressUseGossip.CHANNEL, gossip);
         node.attached().follow(all -> changed());
@@ -177,6 +194,11 @@ public final class FixedAddresses implements Closeable {
                         && each.use().pod().isEmpty())
                 .map(Holder::toString)
                 .findFirst();
+    }
+
+    private void onAnnouncement() {
+        writer.saveWithin(SAVE_DELAY.multipliedBy(view.nodes().size() + 1L));
+        changed();
     }
 
     void changed() {
@@ -276,6 +298,7 @@ public final class FixedAddresses implements Closeable {
     @Override
     public void close() {
         loop.interrupt();
+        writer.close();
         pods.ifPresent(PodAddresses::close);
     }
 }

@@ -6,6 +6,7 @@ import com.google.common.base.Preconditions;
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import com.google.common.primitives.Ints;
+import io.fastdp.controller.state.StateFile;
 import io.fastdp.guard.gossip.OwnerCodec;
 import io.fastdp.guard.owner.PortAllocation;
 import io.fastdp.guard.owner.RankedAddresses;
@@ -48,6 +49,11 @@ record SavedOwners(String bootId, List<PortAllocation> ports, List<byte[]> gossi
                         Stream.of(out.toByteArray()),
                         gossip.stream().flatMap(payload -> Stream.of(Ints.toByteArray(payload.length), payload)))
                 .toArray(byte[][]::new);
+    }
+
+    /** Returns what the last agent saved. A damaged file is moved aside. */
+    static SavedOwners load(StateFile file) {
+        return file.read(SavedOwners::decode).orElse(NONE);
     }
 
     static SavedOwners decode(byte[] content) throws IOException {

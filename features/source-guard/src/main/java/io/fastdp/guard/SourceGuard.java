@@ -14,6 +14,7 @@ import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.gateway.HostGateway;
 import io.fastdp.controller.kernel.KernelProgrammer;
 import io.fastdp.controller.state.BootId;
+import io.fastdp.controller.state.DeferredWriter;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.firewall.table.AgentTable;
 import io.fastdp.guard.GuardStatus.State;
@@ -70,6 +71,9 @@ public final class SourceGuard implements AddressOwnership, Closeable {
 
     static final Duration AUDIT_INTERVAL = Duration.ofSeconds(4);
 
+    /** The next agent can recover only the first address of an attachment that was not saved. */
+    private static final Duration SAVE_DELAY = Duration.ofMillis(100);
+
     private static final Logger LOG = LoggerFactory.getLogger(SourceGuard.class);
 
     private final PeerName self;
@@ -77,7 +81,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
     private final State configured;
     private final Optional<Ipv6Range> ipv6;
     private final String bootId = BootId.read();
-    private final OwnerStore store;
+    private final DeferredWriter store;
     private final Owners owners;
     private final PortInventory inventory;
     private final IngressPorts ingressPorts;
@@ -126,9 +130,14 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         this.kernel = kernel;
         this.ipv6 = config.ipam().ipv6();
         this.configured = config.datapath().sourceGuard() ? whenOn : State.OFF;
-        this.store = new OwnerStore(
-                new StateFile(AgentFile.OWNERS.path(config.identity().dbPrefix())), problems, this::snapshot);
-        SavedOwners saved = store.load();
+        StateFile file = new StateFile(AgentFile.OWNERS.path(config.identity().dbPrefix()));
+        this.store = new DeferredWriter(
+                file,
+                "fastdp-owners",
+                problems,
+                "after a restart, the source guard would not know all addresses",
+                () -> snapshot().encode());
+        SavedOwners saved = SavedOwners.load(file);
         this.owners = new Owners(saved.bootId().equals(bootId) ? saved.ports() : List.of());
         this.gossip = new OwnerGossip(self, saved.gossip(), InstantSource.system(), this::queueRefresh);
         problems.watch(gossip.overflow());
@@ -255,7 +264,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
                 refreshQueued.set(false);
                 refresh(parts);
                 // Both the size of the file and the rate of changes grow with the number of nodes.
-                store.saveWithin(OwnerStore.SOON.multipliedBy(
+                store.saveWithin(SAVE_DELAY.multipliedBy(
                         parts.state().get().routingTable().peers().size()));
             });
         }
@@ -330,7 +339,7 @@ public final class SourceGuard implements AddressOwnership, Closeable {
         enforcer.ifPresent(it -> it.write(self, owners, ingressPorts.names()));
         gossip.announce(owners.local()).ifPresent(update -> {
             peers.broadcast(update);
-            store.saveWithin(OwnerStore.SOON);
+            store.saveWithin(SAVE_DELAY);
         });
     }
 

@@ -1,9 +1,11 @@
 package io.fastdp.fixed.gossip;
 
+import com.google.common.primitives.Bytes;
 import io.fastdp.controller.endpoints.AnnouncementTable;
 import io.fastdp.ipam.address.Cidr;
 import io.fastdp.mesh.gossip.GossipData;
 import io.fastdp.mesh.peer.PeerName;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +48,19 @@ public final class AddressUseGossip extends AnnouncementTable<Announcement> {
                 .flatMap(any -> parts(Set.of(self)));
     }
 
+    /** Returns the other nodes' announcements for {@link #restore}. Each is one line of JSON. */
+    public byte[][] toLines() {
+        return all().values().stream()
+                .filter(each -> !each.node().equals(self))
+                .map(each -> Bytes.concat(each.encode(), new byte[] {'\n'}))
+                .toArray(byte[][]::new);
+    }
+
+    /** Adds the announcements that the previous agent saved, unless they have expired. An absent node cannot repeat its own. */
+    public void restore(byte[] lines) {
+        new String(lines, StandardCharsets.UTF_8).lines().forEach(line -> merge(line.getBytes(StandardCharsets.UTF_8)));
+    }
+
     @Override
     public Optional<GossipData> onBroadcast(PeerName source, byte[] payload) {
         return onGossip(payload);
@@ -53,14 +68,18 @@ public final class AddressUseGossip extends AnnouncementTable<Announcement> {
 
     @Override
     public synchronized Optional<GossipData> onGossip(byte[] payload) {
+        Optional<Announcement> news = merge(payload);
+        news.ifPresent(each -> onChange.run());
+        return news.flatMap(each -> parts(Set.of(each.node())));
+    }
+
+    /** Returns the announcement if it is new. */
+    private Optional<Announcement> merge(byte[] payload) {
         Optional<Announcement> read = Announcement.decode(payload);
         if (read.isEmpty()) {
             warnOnce("it is malformed");
         }
-        Optional<Announcement> news =
-                read.filter(each -> accept(each.node(), new Entry<>(each.version(), each, payload.length)));
-        news.ifPresent(each -> onChange.run());
-        return news.flatMap(each -> parts(Set.of(each.node())));
+        return read.filter(each -> accept(each.node(), new Entry<>(each.version(), each, payload.length)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.fastdp.policy.enforcement;
 
+import com.google.common.collect.Maps;
 import io.fastdp.policy.NodeSourceAddress;
 import io.fastdp.policy.PolicyState;
 import java.net.InetAddress;
@@ -9,6 +10,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -41,7 +44,7 @@ final class NodeSourceTracker {
 
     /** Recomputes the pairs; returns whether they changed, so that the tables must be rewritten. */
     boolean refresh() {
-        Map<InetAddress, String> bridges = host.bridges();
+        Map<InetAddress, String> bridges = host.bridges(this::nodeAt);
         boolean bridgesMatter = state.bridges(bridges);
         List<NodeSourceAddress> now = bridges.entrySet().stream()
                 .filter(bridge -> !bridge.getKey().isLinkLocalAddress())
@@ -59,6 +62,13 @@ final class NodeSourceTracker {
         reported = now;
         state.sources(now);
         return true;
+    }
+
+    /** Returns the node with this internal address, unless several nodes list it. */
+    private Optional<String> nodeAt(InetAddress address) {
+        Set<String> nodes =
+                Maps.filterValues(listed, all -> all.contains(address)).keySet();
+        return nodes.size() == 1 ? nodes.stream().findAny() : Optional.empty();
     }
 
     /** Passes the addresses of this host's interfaces to the evaluator. */

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The interfaces through which policy enforcement calls the rest of the agent. Thread-safe; no method blocks. */
 public record PolicyHost(
@@ -35,8 +36,13 @@ public record PolicyHost(
         /** The networks in which the pods of all nodes have their addresses, if this agent knows them. */
         List<IpPrefix> podNetworks();
 
-        /** The addresses of other nodes' bridges with the names of their nodes, in a fixed order. */
-        SortedMap<InetAddress, String> bridges();
+        /**
+         * The addresses of other nodes' bridges with the names of their nodes, in a fixed order.
+         *
+         * @param nodeAt finds a node by its own address. It identifies an absent peer after an upgrade from a release that
+         *     did not save the names
+         */
+        SortedMap<InetAddress, String> bridges(Function<InetAddress, Optional<String>> nodeAt);
 
         /** Makes the next packet of every connection meet the rules and conntrack, because they have changed. */
         void clearCache();

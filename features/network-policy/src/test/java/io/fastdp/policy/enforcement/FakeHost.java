@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -17,6 +19,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** A fake {@link PolicyHost} that records requests and completes them at once. Thread-safe. */
 final class FakeHost implements PolicyHost.Containers, PolicyHost.Network, PolicyHost.Firewall, PolicyHost.Metrics {
@@ -28,6 +31,7 @@ final class FakeHost implements PolicyHost.Containers, PolicyHost.Network, Polic
     private Consumer<List<ContainerBridgePort>> listener = all -> {};
     private final SortedMap<InetAddress, String> bridges =
             new TreeMap<>(Comparator.comparing(InetAddress::getHostAddress));
+    private final Map<InetAddress, InetAddress> unnamedBridges = new HashMap<>();
     private volatile boolean knowsController;
     private volatile boolean isPortTaken;
     private volatile Optional<String> unfiltered = Optional.empty();
@@ -103,8 +107,15 @@ final class FakeHost implements PolicyHost.Containers, PolicyHost.Network, Polic
         bridges.put(Cidr.parseAddress(address), node);
     }
 
+    /** Adds the bridge of a peer of which only the host's address is known. */
+    void addUnnamedBridge(String address, String host) {
+        unnamedBridges.put(Cidr.parseAddress(address), Cidr.parseAddress(host));
+    }
+
     @Override
-    public SortedMap<InetAddress, String> bridges() {
+    public SortedMap<InetAddress, String> bridges(Function<InetAddress, Optional<String>> nodeAt) {
+        unnamedBridges.forEach(
+                (bridge, host) -> bridges.put(bridge, nodeAt.apply(host).orElse("")));
         return bridges;
     }
 

@@ -7,6 +7,7 @@ import com.google.common.primitives.Bytes;
 import io.fastdp.base.log.OpenProblems;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
+import io.fastdp.controller.state.DeferredWriter;
 import io.fastdp.controller.state.StateFile;
 import io.fastdp.guard.owner.PortAllocation;
 import io.fastdp.mesh.testing.Fuzzing;
@@ -19,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class OwnerStoreTest {
+class SavedOwnersTest {
     private static final SavedOwners SAVED = new SavedOwners(
             "boot",
             List.of(new PortAllocation(
@@ -32,23 +33,19 @@ class OwnerStoreTest {
     private Path folder;
 
     @Test
-    void aPendingChangeIsWrittenWhenTheStoreCloses() {
-        try (OwnerStore store = open()) {
+    void aPendingChangeIsWrittenWhenTheWriterCloses() {
+        try (DeferredWriter store = open()) {
             store.saveWithin(Duration.ofHours(1));
         }
 
-        try (OwnerStore store = open()) {
-            assertThat(store.load().encode()).isDeepEqualTo(SAVED.encode());
-        }
+        assertThat(SavedOwners.load(file()).encode()).isDeepEqualTo(SAVED.encode());
     }
 
     @Test
     void aFileOfAnUnknownFormatIsMovedAside() throws IOException {
-        new StateFile(folder.resolve("owners")).write(new byte[] {2});
+        file().write(new byte[] {2});
 
-        try (OwnerStore store = open()) {
-            assertThat(store.load()).isEqualTo(SavedOwners.NONE);
-        }
+        assertThat(SavedOwners.load(file())).isEqualTo(SavedOwners.NONE);
 
         assertThat(folder.resolve("owners.damaged")).exists();
     }
@@ -57,7 +54,7 @@ class OwnerStoreTest {
     void aFailedWriteIsAProblem() throws IOException {
         Files.createDirectory(folder.resolve("owners.new"));
 
-        try (OwnerStore store = open()) {
+        try (DeferredWriter store = open()) {
             store.saveWithin(Duration.ZERO);
         }
 
@@ -70,7 +67,11 @@ class OwnerStoreTest {
                 .isPositive();
     }
 
-    private OwnerStore open() {
-        return new OwnerStore(new StateFile(folder.resolve("owners")), problems, () -> SAVED);
+    private DeferredWriter open() {
+        return new DeferredWriter(file(), "test", problems, "owners are lost", SAVED::encode);
+    }
+
+    private StateFile file() {
+        return new StateFile(folder.resolve("owners"));
     }
 }

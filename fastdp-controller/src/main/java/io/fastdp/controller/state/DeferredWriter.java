@@ -1,9 +1,7 @@
-package io.fastdp.guard;
+package io.fastdp.controller.state;
 
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
-import io.fastdp.controller.state.SaveFailures;
-import io.fastdp.controller.state.StateFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,26 +14,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the owners of addresses for the next agent. Thread-safe; it writes on the thread {@code fastdp-owners}, so that no
- * attachment waits for the disk.
+ * Writes a {@link StateFile} shortly after its content has changed, and retries after a failure. Thread-safe; it writes on
+ * a thread of its own, so that no caller waits for the disk.
  */
-final class OwnerStore implements Closeable {
-    /** The next agent can recover only the first address of an attachment that was not saved. */
-    static final Duration SOON = Duration.ofMillis(100);
-
+public final class DeferredWriter implements Closeable {
     private static final Duration RETRY = Duration.ofSeconds(10);
-    private static final Logger LOG = LoggerFactory.getLogger(OwnerStore.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DeferredWriter.class);
 
     private final StateFile file;
-    private final Supplier<SavedOwners> current;
-    private final ScheduledThreadPoolExecutor thread =
-            new ScheduledThreadPoolExecutor(1, Threads.named("fastdp-owners"));
+    private final String consequence;
+    private final Supplier<byte[][]> current;
+    private final ScheduledThreadPoolExecutor thread;
     private @Nullable ScheduledFuture<?> pending;
 
-    /** Confined to the store's thread. */
+    /** Confined to the writer's thread. */
     private final SaveFailures failures;
 
-    OwnerStore(StateFile file, OpenProblems problems, Supplier<SavedOwners> current) {
+    /**
+     * Creates a writer, which writes nothing until it is asked to.
+     *
+     * @param consequence what an operator must expect while the file cannot be written
+     * @param current supplies the content in parts, on the writer's thread
+     */
+    public DeferredWriter(
+            StateFile file, String threadName, OpenProblems problems, String consequence, Supplier<byte[][]> current) {
+        this.thread = new ScheduledThreadPoolExecutor(1, Threads.named(threadName));
+        this.consequence = consequence;
         this.file = file;
         this.failures = new SaveFailures(file, problems);
         this.current = current;
@@ -43,13 +47,8 @@ final class OwnerStore implements Closeable {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Returns what the last agent saved. A damaged file is moved aside. */
-    SavedOwners load() {
-        return file.read(SavedOwners::decode).orElse(SavedOwners.NONE);
-    }
-
     /** Saves the state after this delay, or with an earlier write that is pending. */
-    synchronized void saveWithin(Duration delay) {
+    public synchronized void saveWithin(Duration delay) {
         if (thread.isShutdown()) {
             return;
         }
@@ -63,10 +62,10 @@ final class OwnerStore implements Closeable {
             pending = null;
         }
         try {
-            file.write(current.get().encode());
+            file.write(current.get());
             failures.clear();
         } catch (IOException e) {
-            String line = failures.add(e, "after a restart, the source guard would not know all addresses");
+            String line = failures.add(e, consequence);
             if (failures.count() == 1) {
                 LOG.warn("{}", line);
             }
