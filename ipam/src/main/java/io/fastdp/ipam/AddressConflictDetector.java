@@ -75,9 +75,12 @@ final class AddressConflictDetector {
         }
     }
 
-    /** Records a peer's request for a range. */
+    /** Records a peer's request for a range, or its withdrawal. */
     void asked(PeerName peer, Span range, Instant now) {
         long address = range.start();
+        if (range.isEmpty()) {
+            wanted.computeIfPresent(address, (ignored, before) -> before.peer().equals(peer) ? null : before);
+        }
         if (range.size() != 1 || !ledger.space().isUsed(address)) {
             return;
         }

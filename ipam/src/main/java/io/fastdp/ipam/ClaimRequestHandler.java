@@ -118,6 +118,9 @@ final class ClaimRequestHandler {
     /** Fails the claim because the peer that owns the address uses it. */
     void denied(WaitingClaim waiting, PeerName owner) {
         fail(waiting, ownedBy(waiting.claim().address(), owner));
+        if (!waiting.isAnswered()) {
+            exchange.withdraw(Ipv4.toLong(waiting.claim().address().address()));
+        }
     }
 
     private boolean outside(WaitingClaim waiting, long number, Instant now) {

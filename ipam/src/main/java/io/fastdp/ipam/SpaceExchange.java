@@ -92,6 +92,18 @@ final class SpaceExchange {
     }
 
     /**
+     * Tells the owner of an address that this peer neither uses it nor waits for it. The owner cannot tell a refused claim
+     * from an address in use, and would otherwise hand the address over as soon as it is free.
+     */
+    void withdraw(long address) {
+        ledger.ring()
+                .ownerOf(address)
+                .filter(owner -> !owner.equals(ledger.self()) && !ledger.isStray(address))
+                .filter(owner -> peers.isReachable(owner) && !peers.runsWeaveNet(owner))
+                .ifPresent(owner -> outbox.unicast(owner, new SpaceRequest(new Span(address, address))));
+    }
+
+    /**
      * Ends the pending requests to a peer whose answer has been handled. If it gave nothing, others are asked first.
      */
     void answered(PeerName peer, Instant now) {
@@ -129,6 +141,10 @@ final class SpaceExchange {
 
     /** Answers a request for space with a part of the free addresses, or with a denial. The ring must not be empty. */
     void requested(PeerName peer, Span range, Instant now) {
+        if (range.isEmpty()) {
+            wanted.forget(range.start(), peer);
+            return;
+        }
         outbox.debug(() -> "Peer " + peer + " asked me for space");
         boolean single = range.size() == 1;
         Optional<Span> donation = ledger.donation(range);
@@ -174,8 +190,9 @@ final class SpaceExchange {
         return wanted;
     }
 
-    /** Grants a released address to a peer that has requested it, if there is one. */
+    /** Grants a released address to a peer that has requested it, or stops requesting it if another peer owns it. */
     void vacated(long address, Instant now) {
+        withdraw(address);
         if (wanted.contains(address)) {
             grantWanted(now);
         }
@@ -218,6 +235,8 @@ final class SpaceExchange {
             }
         }
         asked.values().removeIf(request -> !now.isBefore(request.when().plus(REPLY_TIMEOUT)));
+        // A peer repeats a request only to the owner. One that it sent ahead of our takeover must last until then.
+        wanted.tick((address, peer) -> peers.isReachable(peer) && ledger.ring().isOwner(ledger.self(), address));
         grantWanted(now);
         askForStrays(now);
     }

@@ -10,7 +10,8 @@ public sealed interface AllocationMessage {
     /**
      * Asks for some space.
      *
-     * @param range where it is wanted: a subnet, or a single address to claim
+     * @param range where it is wanted: a subnet, or a single address to claim. An empty range withdraws the request for
+     *     the address at its start.
      */
     record SpaceRequest(Span range) implements AllocationMessage {}
 
