@@ -78,6 +78,10 @@ record HostBridge(DeviceReconciler devices, Attacher attacher, AttachedContainer
                         new Repair("the bridge's MTU", () -> {
                             node.mtu().restore(node.links().mtu(), mtuBackoff);
                             return false;
+                        }),
+                        new Repair("the containers' MTU", () -> {
+                            node.links().retryMissed();
+                            return false;
                         })));
         isolation.ifPresent(
                 it -> programmer.every(LIST_INTERVAL, "the way through the host's firewall", it::checkFirewall));

@@ -118,7 +118,27 @@ public final class AttachmentSearch {
         return visitNamespaces(ports, (namespace, here) -> inside(namespace, here, visitor));
     }
 
-    /** The same, grouped by namespace. */
+    /** Visits the container ends that are in the host's namespace, as they are until Docker has started the container. */
+    public void visitOnHost(List<Link> ports, Visitor visitor) throws IOException {
+        for (Link port : ports) {
+            Optional<Link> inner = port.details().peerNamespaceId().isEmpty()
+                    ? ContainerEndConfigurer.peerOf(port, route)
+                            .filter(link -> link.details().peer().equals(Optional.of(port.index())))
+                    : Optional.empty();
+            try {
+                if (inner.isPresent()) {
+                    visitor.visit(port, route, inner.get());
+                }
+            } catch (NetlinkException e) {
+                // The runtime may move the link at any moment.
+                if (!e.is(Errno.ENODEV)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Like {@link #visit}, but grouped by namespace. */
     public Collection<List<Link>> visitNamespaces(List<Link> ports, NamespaceVisitor visitor) throws IOException {
         Map<Integer, List<Link>> wanted = ports.stream()
                 .collect(Collectors.groupingBy(

@@ -8,11 +8,13 @@ import io.fastdp.netlink.route.Link;
 import io.fastdp.netlink.route.RouteNetlink;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
 
 /**
  * Sets the container network's MTU on the bridge, on the openvswitch datapath's own device and on the containers'
@@ -28,6 +30,9 @@ public final class DeviceMtuSetter {
     private final String datapath;
     private final Lock attachLock;
     private final AssignedMtus assigned;
+
+    /** The MTU of the last change; empty before the first one, and after one that failed. */
+    private OptionalInt applied = OptionalInt.empty();
 
     /**
      * The links of one bridge.
@@ -64,32 +69,61 @@ public final class DeviceMtuSetter {
         }
     }
 
+    /**
+     * Repeats the last change for the containers that it has missed. The namespace of a starting container, for example,
+     * may be neither mounted in a known directory nor in use by a process. Call it periodically.
+     */
+    public void retryMissed() throws IOException {
+        if (applied.isPresent() && assigned.hasMissed()) {
+            int mtu = applied.getAsInt();
+            List<Link> ports = new AttachmentSearch(route).ports(LinkSettings.present(route, bridge));
+            assigned.complete(mtu, setContainers(ports, mtu));
+        }
+    }
+
     private void setAll(int mtu) throws IOException {
+        applied = OptionalInt.empty();
         Link master = LinkSettings.present(route, bridge);
-        AttachmentSearch containers = new AttachmentSearch(route);
-        List<Link> ports = containers.ports(master);
+        List<Link> ports = new AttachmentSearch(route).ports(master);
         for (Link port : ports) {
             if (port.mtu() != VethPair.LARGEST_MTU) {
                 route.links().setMtu(port.index(), VethPair.LARGEST_MTU);
             }
         }
-        Set<Integer> outdated = assigned.begin(master.mtu(), mtu);
-        if (!outdated.isEmpty()) {
-            // Containers that are not found rely on path-MTU replies.
-            containers.visit(ports, (port, inside, inner) -> {
-                if (outdated.contains(inner.mtu()) && inner.master().isEmpty()) {
-                    inside.links().setMtu(inner.index(), mtu);
-                }
-            });
-        }
+        assigned.begin(master.mtu(), mtu);
+        Set<String> missed = setContainers(ports, mtu);
         Optional<Link> device = route.links().get(datapath);
         if (device.isPresent()) {
             route.links().setMtu(device.get().index(), mtu);
         }
         route.links().setMtu(master.index(), mtu);
-        assigned.complete(mtu);
+        assigned.complete(mtu, missed);
+        applied = OptionalInt.of(mtu);
         if (master.mtu() < IPV6_MTU && mtu >= IPV6_MTU) {
             LinkSettings.refuseRouterAdvertisements(bridge);
         }
+    }
+
+    /** Replaces the outdated MTUs behind these ports, and returns the names of the ports whose other end was not found. */
+    private Set<String> setContainers(List<Link> ports, int mtu) throws IOException {
+        List<Link> due = ports.stream()
+                .filter(port -> !assigned.outdated(port.name(), mtu).isEmpty())
+                .toList();
+        Set<String> missed = due.stream().map(Link::name).collect(Collectors.toCollection(HashSet::new));
+        AttachmentSearch.Visitor setter = (port, inside, inner) -> {
+            if (assigned.outdated(port.name(), mtu).contains(inner.mtu())
+                    && inner.master().isEmpty()) {
+                inside.links().setMtu(inner.index(), mtu);
+            }
+            missed.remove(port.name());
+        };
+        AttachmentSearch containers = new AttachmentSearch(route);
+        containers.visitOnHost(due, setter);
+        List<Link> elsewhere =
+                due.stream().filter(port -> missed.contains(port.name())).toList();
+        if (!elsewhere.isEmpty()) {
+            containers.visit(elsewhere, setter);
+        }
+        return missed;
     }
 }
