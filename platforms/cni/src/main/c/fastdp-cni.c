@@ -1,7 +1,7 @@
 /*
  * fastdp-cni: the CNI plugin that a container runtime executes on the host, where there may be neither Java nor a C library.
  * It forwards the call to the agent over a Unix socket, and prints the response. It also runs delegated IPAM plugins for the
- * agent, which cannot do so from its own container, and handles a DEL itself if no agent is running.
+ * agent, which cannot do so from its own container, and handles DEL and CHECK itself if no agent answers.
  *
  * Request:  "fastdp-cni 1\n", then NAME=VALUE\0 for each variable, \0, and all of the standard input.
  * Response: an exit status and a line feed, then the standard output; or "exec TYPE\n" and the input of a plugin TYPE, whose
@@ -42,7 +42,7 @@ enum {
 };
 
 /* Error codes of the CNI specification; those from 100 on are specific to this plugin. */
-enum { BAD_ENVIRONMENT = 4, IO_FAILED = 5, UNDECODABLE = 6, TRY_AGAIN = 11, NOT_AVAILABLE = 50, FAILED = 100 };
+enum { BAD_ENVIRONMENT = 4, IO_FAILED = 5, UNDECODABLE = 6, INVALID_NAMESPACE = 8, TRY_AGAIN = 11, NOT_AVAILABLE = 50, FAILED = 100 };
 
 /* Versions of the specification, the same as in the agent. */
 #define NEWEST "1.1.0"
@@ -194,17 +194,94 @@ static int exchange(int fd, const struct bytes *request, struct bytes *response,
     return ETIMEDOUT;
 }
 
+static bool is_ipam_only(void)
+{
+    return !strcmp(program, "weave-ipam");
+}
+
 static bool is_command(const char *command)
 {
     const char *given = getenv("CNI_COMMAND");
     return given && !strcmp(given, command);
 }
 
+/* Enters the network namespace at this path. Returns 0, ENOENT if there is none, or another error number. */
+static int enter_namespace(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0)
+        return errno == ENOTDIR || errno == ESRCH ? ENOENT : errno;
+    int error_number = setns(fd, CLONE_NEWNET) ? errno : 0;
+    close(fd);
+    /* An unmounted namespace leaves its mount point behind, which is an ordinary file. */
+    return error_number == EINVAL ? ENOENT : error_number;
+}
+
+/* Whether a link is up, and is the pod's interface. KubeVirt renames that veth and makes it a port of a bridge in the pod. */
+static bool is_working_interface(struct nlmsghdr *message, const char *name)
+{
+    struct ifinfomsg *link = NLMSG_DATA(message);
+    bool is_named = false, has_master = false, has_outer_end = false;
+    int left = (int)IFLA_PAYLOAD(message);
+    for (struct rtattr *at = IFLA_RTA(link); RTA_OK(at, left); at = RTA_NEXT(at, left)) {
+        is_named |= at->rta_type == IFLA_IFNAME && !strncmp(RTA_DATA(at), name, RTA_PAYLOAD(at));
+        has_master |= at->rta_type == IFLA_MASTER;
+        has_outer_end |= at->rta_type == IFLA_LINK_NETNSID;
+    }
+    return link->ifi_flags & IFF_UP && (is_named || (has_master && has_outer_end));
+}
+
+/* Searches the current network namespace for the pod's interface. Returns 0, ENODEV, or another error number. */
+static int find_working_interface(const char *name)
+{
+    struct {
+        struct nlmsghdr header;
+        struct ifinfomsg link;
+    } request = {.header = {.nlmsg_len = sizeof request, .nlmsg_type = RTM_GETLINK, .nlmsg_flags = NLM_F_REQUEST | NLM_F_DUMP}};
+    static _Alignas(struct nlmsghdr) char reply[1 << 16];
+    int kernel = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+    if (kernel < 0 || send(kernel, &request, sizeof request, 0) < 0)
+        return errno;
+    for (ssize_t left; (left = recv(kernel, reply, sizeof reply, 0)) > 0;) {
+        for (struct nlmsghdr *at = (struct nlmsghdr *)reply; NLMSG_OK(at, left); at = NLMSG_NEXT(at, left)) {
+            if (at->nlmsg_type == NLMSG_DONE || at->nlmsg_type == NLMSG_ERROR) {
+                int error_number = -*(int *)NLMSG_DATA(at);
+                return error_number ? error_number : ENODEV;
+            }
+            if (is_working_interface(at, name))
+                return 0;
+        }
+    }
+    return errno;
+}
+
+/*
+ * Handles a CHECK without an agent. Some runtimes recreate a pod if its CHECK fails, so the agent's absence alone is no failure.
+ * But after a reboot, Nomad relies on CHECK to notice that a namespace is empty.
+ */
+static _Noreturn void check_without_agent(void)
+{
+    const char *pod = getenv("CNI_NETNS"), *name = getenv("CNI_IFNAME");
+    if (is_ipam_only())
+        exit(0);
+    if (!pod || !*pod || !name || !*name)
+        fail(BAD_ENVIRONMENT, "CHECK needs CNI_NETNS and CNI_IFNAME");
+    int error_number = enter_namespace(pod);
+    if (error_number == ENOENT)
+        fail(INVALID_NAMESPACE, "there is no network namespace %s", pod);
+    if (!error_number)
+        error_number = find_working_interface(name);
+    if (error_number == ENODEV)
+        fail(FAILED, "interface \"%s\" in %s is missing or down", name, pod);
+    if (error_number)
+        fail(TRY_AGAIN, "cannot check %s in %s: %s", name, pod, strerror(error_number));
+    exit(0);
+}
+
 static _Noreturn void unreachable(const char *path, const char *reason)
 {
-    /* Nothing is known to be wrong with the pod, and some runtimes recreate a pod if its CHECK fails. */
     if (is_command("CHECK"))
-        exit(0);
+        check_without_agent();
     /* STATUS must report "not available" instead of "try again". */
     fail(is_command("STATUS") ? NOT_AVAILABLE : TRY_AGAIN, "fastdp's agent cannot be reached on %s: %s; try again later", path, reason);
 }
@@ -380,17 +457,17 @@ static void delete_pod_interface(void)
 {
     const char *pod = getenv("CNI_NETNS"), *name = getenv("CNI_IFNAME");
     int own = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
-    int other = pod && *pod ? open(pod, O_RDONLY | O_CLOEXEC) : -1;
     struct stat one, two;
-    bool elsewhere = own >= 0 && other >= 0 && !fstat(own, &one) && !fstat(other, &two) && one.st_ino != two.st_ino;
+    bool elsewhere = own >= 0 && pod && !fstat(own, &one) && !stat(pod, &two) && one.st_ino != two.st_ino;
     if (!elsewhere || !name || !*name || strlen(name) >= IFNAMSIZ)
         return;
-    int error_number = setns(other, CLONE_NEWNET) ? errno : delete_link(name);
-    if (error_number && error_number != ENODEV)
+    int error_number = enter_namespace(pod);
+    if (!error_number)
+        error_number = delete_link(name);
+    if (error_number && error_number != ENOENT && error_number != ENODEV)
         fail(TRY_AGAIN, "cannot remove %s from %s: %s", name, pod, strerror(error_number));
     setns(own, CLONE_NEWNET);
     close(own);
-    close(other);
 }
 
 /* Saves a request for the next agent, in the folder "deleted" beside its socket. */
@@ -421,12 +498,11 @@ static _Noreturn void delete_without_agent(const char *path, struct bytes *reque
     static struct bytes result;
     int length;
     const char *ipam_type = config_string("ipam", "type", &length);
-    bool is_ipam_only = !strcmp(program, "weave-ipam");
-    if (!is_ipam_only)
+    if (!is_ipam_only())
         delete_pod_interface();
     request->length = variables_length;
     bool is_delegated = ipam_type && length && strncmp(ipam_type, "weave-ipam\"", 11) && strncmp(ipam_type, "none\"", 5);
-    if (!is_ipam_only && is_delegated) {
+    if (!is_ipam_only() && is_delegated) {
         char *type = strndup(ipam_type, (size_t)length);
         int status = type ? run_plugin(type, config.at, config.length, &result) : -1;
         if (status == NO_RESULT)

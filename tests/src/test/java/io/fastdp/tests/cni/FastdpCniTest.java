@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.tests.cni.FakeAgent.Step;
 import io.fastdp.tests.cni.Plugin.Answer;
 import java.io.IOException;
@@ -131,12 +132,53 @@ class FastdpCniTest {
                         + "\0PROGRAM=weave-net\0IPAM_STATUS=0\0IPAM_RESULT=DEL\n\0\0" + config);
     }
 
-    /** Some runtimes make a pod anew whose CHECK fails. */
     @Test
-    void whereNoAgentListensACheckFindsNothingWrong() throws Exception {
-        Answer answer = plugin.with("CNI_COMMAND", "CHECK").call(CONFIG);
+    void withoutAnAgentDelSucceedsAndCheckFailsForAnUnmountedNamespace() throws Exception {
+        Plugin ofPod = plugin.with("CNI_CONTAINERID", "c1")
+                .with("CNI_IFNAME", "eth0")
+                .with(
+                        "CNI_NETNS",
+                        Files.createFile(folder.resolve("mount-point")).toString());
 
-        assertThat(answer.status() + answer.output() + answer.errors()).isEqualTo("0");
+        Answer deleted = ofPod.with("CNI_COMMAND", "DEL").call(CONFIG);
+        Answer checked = ofPod.with("CNI_COMMAND", "CHECK").call(CONFIG);
+
+        assertThat(deleted.status() + deleted.output() + deleted.errors()).isEqualTo("0");
+        assertThat(folder.resolve("deleted/c1:eth0:weave-net")).exists();
+        assertThat(checked.output()).isEqualTo(error(8, "there is no network namespace " + folder + "/mount-point"));
+    }
+
+    /** Some runtimes recreate a pod whose CHECK fails, and Nomad needs that after a reboot. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', false",
+        "link add eth0 type veth, false",
+        "link add eth01 up type veth, false",
+        "link add eth0 up type veth, true",
+        "link add k6t type bridge;link add eth0-nic up master k6t type veth peer netns OUTSIDE, true",
+        "link add k6t type bridge;link add other up master k6t type veth, false"
+    })
+    void withoutAnAgentCheckLooksForTheInterface(String commands, boolean passes) throws Exception {
+        KernelAccess.requireRoot();
+        KernelAccess.requirePrograms("ip");
+        try (NetworkNamespace pod = NetworkNamespace.create();
+                NetworkNamespace outside = NetworkNamespace.create()) {
+            String descriptors = "/proc/" + ProcessHandle.current().pid() + "/fd/";
+            Path batch = Files.writeString(
+                    folder.resolve("batch"),
+                    commands.replace(';', '\n').replace("OUTSIDE", descriptors + outside.fd()));
+            ProcessBuilder ip = new ProcessBuilder("ip", "-batch", batch.toString()).inheritIO();
+            assertThat(pod.call(() -> ip.start().waitFor())).isZero();
+
+            Answer answer = plugin.with("CNI_COMMAND", "CHECK")
+                    .with("CNI_IFNAME", "eth0")
+                    .with("CNI_NETNS", descriptors + pod.fd())
+                    .call(CONFIG);
+
+            assertThat(answer.errors()).isEmpty();
+            assertThat(answer.status()).isEqualTo(passes ? 0 : 1);
+            assertThat(answer.output().contains("is missing or down")).isEqualTo(!passes);
+        }
     }
 
     @Test
