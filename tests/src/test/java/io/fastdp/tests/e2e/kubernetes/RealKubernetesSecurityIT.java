@@ -14,9 +14,12 @@ import io.fastdp.tests.lab.manual.Page;
 import io.fastdp.tests.lab.manual.Terminal;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -27,11 +30,13 @@ class RealKubernetesSecurityIT {
     private static final String AS_AGENT = " --dry-run=server --token $(kubectl -n kube-system create token weave-net"
             + " --bound-object-kind=Pod --bound-object-name=agent) 2>&1 || true";
 
+    private static final String AS_LOST_NODE = " --as system:node:node03 --as-group system:nodes";
+
     @AutoClose
     private final Lab lab = Lab.open();
 
     @Test
-    void editingTheSecretShutsOutALostNodeWithoutARestart() throws IOException {
+    void lostNodeWithAnOpenWatchIsShutOutAndNeverSeesTheNewPassword() throws IOException {
         RealKubernetes kubernetes = RealKubernetes.start(lab, 3);
         Terminal terminal = kubernetes.workstation();
         terminal.paste("cd '%s'; cp -R '%s/deploy' .; RANGE=10.32.0.0/12"
@@ -42,14 +47,15 @@ class RealKubernetesSecurityIT {
                 .subList(0, 3)
                 .forEach(block -> terminal.paste(block.commands()));
         Page page = Page.read("docs/operate/password.md").replacing("LOST=node3", "LOST=node03");
-        assertThat(
-                        terminal.paste(
-                                "kubectl -n kube-system auth can-i get secret/fastdp-password --as system:node:node03 --as-group system:nodes"))
-                .contains("yes");
+        Path watched = Files.createFile(lab.directory("clone").resolve("watched"));
+        terminal.paste("kubectl get --raw '/api/v1/namespaces/kube-system/secrets?watch=true&resourceVersion=0"
+                + "&fieldSelector=metadata.name%3Dfastdp-password'" + AS_LOST_NODE + " >" + watched
+                + " 2>&1 </dev/null &");
+        awaitEvent(watched, "ADDED");
 
-        assertThat(terminal.paste(page.from("A host was lost").blocks().get(0).commands()))
-                .contains("\nno - ");
-        terminal.paste("kubectl -n kube-system rollout status daemonset/weave-net");
+        List<Page.Block> steps = page.from("A host was lost").blocks();
+        assertThat(terminal.paste(steps.get(0).commands())).contains("\nno - ");
+        assertThat(terminal.paste(steps.get(1).commands())).contains("The new Secret is fastdp-password-");
         String pods =
                 "kubectl -n kube-system get pods -o jsonpath='{.items[*].status.containerStatuses[*].containerID}'";
         String containers = terminal.paste(pods);
@@ -62,11 +68,25 @@ class RealKubernetesSecurityIT {
 
         awaitStatus(kubernetes, status -> !status.contains("Passwords:") && status.contains("1 established"));
         assertThat(terminal.paste(pods)).isNotEmpty().isEqualTo(containers);
+        // This event shows that the watch has outlived the node's permission.
+        awaitEvent(watched, "DELETED");
+        assertThat(watched).content().doesNotContain("password.next");
+        assertThat(terminal.paste("kubectl -n kube-system get secret \"$SECRET\"" + AS_LOST_NODE + " 2>&1 || true"))
+                .contains("Forbidden");
         pings.forEach(ping -> ping.awaitAnswers(20, kubernetes::logs));
         // Without ESP in the kernel, sleeve pauses while its connection is replaced.
         if (!Environment.encryptedOverlay().equals("sleeve")) {
             pings.forEach(ping -> ping.endWithoutLoss(kubernetes::logs));
         }
+    }
+
+    private static void awaitEvent(Path watched, String type) {
+        Supplier<String> events = () -> Lab.shell("cat " + watched).output();
+        Await.until(
+                "the event " + type,
+                Lab.COMMAND_LIMIT,
+                events,
+                () -> events.get().contains(type));
     }
 
     private void awaitStatus(RealKubernetes kubernetes, Predicate<String> expected) {
