@@ -177,6 +177,9 @@ public enum LaunchFlag {
     HTTP_ADDR(Group.INTERFACES, Kind.TEXT, "ADDRESS", "127.0.0.1:6784", """
             Where the control API listens, as `HOST:PORT` or as the absolute path of a Unix socket. The other commands
             use this API. It has no password, so do not let other hosts reach it. An empty value turns it off."""),
+    HTTP_ALLOWED_HOSTS(Group.INTERFACES, Kind.TEXT, "NAMES", "", """
+            The host names, separated by commas, by which a browser may call the agent through a proxy on this node.
+            IP addresses and `localhost` are always allowed, and scripts may use any name."""),
     RESTRICT_API(Group.INTERFACES, """
             Accept changes and requests for support bundles on the control API only from root on this node. Other users
             can still read the status."""),

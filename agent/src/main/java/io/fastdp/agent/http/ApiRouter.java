@@ -32,11 +32,13 @@ final class ApiRouter {
     private final MetricsHistory history = new MetricsHistory();
     private final WebPage web;
     private final ApiAccess access;
+    private final BrowserGuard browsers;
     private final AtomicLong requests = new AtomicLong();
 
     /** @param nodeCheck runs the doctor's checks for the web page */
-    ApiRouter(AgentControl agent, NodeCheck nodeCheck, ApiAccess access) {
+    ApiRouter(AgentControl agent, NodeCheck nodeCheck, ApiAccess access, BrowserGuard browsers) {
         this.access = access;
+        this.browsers = browsers;
         this.agent = agent;
         this.actions = new ControlHandler(agent);
         long start = System.nanoTime();
@@ -49,6 +51,10 @@ final class ApiRouter {
 
     ApiAccess access() {
         return access;
+    }
+
+    BrowserGuard browsers() {
+        return browsers;
     }
 
     MetricsHistory history() {

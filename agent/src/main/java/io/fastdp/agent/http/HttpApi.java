@@ -48,8 +48,9 @@ public final class HttpApi implements AutoCloseable {
     public static HttpApi open(
             LaunchConfig.Listeners options, AgentControl control, WebPageFindings.NodeCheck nodeCheck)
             throws IOException {
-        HttpApi api = new HttpApi(
-                new ApiRouter(control, nodeCheck, new ApiAccess(options.restricted())), control, options.metrics());
+        ApiRouter router = new ApiRouter(
+                control, nodeCheck, new ApiAccess(options.restricted()), new BrowserGuard(options.allowedHosts()));
+        HttpApi api = new HttpApi(router, control, options.metrics());
         try {
             api.listen(ListenerRole.CONTROL, options.control());
             api.listen(ListenerRole.STATUS, options.status());

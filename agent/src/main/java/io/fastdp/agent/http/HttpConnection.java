@@ -38,6 +38,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -94,10 +95,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         LOG.debug("[http] {} {}", request.method(), request.uri());
         try {
             ApiRequest read = ApiRequest.of(request);
+            Optional<ApiResponse> refusal =
+                    router.browsers().refusal(request.headers(), read.path(), channel.localAddress());
             boolean head = request.method().equals(HttpMethod.HEAD);
             return new QueuedRequest(
                     ApiRouter.mayWait(read) ? Phase.WAITING : Phase.WORKING,
-                    () -> authorizeAndHandle(channel, read),
+                    () -> refusal.isPresent()
+                            ? CompletableFuture.completedFuture(refusal.get())
+                            : authorizeAndHandle(channel, read),
                     HttpUtil.isKeepAlive(request),
                     head,
                     request.protocolVersion().isKeepAliveDefault());
@@ -241,6 +246,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         response.headers().forEach(message.headers()::set);
         message.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, response.contentType())
+                // Otherwise any web page could load /report as a script, with a template that hands the data to the
+                // page.
+                .set("x-content-type-options", "nosniff")
                 .set(HttpHeaderNames.CONNECTION, keepAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
     }
 

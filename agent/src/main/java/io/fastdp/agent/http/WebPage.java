@@ -77,8 +77,6 @@ record WebPage(AgentControl agent, MetricsHistory history, WebPageFindings findi
                 "content-security-policy",
                 "default-src 'none'; script-src " + hashes(page, "script") + "; style-src " + hashes(page, "style")
                         + "; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
-                "x-content-type-options",
-                "nosniff",
                 "referrer-policy",
                 "no-referrer",
                 "cache-control",

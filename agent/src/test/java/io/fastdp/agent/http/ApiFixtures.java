@@ -2,6 +2,7 @@ package io.fastdp.agent.http;
 
 import io.fastdp.agent.status.AgentControl;
 import java.util.Map;
+import java.util.Set;
 
 /** The router and the requests that most tests of the HTTP API use. */
 final class ApiFixtures {
@@ -9,7 +10,7 @@ final class ApiFixtures {
 
     /** A router that admits every caller and runs no doctor. */
     static ApiRouter router(AgentControl agent) {
-        return new ApiRouter(agent, WebPageFindings.NodeCheck.NONE, new ApiAccess(false));
+        return new ApiRouter(agent, WebPageFindings.NodeCheck.NONE, new ApiAccess(false), new BrowserGuard(Set.of()));
     }
 
     /** A GET request without parameters or headers. */

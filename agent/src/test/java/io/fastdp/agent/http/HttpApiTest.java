@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,7 +38,7 @@ class HttpApiTest {
     @Test
     void eachListenerServesItsOwnPages() throws IOException {
         LaunchConfig.Listeners options = new LaunchConfig.Listeners(
-                Optional.of(ANY_PORT), Optional.of(ANY_PORT), Optional.of(ANY_PORT), Optional.empty(), false);
+                Optional.of(ANY_PORT), Optional.of(ANY_PORT), Optional.of(ANY_PORT), Optional.empty(), false, Set.of());
 
         try (HttpApi api = HttpApi.open(options, agent, WebPageFindings.NodeCheck.NONE)) {
             assertThat(ask(api, ListenerRole.CONTROL)).startsWith("HTTP/1.1 200 ");
@@ -49,7 +50,7 @@ class HttpApiTest {
     @Test
     void metricsAreServedOnOneMorePortWhileThatIsWanted() throws IOException {
         LaunchConfig.Listeners options = new LaunchConfig.Listeners(
-                Optional.empty(), Optional.empty(), Optional.of(ANY_PORT), Optional.empty(), false);
+                Optional.empty(), Optional.empty(), Optional.of(ANY_PORT), Optional.empty(), false, Set.of());
         int free;
         try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             free = probe.getLocalPort();
@@ -74,7 +75,7 @@ class HttpApiTest {
         try (HttpApi first = HttpApi.open(listener(ANY_PORT), agent, WebPageFindings.NodeCheck.NONE)) {
             ListenAddress taken = new ListenAddress.Tcp("127.0.0.1", port(first, ListenerRole.CONTROL));
             LaunchConfig.Listeners options = new LaunchConfig.Listeners(
-                    Optional.of(ANY_PORT), Optional.of(taken), Optional.empty(), Optional.empty(), false);
+                    Optional.of(ANY_PORT), Optional.of(taken), Optional.empty(), Optional.empty(), false, Set.of());
 
             assertThatThrownBy(() -> HttpApi.open(options, agent, WebPageFindings.NodeCheck.NONE))
                     .isInstanceOf(IOException.class)
@@ -153,7 +154,7 @@ class HttpApiTest {
 
     private static LaunchConfig.Listeners listener(ListenAddress control) {
         return new LaunchConfig.Listeners(
-                Optional.of(control), Optional.empty(), Optional.empty(), Optional.empty(), false);
+                Optional.of(control), Optional.empty(), Optional.empty(), Optional.empty(), false, Set.of());
     }
 
     private static int port(HttpApi api, ListenerRole surface) {

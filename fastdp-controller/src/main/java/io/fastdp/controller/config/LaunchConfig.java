@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -134,11 +135,13 @@ public record LaunchConfig(
      * @param metrics metrics only, {@code --metrics-addr}
      * @param cni Unix socket for the calls of container runtimes, {@code --cni-socket}
      * @param restricted whether only root may change something through the control API, {@code --restrict-api}
+     * @param allowedHosts the {@linkplain HostHeader names} that a browser may use, {@code --http-allowed-hosts}
      */
     public record Listeners(
             Optional<ListenAddress> control,
             Optional<ListenAddress> status,
             Optional<ListenAddress> metrics,
             Optional<Path> cni,
-            boolean restricted) {}
+            boolean restricted,
+            Set<String> allowedHosts) {}
 }

@@ -116,7 +116,8 @@ public final class ClusterOnPage implements StubAgent {
         }
         Optional<ListenAddress> address = ListenAddress.parse("127.0.0.1:" + port);
         HttpApi api = HttpApi.open(
-                new LaunchConfig.Listeners(Optional.empty(), address, Optional.empty(), Optional.empty(), false),
+                new LaunchConfig.Listeners(
+                        Optional.empty(), address, Optional.empty(), Optional.empty(), false, Set.of()),
                 this,
                 () -> new NodeFindings(findings(), List.of()));
         remember(api);

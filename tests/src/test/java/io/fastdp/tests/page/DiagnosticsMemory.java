@@ -16,6 +16,7 @@ import java.lang.management.MemoryMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,12 @@ public final class DiagnosticsMemory {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         ClusterOnPage cluster = ClusterOnPage.of(NODES);
         LaunchConfig.Listeners listeners = new LaunchConfig.Listeners(
-                Optional.empty(), ListenAddress.parse("127.0.0.1:0"), Optional.empty(), Optional.empty(), false);
+                Optional.empty(),
+                ListenAddress.parse("127.0.0.1:0"),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Set.of());
         // What an agent has without them, too.
         try (RouteNetlink route = RouteNetlink.open(NetlinkKernel.host());
                 HttpApi api = HttpApi.open(listeners, cluster, WebPageFindings.NodeCheck.NONE)) {

@@ -1,11 +1,13 @@
 package io.fastdp.agent.cli.launch;
 
+import com.google.common.base.Splitter;
 import com.google.common.net.InetAddresses;
 import io.fastdp.agent.feature.Feature;
 import io.fastdp.agent.feature.Features;
 import io.fastdp.agent.flag.LaunchFlag;
 import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.DatapathOptions;
+import io.fastdp.controller.config.HostHeader;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.controller.config.IsolatedSubnets;
 import io.fastdp.controller.config.LaunchConfig;
@@ -25,9 +27,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -320,7 +324,17 @@ public final class LaunchConfigReader {
                 listener(LaunchFlag.STATUS_ADDR),
                 listener(LaunchFlag.METRICS_ADDR),
                 socket(LaunchFlag.CNI_SOCKET),
-                values.on(LaunchFlag.RESTRICT_API));
+                values.on(LaunchFlag.RESTRICT_API),
+                hostNames(LaunchFlag.HTTP_ALLOWED_HOSTS));
+    }
+
+    private Set<String> hostNames(LaunchFlag flag) throws FlagException {
+        Set<String> names = new HashSet<>();
+        for (String text : Splitter.onPattern("[,\\s]").omitEmptyStrings().split(values.text(flag))) {
+            String fault = flag.dashed() + ": \"" + text + "\" is not a host name; list each name in full";
+            names.add(HostHeader.name(text).orElseThrow(() -> FlagException.fatal(fault)));
+        }
+        return Set.copyOf(names);
     }
 
     private Optional<Path> socket(LaunchFlag flag) throws FlagException {

@@ -160,6 +160,15 @@ class LaunchConfigReaderTest {
     }
 
     @Test
+    void allowedHostsAreNormalisedAndAWildcardIsRefused() throws FlagException {
+        LaunchConfig config = read(Map.of("HTTP_ALLOWED_HOSTS", "One.Example., https://two.example:8443/ node_3,"));
+
+        assertThat(config.listeners().allowedHosts()).containsOnly("one.example", "two.example", "node_3");
+        assertThatThrownBy(() -> read(Map.of(), "--http-allowed-hosts=*.example"))
+                .hasMessageContaining("--http-allowed-hosts: \"*.example\" is not a host name");
+    }
+
+    @Test
     void aBadVariableIsNamed() {
         assertThatThrownBy(() -> read(Map.of("WEAVE_MTU", "big")))
                 .isInstanceOf(FlagException.class)

@@ -41,6 +41,7 @@ class LaunchFlagTest {
             hostname-match TEXT "(.*)"
             hostname-replacement TEXT "$1"
             http-addr TEXT "127.0.0.1:6784"
+            http-allowed-hosts TEXT ""
             ipalloc-default-subnet TEXT ""
             ipalloc-init TEXT ""
             ipalloc-range TEXT "10.32.0.0/12"
@@ -132,6 +133,7 @@ class LaunchFlagTest {
                         "WEAVE_HTTP_ADDR http-addr",
                         "WEAVE_STATUS_ADDR status-addr",
                         "WEAVE_METRICS_ADDR metrics-addr",
+                        "HTTP_ALLOWED_HOSTS http-allowed-hosts",
                         "IPALLOC_RANGE6 ipalloc-range6",
                         "DIRECT_ROUTING direct-routing",
                         "EBPF ebpf",

@@ -28,6 +28,7 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
@@ -49,7 +50,12 @@ final class AddressServer {
         host.start(new AllocatorEvent.Start(Optional.empty(), false));
         HttpApi.open(
                 new LaunchConfig.Listeners(
-                        ListenAddress.parse(arguments[0]), Optional.empty(), Optional.empty(), Optional.empty(), false),
+                        ListenAddress.parse(arguments[0]),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        Set.of()),
                 new Answering(host),
                 WebPageFindings.NodeCheck.NONE);
         new CountDownLatch(1).await();
