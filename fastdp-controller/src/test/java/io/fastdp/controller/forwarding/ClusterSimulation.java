@@ -309,8 +309,11 @@ final class ClusterSimulation {
 
     /** Asserts that each container's unicast frames reach each other container exactly once. */
     void assertDelivery() {
-        forEachPair((from, to) ->
-                assertThat(send(from, to)).as("frame from %d to %d", from, to).containsExactly(to));
+        forEachPair(this::assertDelivery);
+    }
+
+    void assertDelivery(int from, int to) {
+        assertThat(send(from, to)).as("frame from %d to %d", from, to).containsExactly(to);
     }
 
     /** Asserts that each container's broadcasts reach all other nodes. */

@@ -132,6 +132,55 @@ class HeldPeersSimulationTest {
         });
     }
 
+    /** Node 1 depends on node 2, which reaches node 3 only through node 4 for a while. */
+    @InKernel
+    void theDetourOfARestartedRelayCarriesTheFramesOfAnAbsentNode(Kind kind) {
+        ClusterSimulation cluster = new ClusterSimulation(kind, true, 4, "1-2 2-3 2-4 3-4", new Random(1));
+        kill(cluster, 2);
+        cluster.run(5000, cluster::assertDelivery);
+
+        cluster.start(2);
+        cluster.connect(2, 4);
+
+        cluster.run(60_000, GOSSIP, cluster::assertDelivery);
+    }
+
+    @InKernel
+    void aLinkThatFailsWhileAnAgentIsDownMakesNoLoop(Kind kind) {
+        simulate(kind, false, (cluster, size, random) -> {
+            int node = 1 + random.nextInt(size);
+            int relay = cluster.neighbours(node).get(0);
+            kill(cluster, node);
+            cluster.run(1000, GOSSIP, cluster::assertDelivery);
+
+            List<Integer> others = cluster.neighbours(relay);
+            if (!others.isEmpty()) {
+                int other = others.get(random.nextInt(others.size()));
+                cluster.cut(relay, other);
+                cluster.disconnect(relay, other, CloseReason.TIMEOUT, TIMEOUT);
+            }
+
+            cluster.run(60_000, GOSSIP, cluster::assertNoLoop);
+        });
+    }
+
+    /** Node 1 keeps sending to node 2, whose detour passes node 3. That may be a neighbour of node 1. */
+    @InKernel
+    void theDetourAroundAFailedLinkCarriesTheFramesOfAStoppedAgent(Kind kind) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            String edges = "1-2 2-3 2-4 3-4" + (seed % 2 == 0 ? "" : " 1-3");
+            ClusterSimulation cluster = new ClusterSimulation(kind, true, 4, edges, new Random(seed));
+            kill(cluster, 1);
+            cluster.run(30_000, GOSSIP, cluster::assertDelivery);
+
+            cluster.cut(2, 4);
+            cluster.disconnect(2, 4, CloseReason.TIMEOUT, TIMEOUT);
+            cluster.run(TIMEOUT + 2 * GOSSIP, GOSSIP, cluster::assertNoLoop);
+
+            cluster.assertDelivery(1, 4);
+        }
+    }
+
     @Test
     void framesForALostPeerDoNotLoopOverSleeve() {
         for (boolean full : new boolean[] {true, false}) {

@@ -2,10 +2,13 @@ package io.fastdp.controller.forwarding.plan;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
+import com.google.common.collect.Streams;
 import io.fastdp.controller.forwarding.ActionBuilder;
 import io.fastdp.controller.forwarding.ForwardingState;
+import io.fastdp.controller.forwarding.HeldPeer;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NextHop;
 import io.fastdp.controller.forwarding.path.VxlanPath;
@@ -15,8 +18,10 @@ import io.fastdp.controller.forwarding.routing.RoutingTable;
 import io.fastdp.controller.forwarding.routing.RoutingTable.PeerEntry;
 import io.fastdp.controller.forwarding.routing.TunnelId;
 import io.fastdp.mesh.peer.PeerName;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +32,9 @@ import java.util.Set;
  * Pure; an instance computes one plan.
  */
 final class TunnelPlanner {
+    /** Each costs two devices, and many peers of a large cluster are absent while its nodes connect. */
+    static final int MAX_STANDBY_RELAYS = 128;
+
     private final ForwardingState state;
     private final ActionBuilder builder;
     private final RoutingTable routes;
@@ -46,7 +54,45 @@ final class TunnelPlanner {
                 planRelay(relay.source(), relay.destination());
             }
         }
+        planStandbyRelays();
         return new TunnelPlan(ImmutableMap.copyOf(tunnels));
+    }
+
+    /**
+     * The mesh computes no routes from a peer that it has lost, whose kernel still sends to its last relay. If that relay
+     * takes a detour, the frames follow the relay's own, and so may pass this node towards any destination for which it
+     * relays. A lost neighbour comes last, because it has most likely reached the destination without a relay.
+     */
+    private void planStandbyRelays() {
+        List<PeerName> sources = state.held().byName().values().stream()
+                .map(HeldPeer::entry)
+                .filter(entry -> state.live().peer(entry.name()).isEmpty())
+                .sorted(Comparator.comparing(PeerEntry::isNeighbour))
+                .map(PeerEntry::name)
+                .toList();
+        if (sources.isEmpty()) {
+            return;
+        }
+        Set<PeerName> destinations = Streams.concat(state.live().relays().stream(), state.drainingRelays().stream())
+                .map(RoutingTable.Relay::destination)
+                .filter(state.live().peers()::containsKey)
+                .collect(ImmutableSortedSet.toImmutableSortedSet(Comparator.naturalOrder()));
+        int limit = tunnels.size() + 2 * MAX_STANDBY_RELAYS;
+        for (PeerName source : sources) {
+            for (PeerName destination : destinations) {
+                if (tunnels.size() + 2 > limit) {
+                    return;
+                }
+                planRelayed(source, destination);
+                planSender(destination, source);
+            }
+        }
+    }
+
+    /** A device that only sends the frames of the reverse direction, and drops those that it receives. */
+    private void planSender(PeerName source, PeerName destination) {
+        Optional<VxlanPath> back = sending(source);
+        back.ifPresent(path -> put(source, destination, path, back, Set.of(), ImmutableSet.of()));
     }
 
     private void planPeer(PeerEntry peer) {
