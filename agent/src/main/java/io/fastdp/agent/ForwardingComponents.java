@@ -17,6 +17,7 @@ import io.fastdp.controller.loop.EndpointMoveCounter;
 import io.fastdp.controller.loop.EventQueue;
 import io.fastdp.controller.membership.PathRevoker;
 import io.fastdp.controller.mtu.PodMtuReconciler;
+import io.fastdp.controller.overlay.HeldPeerRedialler;
 import io.fastdp.controller.overlay.OverlaySwitch;
 import io.fastdp.controller.state.KnownPeers;
 import io.fastdp.dns.DnsService;
@@ -58,6 +59,10 @@ record ForwardingComponents(
     void startMaintenance(EventQueue queue, AlignedClock clock) {
         programmer.every(AlignedClock.INTERVAL, "clock", clock::align);
         programmer.every(BacklogLogger.INTERVAL, "event backlog", new BacklogLogger(queue, loop::hang));
+        programmer.every(
+                HeldPeerRedialler.INTERVAL,
+                "held peers",
+                new HeldPeerRedialler(loop::state, clock, mesh::networkChanged)::run);
         programmer.every(PRUNE_INTERVAL, "stale announcements", () -> {
             RoutingTable now = loop.state().routingTable();
             gossip.prune(peer -> now.peer(peer).isEmpty());

@@ -65,6 +65,11 @@ final class EffectiveRoutes {
         return live.peers().containsKey(peer) && !isSuspect(peer);
     }
 
+    /** Whether some connection leads to a peer, even if it is not established. */
+    boolean isInTopology(PeerName peer) {
+        return suspects.view().flatMap(view -> view.topology().peer(peer)).isPresent();
+    }
+
     DrainingRelays draining() {
         return draining;
     }

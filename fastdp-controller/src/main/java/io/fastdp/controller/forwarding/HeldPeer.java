@@ -23,7 +23,7 @@ import java.util.Optional;
  *     or next hop
  * @param closed whether the connection to its next hop was closed, so that nothing suggests a fault of its old path
  * @param preferUntil until this time its old path is preferred, even if the mesh knows another path to it
- * @param forgetAt when it is removed from the routing table at the latest
+ * @param forgetAt when it is removed from the routing table, unless it is reconnecting then
  */
 public record HeldPeer(
         PeerEntry entry,
@@ -38,13 +38,31 @@ public record HeldPeer(
     public Duration releaseAt(ForwardingState state) {
         PeerName name = entry.name();
         Optional<PeerEntry> known = state.live().peer(name);
-        if (known.isEmpty() || known.get().nextHop().equals(entry.nextHop()) || isBypassed(state.mesh())) {
+        if (known.isEmpty()) {
+            return isReconnecting(state) ? extendedDeadline() : forgetAt;
+        }
+        if (known.get().nextHop().equals(entry.nextHop())) {
+            return extendedDeadline();
+        }
+        if (isBypassed(state.mesh())) {
             return forgetAt;
         }
         if (!state.mesh().isSuspect(name)) {
-            return leadsBack(state.live()) ? Duration.ZERO : Comparators.min(preferUntil, forgetAt);
+            return leadsBack(state.live()) ? Duration.ZERO : Comparators.min(preferUntil, extendedDeadline());
         }
         return state.endpoints().announcing().contains(name) ? forgetAt : weaveNetDeadline();
+    }
+
+    /** Whether a connection that leads to the peer has passed its handshake, here or elsewhere, and gives no route yet. */
+    private boolean isReconnecting(ForwardingState state) {
+        PeerName hop = entry.nextHop();
+        return state.mesh().isInTopology(entry.name())
+                || (state.links().to(hop).isPresent() && state.live().peer(hop).isEmpty());
+    }
+
+    /** When a peer that is reconnecting is released at the latest. */
+    Duration extendedDeadline() {
+        return forgetAt.plus(HeldPeers.EXTENSION);
     }
 
     /**

@@ -34,6 +34,9 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
     /** How long a lost peer is held: longer than any upgrade of a node's agent takes. */
     static final Duration LINGER = NeighbourPaths.HOLD_TIME;
 
+    /** How much longer a peer is held while it reconnects: the time that a new path has for its first heartbeat. */
+    static final Duration EXTENSION = Duration.ofMinutes(1);
+
     /**
      * How long the old path is preferred over a detour of the mesh after a connection was closed, and again after the
      * peer's return. It allows for several attempts to reconnect.
@@ -158,7 +161,9 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
             return Optional.empty();
         }
         return byName.values().stream()
-                .flatMap(held -> List.of(held.preferUntil(), held.weaveNetDeadline(), held.forgetAt()).stream())
+                .flatMap(held ->
+                        List.of(held.preferUntil(), held.weaveNetDeadline(), held.forgetAt(), held.extendedDeadline())
+                                .stream())
                 .filter(at -> at.compareTo(now) > 0)
                 .min(Duration::compareTo);
     }

@@ -225,12 +225,17 @@ final class ClusterSimulation {
     }
 
     void connect(int one, int other) {
+        connect(one, other, MAX_DELAY);
+    }
+
+    /** Each end verifies the path at a random time within the limit, as when its keys or heartbeats are delayed. */
+    void connect(int one, int other, int limit) {
         log(one + " connects to " + other);
         workingConnections.add(Set.of(one, other));
         member(one).prepare(other);
         member(other).prepare(one);
-        after(random.nextInt(MAX_DELAY), () -> member(one).establish(other));
-        after(random.nextInt(MAX_DELAY), () -> member(other).establish(one));
+        after(random.nextInt(limit), () -> member(one).establish(other));
+        after(random.nextInt(limit), () -> member(other).establish(one));
     }
 
     /** Breaks a connection. Each end that runs notices that at a random time within the limit. */

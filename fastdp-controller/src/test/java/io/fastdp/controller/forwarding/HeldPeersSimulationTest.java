@@ -85,6 +85,28 @@ class HeldPeersSimulationTest {
         });
     }
 
+    /** The first connection begins just before the first hold expires. The others follow while it is verified. */
+    @InKernel
+    void aSlowReconnectionAtTheEndOfTheHoldInterruptsNoPathForLongerThanGossipTakes(Kind kind) {
+        for (boolean full : new boolean[] {true, false}) {
+            simulate(kind, full, (cluster, size, random) -> {
+                int node = 1 + random.nextInt(size);
+                List<Integer> peers = cluster.neighbours(node);
+                int limit = random.nextBoolean() ? CLOSE : TIMEOUT;
+                peers.forEach(peer -> cluster.disconnect(node, peer, CloseReason.TIMEOUT, limit));
+                cluster.run(HeldPeers.LINGER.toMillis() - GOSSIP, GOSSIP, cluster::assertNoLoop);
+
+                peers.forEach(peer -> cluster.after(
+                        full && !peer.equals(peers.get(0)) ? random.nextInt(20_000) : 0,
+                        () -> cluster.connect(node, peer, 30_000)));
+
+                cluster.run(90_000, GOSSIP, cluster::assertDelivery);
+                cluster.assertBroadcasts();
+                cluster.assertNothingIsLeft();
+            });
+        }
+    }
+
     @InKernel
     void aPeerWhoseConnectionsAllTimeOutStaysReachableThroughRelays(Kind kind) {
         simulate(kind, false, (cluster, size, random) -> {

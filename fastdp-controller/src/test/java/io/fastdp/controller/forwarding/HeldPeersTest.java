@@ -92,6 +92,37 @@ class HeldPeersTest {
     }
 
     @Test
+    void connectionThatIsNeverEstablishedExtendsTheHoldByAMinute() {
+        ForwardingFixture scene = reconnectingAtTheEndOfTheHold();
+
+        scene.pass(HeldPeers.EXTENSION);
+        assertThat(scene.flows(Purpose.TO_ENDPOINT)).isNotEmpty();
+
+        scene.pass(Duration.ofSeconds(1));
+        assertThat(scene.flows(Purpose.TO_ENDPOINT)).isEmpty();
+    }
+
+    @Test
+    void extendedHoldEndsWithTheNewConnection() {
+        ForwardingFixture scene = reconnectingAtTheEndOfTheHold();
+        scene.pass(Duration.ofSeconds(5));
+
+        scene.stop(2, CloseReason.TIMEOUT);
+
+        assertThat(scene.state.held()).isEqualTo(HeldPeers.NONE);
+    }
+
+    private static ForwardingFixture reconnectingAtTheEndOfTheHold() {
+        ForwardingFixture scene = ForwardingFixture.in("1-2", 1);
+        scene.announce(1, new int[] {2, 1});
+        scene.stop(2, CloseReason.TIMEOUT);
+        scene.mesh("");
+        scene.pass(HeldPeers.LINGER.minusSeconds(1));
+        scene.prepare(2);
+        return scene;
+    }
+
+    @Test
     void lateViewOfAReplacedConnectionCausesNoDetour() {
         ForwardingFixture scene = ForwardingFixture.in(TRIANGLE, 1);
         scene.announce(1, new int[] {2, 1});

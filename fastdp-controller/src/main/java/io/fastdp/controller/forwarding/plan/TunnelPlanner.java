@@ -33,7 +33,7 @@ import java.util.Set;
  */
 final class TunnelPlanner {
     /** Each costs two devices, and many peers of a large cluster are absent while its nodes connect. */
-    static final int MAX_STANDBY_RELAYS = 128;
+    private static final int MAX_STANDBY_RELAYS = 128;
 
     private final ForwardingState state;
     private final ActionBuilder builder;
