@@ -118,7 +118,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
         Duration end = timing.now().plus(timeout);
         while (true) {
             try {
-                NodeList nodes = api.nodes();
+                NodeList nodes = api.nodes(timeout, timing::sleep);
                 Optional<PeerList> members = members();
                 return nodes.others(
                         new NodeList.LocalNode(node, ownAddresses.get()),
@@ -174,7 +174,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
 
     @Override
     public List<String> podCidrs() throws IOException {
-        return api.nodes().nodes().stream()
+        return api.nodes(REQUEST_TIMEOUT, timing::sleep).nodes().stream()
                 .flatMap(node -> node.podCidrs().stream())
                 .toList();
     }
@@ -194,7 +194,7 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
                 .findFirst();
         Set<String> ours = ownAddresses.get();
         return other.isPresent()
-                ? api.nodes().nodes().stream()
+                ? api.nodes(REQUEST_TIMEOUT, timing::sleep).nodes().stream()
                         .filter(node -> node.name().equals(other.get()) && node.isReady())
                         // This node itself, under an earlier name.
                         .filter(node -> node.addresses().stream().noneMatch(ours::contains))

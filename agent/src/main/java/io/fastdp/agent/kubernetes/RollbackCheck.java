@@ -44,7 +44,7 @@ record RollbackCheck(ApiServerClient api, String dbPrefix) {
                 AtomicFile.write(marker(), "ok\n");
                 return;
             } catch (ApiException e) {
-                if (e.isForbidden()) {
+                if (e.isForbidden() && lacksOnlyDaemonSetPermission()) {
                     return;
                 }
             } catch (IOException e) {
@@ -65,13 +65,25 @@ record RollbackCheck(ApiServerClient api, String dbPrefix) {
         }
     }
 
+    /**
+     * Confirms a refusal by asking again after another request has succeeded. Every request is forbidden while the server
+     * has not read its roles yet, and after the whole manifest was deleted.
+     */
+    private boolean lacksOnlyDaemonSetPermission() {
+        boolean readsPeerList = false;
+        try {
+            api.peerList();
+            readsPeerList = true;
+            api.nextContainers();
+            return false;
+        } catch (ApiException e) {
+            return readsPeerList && e.isForbidden();
+        }
+    }
+
     private boolean lostOnlyDaemonSetPermission() {
         try {
-            if (!Files.exists(marker())) {
-                return false;
-            }
-            api.peerList(); // also forbidden if the whole manifest was deleted
-            return Files.deleteIfExists(marker());
+            return Files.exists(marker()) && lacksOnlyDaemonSetPermission() && Files.deleteIfExists(marker());
         } catch (IOException e) {
             LOG.debug("Cannot detect a rollback: {}", e.getMessage());
             return false;

@@ -91,7 +91,8 @@ public final class ServiceRangeDiscovery {
         try {
             Optional<List<String>> listed = cluster.serviceCidrs();
             if (listed.isEmpty()) {
-                learn(parse(kubeadm), "Kubernetes lists them only since 1.33");
+                // kubeadm's configuration is also empty if it could not be read.
+                learn(kubeadm.isEmpty() ? saved : parse(kubeadm), "Kubernetes lists them only since 1.33");
             } else if (listed.get().isEmpty()) {
                 useFallback(kubeadm, "the cluster has no ServiceCIDR object");
             } else {

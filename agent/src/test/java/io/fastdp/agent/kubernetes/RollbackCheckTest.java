@@ -1,5 +1,6 @@
 package io.fastdp.agent.kubernetes;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.kubernetes.api.ApiServerClient;
@@ -97,6 +98,16 @@ class RollbackCheckTest {
         deploy("weave");
         rollback.recordPermission(new KubernetesIntegration.SystemTiming());
         forbid("/");
+
+        assertThat(rollback.isWeaveNetNext()).isFalse();
+    }
+
+    @Test
+    void refusalOfAStartingServerProvesNothing() throws Exception {
+        deploy("weave");
+        rollback.recordPermission(new KubernetesIntegration.SystemTiming());
+        AtomicBoolean isStarting = new AtomicBoolean(true);
+        server.failing(request -> Optional.of(Fault.status(403)).filter(fault -> isStarting.getAndSet(false)));
 
         assertThat(rollback.isWeaveNetNext()).isFalse();
     }

@@ -56,6 +56,13 @@ class ServiceRangeDiscoveryTest {
     }
 
     @Test
+    void savedRangeOfAnOlderClusterStaysWhileKubeadmsCannotBeRead() throws IOException {
+        start("10.32.0.1", TOO_OLD, "10.32.0.0/14");
+
+        assertThat(start("10.32.0.1", TOO_OLD)).isEqualTo("[10.32.0.0/14]");
+    }
+
+    @Test
     void deletedRangeIsForgotten() throws IOException {
         start("10.96.0.1", listing("10.96.0.0/12", "10.45.0.0/16"));
         start("10.96.0.1", listing("10.96.0.0/12"));

@@ -139,7 +139,7 @@ public final class PeerListReconciler implements Runnable {
     private void reconcile() throws ApiException, InterruptedException {
         PeerList before = join();
         members = Optional.of(before);
-        NodeList present = api.nodes();
+        NodeList present = api.nodes(RESYNC_INTERVAL, timing::sleep);
         reportNetwork(present);
         reclaim(before, present);
     }

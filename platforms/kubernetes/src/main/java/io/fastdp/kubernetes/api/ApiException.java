@@ -16,6 +16,7 @@ public final class ApiException extends IOException {
     /** The status of a request without a response. */
     static final int NO_RESPONSE = 0;
 
+    private static final int BAD_REQUEST = 400;
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 409;
@@ -74,6 +75,11 @@ public final class ApiException extends IOException {
     /** Whether the requested version is too old to list changes from. */
     public boolean isGone() {
         return status == GONE;
+    }
+
+    /** Whether a paged list must start over, because its continue token has expired or is not valid for this server. */
+    public boolean endsList() {
+        return status == GONE || status == BAD_REQUEST;
     }
 
     /** HTTP status; 0 if there was no response. */

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * The agent's typed requests to the Kubernetes API server: nodes, pods, ConfigMaps, the DaemonSet and events. Thread-safe;
- * each call blocks for a bounded time and is not retried.
+ * each call blocks for a bounded time, and is not retried unless its comment says so.
  */
 public final class ApiServerClient {
     private static final String NODES = "/api/v1/nodes";
@@ -114,17 +114,54 @@ public final class ApiServerClient {
         return config.ownAddress();
     }
 
+    /** Waits before a request is repeated. */
+    public interface Sleeper {
+        void sleep(Duration time) throws InterruptedException;
+    }
+
     /** All nodes. */
     public NodeList nodes() throws ApiException {
+        return nodes(Duration.ZERO, time -> {});
+    }
+
+    /**
+     * All nodes. Once the first page has arrived, a failed request is repeated, so that a busy server does not have to send
+     * the earlier pages again.
+     *
+     * @param timeout how long to wait in total between the attempts for one page
+     */
+    public NodeList nodes(Duration timeout, Sleeper sleeper) throws ApiException {
         List<ClusterNode> nodes = new ArrayList<>();
         String next = "";
         while (true) {
             String target = NODES + "?limit=" + PAGE + (next.isEmpty() ? "" : "&continue=" + encoded(next));
-            ObjectList page = get("list nodes", target, NODE_FIELDS, ObjectList.class);
+            ObjectList page = nodePage(target, next.isEmpty() ? Duration.ZERO : timeout, sleeper);
             page.itemsAs(NodeObject.class).forEach(node -> nodes.add(ClusterNode.of(node)));
             next = page.metadata().next();
             if (next.isEmpty()) {
                 return new NodeList(nodes);
+            }
+        }
+    }
+
+    private ObjectList nodePage(String target, Duration timeout, Sleeper sleeper) throws ApiException {
+        ApiBackoff backoff = new ApiBackoff(Math::random);
+        Duration left = timeout;
+        while (true) {
+            try {
+                return get("list nodes", target, NODE_FIELDS, ObjectList.class);
+            } catch (ApiException e) {
+                Duration delay = backoff.after(e);
+                left = left.minus(delay);
+                if (e.endsList() || left.isNegative()) {
+                    throw e;
+                }
+                try {
+                    sleeper.sleep(delay);
+                } catch (InterruptedException interrupted) {
+                    Thread.currentThread().interrupt();
+                    throw e;
+                }
             }
         }
     }

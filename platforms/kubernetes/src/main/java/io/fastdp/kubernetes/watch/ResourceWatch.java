@@ -50,6 +50,10 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     private final WatchAvailability availability;
     private final ApiBackoff backoff =
             new ApiBackoff(() -> ThreadLocalRandom.current().nextDouble());
+    /** For the later pages of a list, which must all arrive before their token expires. Each page resets it. */
+    private final ApiBackoff pageBackoff =
+            new ApiBackoff(() -> ThreadLocalRandom.current().nextDouble());
+
     private final byte[] octets = new byte[1 << 14];
 
     /** The version from which to watch; empty if all objects must be listed first. */
@@ -60,6 +64,9 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     private String apiVersion = "v1";
     /** For a custom resource, the API versions that the latest discovery has found and that were not tried yet. */
     private final Queue<String> untried = new ArrayDeque<>();
+
+    /** The answer about a custom resource after which a {@link ServerProbe} has succeeded. */
+    private Answer probedAfter = Answer.NONE;
 
     private ObjectParser parser;
     private ListItemSplitter items;
@@ -77,6 +84,13 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
     private boolean hasEvents;
     private boolean hasBookmarks;
     private long skipped;
+
+    /** The answers that count only if the server repeats them after a successful probe. */
+    private enum Answer {
+        NONE,
+        ABSENT,
+        FORBIDDEN
+    }
 
     /** Sends no request yet. */
     ResourceWatch(
@@ -141,11 +155,32 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
             listOrWatch();
             return;
         }
+        if (probedAfter != Answer.ABSENT) {
+            probe(Answer.ABSENT);
+            return;
+        }
         known.beginList();
         known.endList();
         availability.watching();
         backoff.reset();
         schedule(Comparators.min(DISCOVERY_INTERVAL, limits.watchTime()), this::sendRequest);
+    }
+
+    /** Repeats the request that got this answer, once the server has shown that it works. */
+    private void probe(Answer answer) {
+        probedAfter = Answer.NONE;
+        Runnable onSuccess = () -> {
+            stop();
+            probedAfter = answer;
+            sendRequest();
+        };
+        send(ServerProbe.WHAT, ServerProbe.TARGET, "application/json", new ServerProbe(onSuccess, this::probeFailed));
+    }
+
+    private void probeFailed(ApiException failure) {
+        stop();
+        availability.failed(failure, false);
+        schedule(backoff.after(failure), this::sendRequest);
     }
 
     private void listOrWatch() {
@@ -270,6 +305,8 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
             return;
         }
         availability.listSucceeded();
+        pageBackoff.reset();
+        probedAfter = Answer.NONE;
         next = metadata.next();
         if (next.isEmpty()) {
             version = metadata.resourceVersion();
@@ -290,23 +327,35 @@ final class ResourceWatch implements ResponseListener, ObjectParser.Reader, Clos
             }
             return;
         }
-        if (resource.isOptional() && (failure.isForbidden() || failure.isNotFound())) {
-            // This lasts until the cluster or its role is upgraded.
+        if (resource.isOptional() && failure.isNotFound()) {
+            // This lasts until the cluster is upgraded.
             LOG.debug("{}; retrying later", failure.getMessage());
             relist();
             schedule(limits.watchTime(), this::sendRequest);
-            return;
+        } else if (resource.isCustom() && failure.isForbidden() && isListing() && probedAfter != Answer.FORBIDDEN) {
+            probe(Answer.FORBIDDEN);
+        } else {
+            retry(failure);
+        }
+    }
+
+    private void retry(ApiException failure) {
+        if (!failure.isForbidden()) {
+            probedAfter = Answer.NONE; // the server may be restarting
         }
         if (!isListing() && !isShort()) {
             backoff.reset();
         }
-        if (failure.isGone()) {
-            LOG.debug("{}; relisting", failure.getMessage());
-            relist();
-        } else if (availability.failed(failure) && (isListing() || failure.isForbidden())) {
-            relist(); // the continue token may be invalid, or the role may permit only lists
+        boolean isExpected = (failure.isGone() && !isListing()) || (failure.isForbidden() && resource.isOptional());
+        if (isExpected) {
+            LOG.debug("{}; retrying", failure.getMessage());
         }
-        schedule(backoff.after(failure), this::sendRequest);
+        boolean isLasting = isExpected || availability.failed(failure, failure.isForbidden());
+        // A role that may not watch may still permit lists.
+        if (isListing() ? failure.endsList() : failure.isGone() || (isLasting && failure.isForbidden())) {
+            relist();
+        }
+        schedule((next.isEmpty() ? backoff : pageBackoff).after(failure), this::sendRequest);
     }
 
     @Override

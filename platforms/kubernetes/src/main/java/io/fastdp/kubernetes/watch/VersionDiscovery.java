@@ -60,6 +60,10 @@ final class VersionDiscovery implements ResponseListener {
             onFailure.accept(ApiException.unreadable(what(), e));
             return;
         }
+        if (served.isEmpty()) {
+            onFailure.accept(ApiException.unreadable(what(), new IOException("it is not an API group")));
+            return;
+        }
         onVersions.accept(resource.customVersions().stream()
                 .filter(each -> served.contains(new Version(each)))
                 .toList());

@@ -29,17 +29,18 @@ final class WatchAvailability {
     /**
      * Records a failed request.
      *
+     * @param lacksPermission whether the failure means that the role does not grant access to this resource
      * @return whether the previous request failed, too
      */
-    boolean failed(ApiException failure) {
+    boolean failed(ApiException failure, boolean lacksPermission) {
         failures++;
         if (failures == 1 && !isDown) {
             since = Instant.now();
         }
         boolean isLasting = failures >= FAILURE_THRESHOLD;
-        if (isLasting && (!isDown || (failure.isForbidden() && !isForbidden))) {
+        if (isLasting && (!isDown || (lacksPermission && !isForbidden))) {
             isDown = true;
-            isForbidden = failure.isForbidden();
+            isForbidden = lacksPermission;
             String why = failure.getMessage()
                     + (isForbidden ? "; the agent's role must grant " + resource.permission() : "");
             LOG.warn("{}; retrying, packet forwarding is not affected", why);

@@ -39,7 +39,10 @@ public interface WatchListener {
      */
     default void disconnected(Instant since, String why) {}
 
-    /** The same, because the agent's role lacks a permission. That lasts until an operator grants it. */
+    /**
+     * The same, because the server refuses the agent's role. That may last until an operator grants a permission, and says
+     * nothing about which objects exist.
+     */
     default void forbidden(Instant since, String why) {
         disconnected(since, why);
     }

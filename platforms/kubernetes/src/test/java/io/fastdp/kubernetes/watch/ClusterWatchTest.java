@@ -20,9 +20,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the watch against a fake API server over real HTTP, with shortened delays. */
 class ClusterWatchTest {
@@ -122,6 +125,34 @@ class ClusterWatchTest {
         until(() -> pods.news().stream().anyMatch(news -> news.contains("must grant list and watch on things")));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {403, 404})
+    void serverThatRefusesEverythingSaysNothingAboutACustomResource(int status) {
+        server.define("example.org", "things", "v1");
+        server.put("things", Map.of("metadata", Map.of("name", "one")));
+        watchThings();
+        until(() -> server.watches() == 1);
+
+        server.failing(request -> Optional.of(Fault.status(status)));
+        server.cutWatches();
+        until(() -> requests("/apis/example.org").size() > 12);
+        server.failing(request -> Optional.empty());
+
+        until(() -> pods.news().contains("back"));
+        assertThat(pods.news()).doesNotContain("deleted one");
+    }
+
+    @Test
+    void startingServerIsNotTakenForAMissingPermission() {
+        server.define("example.org", "things", "v1");
+        server.failing(request -> Optional.of(Fault.status(403)));
+
+        watchThings();
+
+        until(() -> requests("things").size() > 4);
+        assertThat(pods.news()).singleElement().asString().contains("403").doesNotContain("must grant");
+    }
+
     private void watchThings() {
         new ClusterWatch(api, LIMITS, timer)
                 .watch(WatchedResource.custom("things", "example.org", List.of("v1alpha1", "v1"), "spec"), pods);
@@ -200,6 +231,55 @@ class ClusterWatchTest {
 
         assertThat(pods.versions()).hasSize(9).doesNotContainKey("default/p0");
         assertThat(requests("limit=")).hasSize(2 + 1 + 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 403, 429, 503})
+    void failedPageIsRepeatedWithItsToken(int status) {
+        putPods(10);
+        failLaterPages(status);
+
+        watch(LIMITS);
+
+        assertThat(pods.versions()).hasSize(10);
+        assertThat(server.requests()).containsOnlyOnce("GET /api/v1/pods?limit=3");
+    }
+
+    @Test
+    void listWithAnInvalidTokenStartsAgain() {
+        putPods(4);
+        server.failing(request -> Optional.of(Fault.status(400))
+                .filter(fault ->
+                        request.contains("continue=") && requests("limit=").size() == 2));
+
+        watch(LIMITS);
+
+        assertThat(requests("limit=")).hasSize(2 + 2);
+    }
+
+    @Test
+    void listThatKeepsExpiringIsAnOutage() {
+        server.failing(request -> Optional.of(Fault.status(410)));
+
+        new ClusterWatch(api, LIMITS, timer).watch(WatchedResource.pods(), pods);
+
+        until(() -> pods.news().contains("away: list pods: the API server returned 410 as the test wishes"));
+    }
+
+    @Test
+    void singleListOfNodesRepeatsAFailedPageWithItsToken() throws IOException {
+        IntStream.range(0, 120).forEach(i -> server.putNode("node-" + i, "192.0.2." + i));
+        failLaterPages(429);
+
+        assertThat(api.nodes(Duration.ofMinutes(1), time -> {}).nodes()).hasSize(120);
+        assertThat(server.requests()).containsOnlyOnce("GET /api/v1/nodes?limit=50");
+    }
+
+    /** Lets only every fifth request for a later page succeed. */
+    private void failLaterPages(int status) {
+        server.failing(request -> Optional.of(Fault.status(status))
+                .filter(fault ->
+                        request.contains("continue=") && requests("continue=").size() % 5 != 0));
     }
 
     /** The second list shows a later revision than the first. */
