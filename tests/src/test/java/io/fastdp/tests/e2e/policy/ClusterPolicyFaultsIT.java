@@ -4,15 +4,19 @@ import static io.fastdp.tests.lab.policy.BuildJobNetwork.resolve;
 
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.netlink.NetworkNamespace;
+import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
+import io.fastdp.tests.lab.policy.ForbiddenConnections;
 import io.fastdp.tests.lab.policy.LabDnsServer;
+import io.fastdp.tests.lab.policy.RandomApiFaults;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Random faults of a node with cluster policies. During and after each, DNS and every known address work, and other
- * addresses are blocked. After each, a new name works at the first attempt.
+ * Random faults of two nodes with cluster policies, and of their API server. No forbidden connection passes at any time.
+ * During and after each fault, DNS and every known address work. After each, a new name works at the first attempt.
  */
 @AnyKernel
 @Thorough
@@ -36,6 +40,10 @@ class ClusterPolicyFaultsIT {
         KILL,
         RESTART,
         RESTART_WHILE_CLUSTER_POLICIES_FAIL,
+        RESTART_WHILE_REQUESTS_FAIL,
+        RESTART_WITHOUT_PERMISSION,
+        OVERLAPPING_RESTARTS,
+        REQUESTS_FAIL,
         FREEZE,
         API_OUTAGE,
         DELETED_TABLE,
@@ -47,6 +55,8 @@ class ClusterPolicyFaultsIT {
     private final List<String> known = new ArrayList<>();
     private final Random random = new Random();
     private BuildJobNetwork network;
+    private KubernetesNode second;
+    private String[] variables;
     private int names;
     private int checks;
 
@@ -57,11 +67,17 @@ class ClusterPolicyFaultsIT {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
-    void rulesHoldThroughFaults(int seed) throws IOException {
+    void rulesHoldThroughFaults(int seed) throws IOException, InterruptedException {
         random.setSeed(seed);
-        try (BuildJobNetwork opened = new BuildJobNetwork("EBPF=" + (seed % 2 == 0))) {
+        String ebpf = "EBPF=" + (seed % 2 == 0);
+        variables = new String[] {ebpf, "IPALLOC_RANGE6=" + Lab.IPV6_RANGE};
+        try (BuildJobNetwork opened = new BuildJobNetwork(ebpf)) {
             network = opened;
             network.start(false);
+            second = new KubernetesNode(network.kubernetes());
+            second.launch(variables);
+            second.awaitEnforced();
+            ForbiddenConnections forbidden = new ForbiddenConnections(network.kubernetes(), second);
             for (int step = 0; step < STEPS; step++) {
                 network.inPod(() -> {
                     known.add(resolve(++names + ".ok.test"));
@@ -69,7 +85,11 @@ class ClusterPolicyFaultsIT {
                 });
                 Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
                 System.out.println("seed " + seed + ", step " + step + ": " + fault);
-                suffer(fault);
+                if (fault == Fault.DELETED_TABLE) {
+                    suffer(fault); // nothing is filtered until the repair
+                } else {
+                    forbidden.assertBlockedDuring(() -> suffer(fault));
+                }
                 assertRulesHold();
             }
         }
@@ -111,6 +131,10 @@ class ClusterPolicyFaultsIT {
                 fail("nothing");
                 assertRulesHoldUntilEnforced();
             }
+            case RESTART_WHILE_REQUESTS_FAIL -> restartWhileRequestsFail();
+            case RESTART_WITHOUT_PERMISSION -> restartWithoutPermission();
+            case OVERLAPPING_RESTARTS -> restartBoth();
+            case REQUESTS_FAIL -> failRequests();
             case FREEZE -> {
                 Lab.shell("kill -STOP " + network.agent().pid()).orFail();
                 assertRulesHold();
@@ -119,7 +143,7 @@ class ClusterPolicyFaultsIT {
             case API_OUTAGE -> {
                 fail("/api");
                 kubernetes.api().cutWatches();
-                Await.pause(Duration.ofMillis(random.nextInt(3000)));
+                pause();
                 assertRulesHold();
                 kubernetes.api().compact();
                 fail("nothing");
@@ -150,10 +174,91 @@ class ClusterPolicyFaultsIT {
         }
     }
 
+    private void restartWhileRequestsFail() {
+        end(network.agent());
+        failRandomly();
+        network.launchAgain();
+        assertRulesHoldUntilEnforced();
+        fail("nothing");
+    }
+
+    private void restartWithoutPermission() {
+        awaitSavedPolicies();
+        end(network.agent());
+        fail("clusternetworkpolicies", 403);
+        network.launchAgain();
+        assertRulesHoldUntilEnforced();
+        fail("nothing");
+    }
+
+    /** An agent that has ended before it could save a change leaves the next one waiting for the permission. */
+    private void awaitSavedPolicies() {
+        Node node = network.kubernetes().node();
+        String stamps = "nft list table inet fastdp-policy | grep -o 'cluster-policies-[0-9a-f]*'";
+        String isSaved = "for stamp in $(%s); do grep -q $stamp %s/*cluster-policies || exit 1; done"
+                .formatted(stamps, node.lab().directory(node.name()));
+        Await.until(
+                "the saved policies",
+                Lab.COMMAND_LIMIT,
+                network.agent()::log,
+                () -> node.run("sh", "-c", isSaved).succeeded());
+    }
+
+    /** The first node's agent starts while the other one is down, or is still starting. */
+    private void restartBoth() {
+        end(second.agent());
+        pause();
+        end(network.agent());
+        network.launchAgain();
+        if (random.nextBoolean()) {
+            assertRulesHoldUntilEnforced();
+        }
+        pause();
+        second.launch(variables);
+        assertRulesHoldUntilEnforced();
+        second.awaitEnforced();
+    }
+
+    private void failRequests() {
+        FakeApiServer api = network.kubernetes().api();
+        failRandomly();
+        for (int i = 0; i < 3; i++) {
+            api.cutWatches();
+            if (random.nextBoolean()) {
+                api.compact();
+            }
+            pause();
+            assertRulesHold();
+        }
+        fail("nothing");
+    }
+
+    private void end(Agent agent) {
+        if (random.nextBoolean()) {
+            agent.kill();
+        } else {
+            agent.stop();
+        }
+    }
+
+    private void pause() {
+        Await.pause(Duration.ofMillis(random.nextInt(3000)));
+    }
+
+    private void failRandomly() {
+        RandomApiFaults faults = new RandomApiFaults(random);
+        System.out.println("the API server fails with " + faults);
+        network.kubernetes().api().failing(faults);
+    }
+
     private void fail(String requests) {
+        fail(requests, 503);
+    }
+
+    private void fail(String requests, int status) {
         network.kubernetes()
                 .api()
                 .failing(request ->
-                        Optional.of(FakeApiServer.Fault.status(503)).filter(fault -> request.contains(requests)));
+                        Optional.of(FakeApiServer.Fault.status(status)).filter(fault -> request.contains(requests)));
     }
 }

@@ -74,8 +74,8 @@ class ClusterPolicyIT {
                 .refused(free, db, PORT)
                 .refused(db, own)
                 .allowed(db, db, PORT + 1)
-                .allowed(bridge(second), db, PORT)
-                .allowed(bridge(first), db, PORT));
+                .allowed(second.bridge(), db, PORT)
+                .allowed(first.bridge(), db, PORT));
 
         second.publishPod("web-1", fresh.address());
 
@@ -83,8 +83,8 @@ class ClusterPolicyIT {
     }
 
     private void assertNodesAreDeniedOnAllAddresses(TestPod web, TestPod free) throws IOException {
-        ConnectionAttempts attempts = attempts().allowed(web, free, PORT).allowed(bridge(first), web, PORT);
-        for (TestPod host : List.of(bridge(first), bridge(second), listed(first.node()), listed(second.node()))) {
+        ConnectionAttempts attempts = attempts().allowed(web, free, PORT).allowed(first.bridge(), web, PORT);
+        for (TestPod host : List.of(first.bridge(), second.bridge(), listed(first.node()), listed(second.node()))) {
             attempts.refused(web, host, PORT).allowed(free, host, PORT);
         }
         assertVerdicts(attempts);
@@ -137,13 +137,5 @@ class ClusterPolicyIT {
 
     private static TestPod listed(Node node) {
         return TestPod.existing(node.lab(), node.name(), node.address() + "/24");
-    }
-
-    private static TestPod bridge(KubernetesNode of) {
-        String line = of.node()
-                .run("ip", "-4", "-br", "address", "show", "weave")
-                .orFail()
-                .output();
-        return TestPod.existing(of.lab(), of.node().name(), line.strip().replaceAll(".* ", ""));
     }
 }

@@ -115,6 +115,13 @@ public final class KubernetesNode implements Closeable {
         return agent;
     }
 
+    /** The node's own end of the pod network. */
+    public TestPod bridge() {
+        String line =
+                node.run("ip", "-4", "-br", "address", "show", "weave").orFail().output();
+        return TestPod.existing(lab, node.name(), line.strip().replaceAll(".* ", ""));
+    }
+
     private Path socket() {
         return lab.directory(node.name()).resolve("cni.sock");
     }
