@@ -4,6 +4,7 @@ import io.fastdp.agent.AgentExtension;
 import io.fastdp.agent.diagnostics.KubeletReportCheck;
 import io.fastdp.agent.status.AgentControl;
 import io.fastdp.base.concurrent.Threads;
+import io.fastdp.base.file.AgentFile;
 import io.fastdp.base.log.Problem;
 import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.addressing.ServiceRangeReconciler;
@@ -303,7 +304,13 @@ public final class KubernetesIntegration implements KubernetesClusterClient {
             }
             ClusterWatch watch = new ClusterWatch(api);
             watched.set(watch);
-            PolicyAgent started = PolicyAgent.start(self.nodeName(), enforced.get(), host, watch, api);
+            PolicyAgent started = PolicyAgent.start(
+                    self.nodeName(),
+                    enforced.get(),
+                    host,
+                    watch,
+                    api,
+                    AgentFile.CLUSTER_POLICIES.path(membership.dbPrefix()));
             policies.set(started);
             Threads.start("fastdp-next", () -> recordPermission(rollback));
             return Optional.of(started);

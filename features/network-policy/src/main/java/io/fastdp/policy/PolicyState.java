@@ -18,6 +18,7 @@ import io.fastdp.policy.model.Policy;
 import io.fastdp.policy.model.PolicyError;
 import io.fastdp.policy.names.DnsAnswer;
 import io.fastdp.policy.names.LearntAddresses;
+import io.fastdp.policy.table.Chain;
 import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.table.SetSpec;
 import io.fastdp.policy.table.Table;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +99,10 @@ public final class PolicyState {
     private NameResolution resolution = NameResolution.NONE;
     /** The patterns of all {@code domainNames}; null after a change of policies. */
     private @Nullable Set<DomainName> patterns;
+    /** The {@link ClusterPolicySources#line} of each cluster policy. */
+    private final Map<NamespacedName, String> clusterPolicyLines = new TreeMap<>();
+    /** Null after a change of cluster policies. */
+    private @Nullable ClusterPolicySources clusterPolicySources;
     /** Pod changes since the last compilation. */
     private List<PodChange> changes = new ArrayList<>();
     /** Whether the plan must be compiled again for another reason than a change of pods. */
@@ -127,7 +133,13 @@ public final class PolicyState {
             case NAMESPACE -> cluster.put(PodAndNamespaceReader.namespace(ObjectMeta.of(object)));
             case POD -> cluster.put(PodAndNamespaceReader.pod(object.asLenient(PodObject.class)));
             case POLICY -> {
-                outdated |= cluster.put(Policy.read(fields));
+                Policy policy = Policy.read(fields);
+                outdated |= cluster.put(policy);
+                if (policy instanceof ClusterPolicy) {
+                    String line = ClusterPolicySources.line(fields);
+                    outdated |= !line.equals(clusterPolicyLines.put(policy.name(), line));
+                    clusterPolicySources = null;
+                }
                 patterns = null;
             }
         }
@@ -143,6 +155,9 @@ public final class PolicyState {
             case POD -> cluster.removePod(name);
             case POLICY -> {
                 cluster.removePolicy(name);
+                if (clusterPolicyLines.remove(name) != null) {
+                    clusterPolicySources = null;
+                }
                 patterns = null;
                 outdated = true;
             }
@@ -238,6 +253,14 @@ public final class PolicyState {
         nodes.setHostAddresses(all);
     }
 
+    /** Returns the same object until a cluster policy changes. */
+    public ClusterPolicySources clusterPolicySources() {
+        if (clusterPolicySources == null) {
+            clusterPolicySources = new ClusterPolicySources(List.copyOf(clusterPolicyLines.values()));
+        }
+        return clusterPolicySources;
+    }
+
     /** Whether a policy has a {@code nodes} peer. */
     public boolean selectsNodes() {
         return cluster.clusterPolicies().stream().anyMatch(ClusterPolicy::selectsNodes);
@@ -302,6 +325,9 @@ public final class PolicyState {
                     cluster,
                     podsOfPlan(),
                     new NodeInputs(isComplete(), refused, own, network, validSources(), resolution));
+            if (!clusterPolicyLines.isEmpty()) {
+                plan.filter().add(Chain.of(clusterPolicySources().stamp(), List.of()));
+            }
             podSets.keep(plan.filter().podSets(), cluster.activePods());
             learnt.setPatterns(patterns());
             outdated = false;

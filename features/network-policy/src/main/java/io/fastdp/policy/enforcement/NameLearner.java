@@ -50,6 +50,9 @@ final class NameLearner implements Closeable {
     /** The addresses of the cluster's DNS Service; empty until the API server has answered. */
     private Optional<Set<InetAddress>> discovered = Optional.empty();
 
+    /** The servers in the previous agent's tables, which count until the API server has answered. */
+    private Set<InetAddress> inherited = Set.of();
+
     private String discoveryError = "";
     private Optional<AnswerListener> listener = Optional.empty();
     private String listenerError = "";
@@ -94,6 +97,10 @@ final class NameLearner implements Closeable {
         return !hasAdopted && needsDnsService() && discovered.isEmpty() && discoveryError.isEmpty();
     }
 
+    void inherit(Set<InetAddress> servers) {
+        inherited = servers;
+    }
+
     void setDnsService(Set<InetAddress> addresses) {
         discovered = Optional.of(Set.copyOf(addresses));
         discoveryError = "";
@@ -126,7 +133,7 @@ final class NameLearner implements Closeable {
     }
 
     private Set<InetAddress> servers() {
-        return configured.isEmpty() ? discovered.orElse(Set.of()) : configured;
+        return configured.isEmpty() ? discovered.orElse(inherited) : configured;
     }
 
     private boolean isHolding() {
@@ -247,6 +254,9 @@ final class NameLearner implements Closeable {
                             ? "kube-system has no Service with the label k8s-app=kube-dns"
                             : discoveryError)
                     + "; --policy-dns-servers can name it instead");
+        } else if (!discoveryError.isEmpty()) {
+            problems.add("rules with domainNames keep the last known DNS servers, which cannot be refreshed: "
+                    + discoveryError);
         }
         if (lastEviction
                 .filter(at -> nanoClock.getAsLong() - at < EVICTION_REPORT)

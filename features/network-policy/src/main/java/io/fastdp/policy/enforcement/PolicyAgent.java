@@ -18,16 +18,15 @@ import io.fastdp.policy.conntrack.TrackedFlow;
 import io.fastdp.policy.model.NamespacedName;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -51,13 +50,27 @@ public final class PolicyAgent implements PolicyControl {
     private final PolicyEnforcer enforcer;
     private final ConntrackReader connections;
     private final PodAdmissionQueue admissions = new PodAdmissionQueue(System::nanoTime);
-    private final AtomicReference<PolicyStatus> status =
-            new AtomicReference<>(PolicyStatus.starting("waiting for the API server"));
+    private final PolicyLoop loop;
 
-    private PolicyAgent(TaskQueue inbox, PolicyEnforcer enforcer, ConntrackReader connections) {
+    private PolicyAgent(
+            TaskQueue inbox,
+            PolicyEnforcer enforcer,
+            PolicyHost host,
+            PolicyTables tables,
+            PolicyWatches watches,
+            ClusterPolicyFile file) {
         this.inbox = inbox;
         this.enforcer = enforcer;
-        this.connections = connections;
+        this.connections = new ConntrackReader(host.kernel());
+        this.loop = new PolicyLoop(
+                inbox,
+                enforcer,
+                admissions,
+                new DropCounters(tables),
+                new BlockedPacketReader(host.kernel()),
+                new NpcMetricsPort(host.metrics(), System::nanoTime),
+                watches,
+                file);
     }
 
     /**
@@ -66,9 +79,10 @@ public final class PolicyAgent implements PolicyControl {
      * @param node its name in Kubernetes
      * @param watch reports the cluster's objects; the caller closes it
      * @param api receives events about invalid policies
+     * @param saved the file that keeps the cluster policies for the next agent
      */
     public static PolicyAgent start(
-            String node, PolicyOptions options, PolicyHost host, ClusterWatch watch, ApiServerClient api) {
+            String node, PolicyOptions options, PolicyHost host, ClusterWatch watch, ApiServerClient api, Path saved) {
         NetlinkKernel kernel = host.kernel();
         TaskQueue inbox = TaskQueue.open(kernel);
         PolicyTables tables = new RetryingPolicyTables(kernel, System::nanoTime);
@@ -87,8 +101,14 @@ public final class PolicyAgent implements PolicyControl {
                         warning -> api.warn(warning, Instant.now()),
                         task -> Threads.start("fastdp-event", task),
                         System::nanoTime));
-        PolicyAgent agent = new PolicyAgent(inbox, enforcer, new ConntrackReader(kernel));
-        agent.begin(host, new PolicyWatches(watch, inbox, enforcer), tables);
+        InheritedRules inherited = InheritedRules.read(tables);
+        enforcer.inherit(inherited);
+        ClusterPolicyFile file =
+                new ClusterPolicyFile(saved, task -> Threads.start("fastdp-policy-file", task), System::nanoTime);
+        PolicyWatches watches = new PolicyWatches(watch, inbox, enforcer);
+        watches.watchPolicies(inherited.lastKnown(file.read()));
+        PolicyAgent agent = new PolicyAgent(inbox, enforcer, host, tables, watches, file);
+        agent.begin(host);
         return agent;
     }
 
@@ -106,8 +126,7 @@ public final class PolicyAgent implements PolicyControl {
         return new CompilerSettings(node, options.allowMulticast(), guards);
     }
 
-    private void begin(PolicyHost host, PolicyWatches watches, PolicyTables tables) {
-        watches.watchPolicies();
+    private void begin(PolicyHost host) {
         var listed = host.containers()
                 .subscribe(all -> inbox.put(() -> enforcer.containersChanged(all)))
                 .thenRun(() -> inbox.put(enforcer::containersListed));
@@ -116,22 +135,12 @@ public final class PolicyAgent implements PolicyControl {
                 .exceptionally(failure -> true) // unknown, so pods must be watched to find it
                 .thenAccept(is -> inbox.put(() -> enforcer.knowsController(is)));
         LOG.debug("Starting network policy enforcement: {}, {}", listed, known);
-        Threads.start(
-                "fastdp-network-policy",
-                new PolicyLoop(
-                        inbox,
-                        enforcer,
-                        admissions,
-                        new DropCounters(tables),
-                        new BlockedPacketReader(host.kernel()),
-                        new NpcMetricsPort(host.metrics(), System::nanoTime),
-                        watches,
-                        status));
+        Threads.start("fastdp-network-policy", loop);
     }
 
     @Override
     public PolicyStatus status() {
-        return Objects.requireNonNull(status.get());
+        return loop.status();
     }
 
     @Override

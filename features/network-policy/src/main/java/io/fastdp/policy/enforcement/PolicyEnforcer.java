@@ -6,6 +6,7 @@ import io.fastdp.kubernetes.objects.PodObject;
 import io.fastdp.kubernetes.watch.ClusterObject;
 import io.fastdp.netlink.NetlinkException;
 import io.fastdp.netlink.nft.NftEvent;
+import io.fastdp.policy.ClusterPolicySources;
 import io.fastdp.policy.PolicyEvaluator;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.PolicyState.Kind;
@@ -58,6 +59,9 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     private final NodeSourceTracker others;
 
     private final WatchStatus lists = new WatchStatus();
+    /** The previous agent's rules, while they are in force. */
+    private InheritedRules inherited = InheritedRules.NONE;
+
     private boolean areContainersListed;
     private boolean needsPods;
     /** Whether explanations were requested, which need pods. */
@@ -95,6 +99,12 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         this.errors = errors;
         this.preconditions = new EnforcementPreconditions(host, tables, errors);
         this.needsPods = !state.settings().allowMulticast(); // multicast must be blocked even if there are no policies
+    }
+
+    /** Records what the previous agent has left in the kernel. Call it before the first {@link #sync}. */
+    void inherit(InheritedRules rules) {
+        inherited = rules;
+        names.inherit(rules.dnsServers());
     }
 
     /** Adds or updates an object. */
@@ -165,9 +175,15 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         others.put(name, internal);
     }
 
-    /** Records that the node list has arrived, or that the API server keeps failing to send it. */
-    void nodesAnswered(boolean isListed) {
-        isDirty |= lists.nodesAnswered(isListed);
+    /** All nodes have been received. */
+    void nodesListed() {
+        isDirty |= lists.nodesListed();
+    }
+
+    /** Records why the watch of nodes fails; the reason is blank if it has recovered. */
+    void nodesAway(String reason) {
+        isDirty |= phase == Phase.WAITING;
+        lists.nodesAway(reason);
     }
 
     /** Applies what the API server has said about the DNS Service. */
@@ -257,6 +273,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         writer.repair(isEnforcing());
         if (isDirty) {
             phase = next();
+            inherited = phase == Phase.WAITING ? inherited : InheritedRules.NONE;
             isDirty = false;
         }
     }
@@ -277,7 +294,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
             needsPods = true;
         }
         if (!state.isComplete()
-                || lists.awaitsNodes(state.selectsNodes())
+                || lists.awaitsNodes(needsNodes())
                 || names.awaitsDnsService()
                 || !areContainersListed) {
             return Phase.WAITING;
@@ -292,6 +309,10 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         }
         enforce();
         return Phase.ENFORCING;
+    }
+
+    private boolean needsNodes() {
+        return state.selectsNodes() || inherited.matchesNodes();
     }
 
     private void withdraw() throws NetlinkException {
@@ -338,6 +359,11 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
     /** Whether another controller has run on this node, as its pod or its chains showed. */
     boolean hadController() {
         return knowsController.orElse(false);
+    }
+
+    /** The cluster policies that the kernel enforces; empty while that is not known. */
+    Optional<ClusterPolicySources> clusterPolicies() {
+        return isCurrent() ? Optional.of(state.clusterPolicySources()) : Optional.empty();
     }
 
     /** Whether the cluster has no policies. */
@@ -416,7 +442,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
         writer.refused()
                 .forEach(policy -> doubts.add("the kernel rejects the rules of network policy " + policy
                         + ": pods that it isolates have no connections"));
-        doubts.addAll(lists.doubts());
+        doubts.addAll(lists.doubts(() -> isEnforcing() ? state.inUse() : inherited.policies()));
         if (phase == Phase.OTHER && policies.keySet().stream().anyMatch(NamespacedName::isClusterScoped)) {
             doubts.add("ClusterNetworkPolicy objects are not enforced on this node while "
                     + PolicyAgent.OTHER_CONTROLLER + " runs");
@@ -451,7 +477,7 @@ final class PolicyEnforcer implements PodAdmissionQueue.Gate, Closeable {
 
     private String summary() {
         return switch (phase) {
-            case WAITING -> "waiting for " + lists.missing(needsPods, state.selectsNodes(), names.awaitsDnsService());
+            case WAITING -> "waiting for " + lists.missing(needsPods, needsNodes(), names.awaitsDnsService());
             case IDLE -> "the cluster has none";
             case OTHER ->
                 "enforced by " + PolicyAgent.OTHER_CONTROLLER + " of pod "

@@ -5,6 +5,7 @@ import io.fastdp.policy.blocked.BlockedPacketReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
@@ -27,11 +28,13 @@ final class PolicyLoop implements Runnable {
     private final TaskQueue inbox;
     private final PolicyEnforcer enforcer;
     private final PodAdmissionQueue admissions;
-    private final AtomicReference<PolicyStatus> status;
+    private final AtomicReference<PolicyStatus> status =
+            new AtomicReference<>(PolicyStatus.starting("waiting for the API server"));
     private final DropCounters drops;
     private final BlockedPacketReader blocked;
     private final NpcMetricsPort port;
     private final PolicyWatches watches;
+    private final ClusterPolicyFile file;
 
     private long checkDue = System.nanoTime();
     private long countDue = checkDue;
@@ -39,7 +42,6 @@ final class PolicyLoop implements Runnable {
     private String fault = "";
     private long faults;
 
-    /** @param status receives the state after each turn */
     PolicyLoop(
             TaskQueue inbox,
             PolicyEnforcer enforcer,
@@ -48,7 +50,7 @@ final class PolicyLoop implements Runnable {
             BlockedPacketReader blocked,
             NpcMetricsPort port,
             PolicyWatches watches,
-            AtomicReference<PolicyStatus> status) {
+            ClusterPolicyFile file) {
         this.inbox = inbox;
         this.enforcer = enforcer;
         this.admissions = admissions;
@@ -56,7 +58,12 @@ final class PolicyLoop implements Runnable {
         this.blocked = blocked;
         this.port = port;
         this.watches = watches;
-        this.status = status;
+        this.file = file;
+    }
+
+    /** The state after the last turn. Thread-safe. */
+    PolicyStatus status() {
+        return Objects.requireNonNull(status.get());
     }
 
     /** A step that may fail. */
@@ -76,6 +83,7 @@ final class PolicyLoop implements Runnable {
             }
             attempt(this::check);
             attempt(this::sync);
+            attempt(() -> enforcer.clusterPolicies().ifPresent(file::save));
             attempt(() -> admissions.process(enforcer));
             attempt(() -> status.set(enforcer.status(
                     fault, faults, admissions.count(), drops.total(), blocked.total(), blocked.denied())));

@@ -34,6 +34,9 @@ interface PolicyTables extends Closeable {
     /** As {@link KernelTables#sets}. */
     List<SetSpec> sets(String prefix) throws NetlinkException;
 
+    /** As {@link KernelTables#chains}. */
+    List<String> chains() throws NetlinkException;
+
     /** As {@link KernelTables#probeQueues}. */
     boolean probeQueues();
 

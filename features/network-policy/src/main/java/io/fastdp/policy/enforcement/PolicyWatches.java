@@ -7,6 +7,7 @@ import io.fastdp.kubernetes.watch.ClusterWatch;
 import io.fastdp.kubernetes.watch.ObjectName;
 import io.fastdp.kubernetes.watch.WatchListener;
 import io.fastdp.kubernetes.watch.WatchedResource;
+import io.fastdp.policy.ClusterPolicySources;
 import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.model.ClusterPolicy;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,16 +44,21 @@ final class PolicyWatches {
         this.enforcer = enforcer;
     }
 
-    /** Starts to watch policies. If there are none, no other objects are needed. */
-    void watchPolicies() {
+    /**
+     * Starts to watch policies. If there are none, no other objects are needed.
+     *
+     * @param saved the result of {@link InheritedRules#lastKnown}
+     */
+    void watchPolicies(Optional<ClusterPolicySources> saved) {
         Policies namespaced = new Policies();
-        Policies cluster = new ClusterPolicies();
+        Policies cluster = new Policies();
         policies.addAll(List.of(namespaced, cluster));
         watch.watch(WatchedResource.networkPolicies(fields(Kind.POLICY)), namespaced);
         watch.watch(
                 WatchedResource.custom(
                         "clusternetworkpolicies", ClusterPolicy.GROUP, ClusterPolicy.VERSIONS, fields(Kind.POLICY)),
-                cluster);
+                new ClusterPolicyFallback(
+                        saved, cluster, why -> inbox.put(() -> enforcer.clusterPoliciesForbidden(why))));
     }
 
     /** Starts to watch the Service of the cluster's DNS servers, unless it is watched already. */
@@ -122,7 +129,7 @@ final class PolicyWatches {
         }
     }
 
-    private class Policies extends Objects {
+    private final class Policies extends Objects {
         private boolean isListed;
         private String outage = "";
 
@@ -153,22 +160,6 @@ final class PolicyWatches {
         @Override
         public void reconnected() {
             disconnected(Instant.EPOCH, "");
-        }
-    }
-
-    /** A role from an earlier release lacks the permission for these, which must not stop NetworkPolicy. */
-    private final class ClusterPolicies extends Policies {
-        @Override
-        public void forbidden(Instant since, String why) {
-            super.reconnected();
-            inbox.put(() -> enforcer.clusterPoliciesForbidden(why));
-            listed();
-        }
-
-        @Override
-        public void reconnected() {
-            super.reconnected();
-            inbox.put(() -> enforcer.clusterPoliciesForbidden(""));
         }
     }
 
@@ -244,12 +235,17 @@ final class PolicyWatches {
 
         @Override
         public void listed() {
-            inbox.put(() -> enforcer.nodesAnswered(true));
+            inbox.put(enforcer::nodesListed);
         }
 
         @Override
         public void disconnected(Instant since, String why) {
-            inbox.put(() -> enforcer.nodesAnswered(false));
+            inbox.put(() -> enforcer.nodesAway(why));
+        }
+
+        @Override
+        public void reconnected() {
+            inbox.put(() -> enforcer.nodesAway(""));
         }
     }
 }

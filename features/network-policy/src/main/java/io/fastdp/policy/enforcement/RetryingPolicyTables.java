@@ -74,6 +74,11 @@ final class RetryingPolicyTables implements PolicyTables {
     }
 
     @Override
+    public List<String> chains() throws NetlinkException {
+        return tables == null ? List.of() : tables.chains();
+    }
+
+    @Override
     public boolean probeQueues() {
         return tables != null && tables.probeQueues();
     }

@@ -1,6 +1,8 @@
 package io.fastdp.policy.enforcement;
 
 import io.fastdp.policy.PolicyState.Kind;
+import io.fastdp.policy.model.NamespacedName;
+import io.fastdp.policy.model.Policy;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -9,16 +11,21 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Tracks the state of the API server watches that policy enforcement needs: which initial lists have arrived, and which
  * watches are failing. Confined to one thread.
  */
 final class WatchStatus {
+    private static final int MAX_NAMED = 10;
+
     private final Set<Kind> listed = EnumSet.noneOf(Kind.class);
     private final Map<Kind, String> away = new EnumMap<>(Kind.class);
     private boolean hasNodesAnswer;
     private boolean hasNodes;
+    private String nodesOutage = "";
     private String clusterPolicyRefusal = "";
 
     /** Records that a kind was listed; returns whether this was its first list. */
@@ -30,31 +37,55 @@ final class WatchStatus {
         return listed.contains(kind);
     }
 
-    /** Records that the node list has arrived, or keeps failing. Returns whether that is news. */
-    boolean nodesAnswered(boolean isListed) {
-        boolean isNews = !hasNodesAnswer || (isListed && !hasNodes);
+    /** Records that the nodes were listed; returns whether this was their first list. */
+    boolean nodesListed() {
+        boolean isFirst = !hasNodes;
         hasNodesAnswer = true;
-        hasNodes |= isListed;
-        return isNews;
+        hasNodes = true;
+        return isFirst;
     }
 
-    /** @param areNeeded whether a policy selects nodes, so that not even a failure ends the wait */
+    /** @param reason why the watch of nodes fails; blank if it has recovered */
+    void nodesAway(String reason) {
+        hasNodesAnswer = true;
+        nodesOutage = reason;
+    }
+
+    /** @param areNeeded whether a rule depends on nodes, so that not even a failure ends the wait */
     boolean awaitsNodes(boolean areNeeded) {
         return areNeeded ? !hasNodes : !hasNodesAnswer;
     }
 
-    /** @param reason why the API server refuses to list cluster policies; blank if it does not */
+    /** @param reason the problem for the operator; blank if the API server does not refuse to list cluster policies */
     void clusterPoliciesForbidden(String reason) {
         clusterPolicyRefusal = reason;
     }
 
-    /** Why the policies in force may differ from those of the cluster, as lines for the operator. */
-    List<String> doubts() {
+    /**
+     * Why the policies in force may differ from those of the cluster, as lines for the operator.
+     *
+     * @param inForce supplies the policies that have rules in the kernel
+     */
+    List<String> doubts(Supplier<Set<NamespacedName>> inForce) {
         List<String> doubts = new ArrayList<>();
-        outages().forEach(why -> doubts.add("network policies may be stale: " + why));
+        Stream.concat(outages().stream(), Stream.of(nodesOutage))
+                .filter(why -> !why.isEmpty())
+                .forEach(why -> doubts.add("network policies may be stale: " + why));
+        boolean concernsAll = !doubts.isEmpty() || !has(Kind.POLICY);
         if (!clusterPolicyRefusal.isEmpty()) {
-            doubts.add("ClusterNetworkPolicy objects cannot be read, so they may not be enforced: "
-                    + clusterPolicyRefusal);
+            doubts.add(clusterPolicyRefusal);
+        }
+        if (!doubts.isEmpty()) {
+            List<String> kept = inForce.get().stream()
+                    .filter(policy -> concernsAll || policy.isClusterScoped())
+                    .sorted()
+                    .map(policy -> Policy.kindOf(policy) + " " + policy)
+                    .toList();
+            if (!kept.isEmpty()) {
+                doubts.add("the rules of these policies stay in force, but cannot be refreshed: "
+                        + String.join(", ", kept.subList(0, Math.min(kept.size(), MAX_NAMED)))
+                        + (kept.size() > MAX_NAMED ? " and " + (kept.size() - MAX_NAMED) + " more" : ""));
+            }
         }
         return doubts;
     }
@@ -84,7 +115,7 @@ final class WatchStatus {
             }
         }
         if (needsPods && awaitsNodes(needsNodes)) {
-            kinds.add("node list");
+            kinds.add("node list" + (nodesOutage.isEmpty() ? "" : " (" + nodesOutage + ")"));
         }
         if (awaitsDnsService) {
             kinds.add("DNS Service");

@@ -177,6 +177,11 @@ public final class KernelTables implements Closeable {
         return found;
     }
 
+    /** Reads from the kernel the names of the filter table's chains. */
+    public List<String> chains() throws NetlinkException {
+        return nft.chains(PolicyState.FILTER).stream().map(NftChain::name).toList();
+    }
+
     private void change(List<Table> from, List<Table> to) throws NetlinkException {
         List<Table> staged = TableDiff.staged(from, to);
         try {

@@ -29,12 +29,16 @@ import io.fastdp.policy.AttemptedConnection;
 import io.fastdp.policy.CompilerSettings;
 import io.fastdp.policy.PolicyState;
 import io.fastdp.policy.enforcement.ContainerBridgePort.PodId;
+import io.fastdp.policy.kernel.KernelTables;
+import io.fastdp.policy.model.ClusterPolicy;
+import io.fastdp.policy.model.NamespacedName;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,6 +53,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
@@ -58,6 +63,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class PolicyAgentKernelTest {
     private static final String NODE = "n1";
     private static final long LIMIT_NANOS = Duration.ofSeconds(60).toNanos();
+
+    @TempDir
+    private Path directory;
 
     private NetworkNamespace namespace;
     private FakeHost host;
@@ -81,9 +89,13 @@ class PolicyAgentKernelTest {
         ApiServerClient api =
                 new ApiServerClient(new ApiServerConfig(server.uri(), Path.of("/nonexistent")), Duration.ofSeconds(10));
         watch = new ClusterWatch(api);
-        PolicyAgent started = PolicyAgent.start(NODE, PolicyOptions.DEFAULTS, host.asPolicyHost(), watch, api);
+        PolicyAgent started = PolicyAgent.start(NODE, PolicyOptions.DEFAULTS, host.asPolicyHost(), watch, api, saved());
         agent = Optional.of(started);
         return started;
+    }
+
+    private Path saved() {
+        return directory.resolve("cluster-policies");
     }
 
     @AfterEach
@@ -172,6 +184,93 @@ class PolicyAgentKernelTest {
             await(() -> next.status().summary().equals("in force"));
 
             assertThat(nft.generation()).as("nothing was to be changed").isEqualTo(generation);
+        }
+    }
+
+    @Test
+    void savedClusterPoliciesStayInForceWithoutThePermissionUntilTheirDefinitionIsDeleted() {
+        enforceClusterPolicyAndEnd("'action':'Deny','to':[{'networks':['0.0.0.0/0']}]");
+        forbid("clusternetworkpolicies");
+        server.put("networkpolicies", allow("web", "web", "db"));
+
+        PolicyAgent next = start();
+
+        await(() -> isIsolated("10.32.0.2") && next.status().isInForce());
+        assertThat(inKernel().policies()).contains(NamespacedName.ofCluster("closed"));
+        assertThat(next.status().problems()).anyMatch(line -> line.endsWith("refreshed: ClusterNetworkPolicy closed"));
+
+        server.define(ClusterPolicy.GROUP, "clusternetworkpolicies");
+
+        await(() -> !inKernel().hasClusterRules() && next.status().problems().isEmpty() && !Files.exists(saved()));
+    }
+
+    @Test
+    void savedClusterPoliciesComeIntoForceAfterAReboot() throws IOException {
+        enforceClusterPolicyAndEnd("'action':'Deny','to':[{'networks':['0.0.0.0/0']}]");
+        try (KernelTables tables = KernelTables.open(namespace.kernel())) {
+            tables.delete();
+        }
+        forbid("clusternetworkpolicies");
+
+        PolicyAgent next = start();
+
+        await(() -> next.status().isInForce());
+        assertThat(inKernel().policies()).contains(NamespacedName.ofCluster("closed"));
+    }
+
+    /** As after a rollback to a release that does not update the file. */
+    @Test
+    void outdatedFileDoesNotReplaceTheRulesInForce() throws IOException {
+        enforceClusterPolicyAndEnd("'action':'Deny','to':[{'networks':['192.0.2.0/24']}]");
+        String outdated = Files.readString(saved());
+        Files.delete(saved());
+        enforceClusterPolicyAndEnd("'action':'Deny','to':[{'networks':['0.0.0.0/0']}]");
+        Files.writeString(saved(), outdated);
+        InheritedRules before = inKernel();
+        forbid("clusternetworkpolicies");
+
+        PolicyAgent next = start();
+
+        await(() -> next.status().problems().stream()
+                .anyMatch(line -> line.endsWith("refreshed: ClusterNetworkPolicy closed, NetworkPolicy shop/db")));
+        assertThat(next.status().summary()).startsWith("waiting");
+        assertThat(inKernel()).isEqualTo(before);
+    }
+
+    @Test
+    void dnsServersStayWhileTheirServiceCannotBeRead() {
+        server.put(
+                "services",
+                Objects.object(
+                        "{'metadata':{'namespace':'kube-system','name':'dns'},'spec':{'clusterIPs':['10.96.0.10']}}"));
+        enforceClusterPolicyAndEnd("'action':'Accept','to':[{'domainNames':['example.org']}]");
+        forbid("services");
+
+        PolicyAgent next = start();
+
+        await(() -> next.status().isInForce());
+        assertThat(inKernel().dnsServers()).containsExactly(Cidr.parseAddress("10.96.0.10"));
+        assertThat(next.status().problems()).anyMatch(line -> line.contains("keep the last known DNS servers"));
+    }
+
+    private void enforceClusterPolicyAndEnd(String rule) {
+        server.define(ClusterPolicy.GROUP, "clusternetworkpolicies", "v1alpha2");
+        server.put(
+                "clusternetworkpolicies",
+                Objects.object("{'metadata':{'name':'closed'},'spec':{'tier':'Admin','priority':1,"
+                        + "'subject':{'namespaces':{}},'egress':[{" + rule + "}]}}"));
+        start();
+        await(() -> Files.exists(saved()));
+        end();
+    }
+
+    private void forbid(String resource) {
+        server.failing(request -> Optional.of(Fault.status(403)).filter(fault -> request.contains(resource)));
+    }
+
+    private InheritedRules inKernel() {
+        try (PolicyTables tables = new RetryingPolicyTables(namespace.kernel(), System::nanoTime)) {
+            return InheritedRules.read(tables);
         }
     }
 

@@ -107,6 +107,11 @@ class PolicyEnforcerTest {
         }
 
         @Override
+        public List<String> chains() {
+            return List.of();
+        }
+
+        @Override
         public boolean probeQueues() {
             return false;
         }
@@ -196,7 +201,7 @@ class PolicyEnforcerTest {
     void know() {
         enforcer.knowsController(false);
         enforcer.containersListed();
-        enforcer.nodesAnswered(true);
+        enforcer.nodesListed();
     }
 
     @Test
@@ -228,10 +233,24 @@ class PolicyEnforcerTest {
         assertThat(host.events).isEmpty();
         assertThat(status().summary()).isEqualTo("waiting for the API server: node list");
 
-        enforcer.nodesAnswered(true);
+        enforcer.nodesListed();
         sync();
 
         assertThat(host.events).startsWith("tables written");
+    }
+
+    @Test
+    void inheritedRulesAboutNodesStayWhileNodesCannotBeListed() throws IOException {
+        enforcer = enforcer();
+        enforcer.inherit(new InheritedRules(List.of("ingress/shop/db/0a1b"), false, true, Set.of()));
+        enforcer.containersListed();
+        cluster();
+
+        enforcer.nodesAway("503");
+        listed(Kind.NAMESPACE, Kind.POD);
+
+        assertThat(host.events).isEmpty();
+        assertThat(status().problems()).anyMatch(line -> line.endsWith("refreshed: NetworkPolicy shop/db"));
     }
 
     private PolicyStatus status() {
@@ -580,14 +599,14 @@ class PolicyEnforcerTest {
         enforcer = enforcer();
         denyNodes();
         enforcer.containersListed();
-        enforcer.nodesAnswered(false);
+        enforcer.nodesAway("503");
         for (Kind kind : Kind.values()) {
             enforcer.listed(kind);
         }
         enforcer.sync();
         assertThat(tables.written).as("the previous agent's tables stay").isEmpty();
 
-        enforcer.nodesAnswered(true);
+        enforcer.nodesListed();
         enforcer.sync();
 
         assertThat(tables.written).isNotEmpty();
