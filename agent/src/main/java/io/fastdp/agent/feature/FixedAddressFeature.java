@@ -117,6 +117,8 @@ final class FixedAddressFeature implements Feature<FixedStatus> {
             fixed.ifPresent(it -> {
                 it.start(
                         api,
+                        new StateFile(AgentFile.ALLOWED_ADDRESSES.path(
+                                context.config().identity().dbPrefix())),
                         new Policies(policies),
                         (peer, grant, timeout) -> FixedAddressRpc.send(rpc, peer, grant, timeout));
                 rpc.register(FixedAddressRpc.KIND, (requester, request) -> FixedAddressRpc.handle(it, request));

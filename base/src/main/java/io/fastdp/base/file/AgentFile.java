@@ -23,6 +23,7 @@ public enum AgentFile {
     MTU("mtu", Lifetime.UNTIL_RESET),
     KUBEADM_NETWORK("kubeadm-network", Lifetime.UNTIL_RESET),
     SERVICE_RANGES("service-ranges", Lifetime.UNTIL_RESET),
+    ALLOWED_ADDRESSES("allowed-addresses", Lifetime.UNTIL_RESET),
     CLUSTER_POLICIES("cluster-policies", Lifetime.UNTIL_RESET),
     NO_HOST_RULES("no-host-rules", Lifetime.UNTIL_RESET),
     EVENTS("events", Lifetime.UNTIL_RESET),

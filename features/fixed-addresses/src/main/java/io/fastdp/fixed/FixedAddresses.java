@@ -142,10 +142,12 @@ public final class FixedAddresses implements Closeable {
      * Starts the thread. Call this before the first pod is attached.
      *
      * @param api present on Kubernetes
+     * @param allowed keeps the addresses that namespaces are allowed for the next agent
      */
-    public void start(Optional<ApiServerClient> api, PodPolicies policies, GrantTransport transport) {
+    public void start(
+            Optional<ApiServerClient> api, StateFile allowed, PodPolicies policies, GrantTransport transport) {
         GrantConfirmations confirmations = new GrantConfirmations(transport, () -> view.nodes(), CONFIRMATION_TIMEOUT);
-        pods = api.map(client -> new PodAddresses(this, node, client, policies, confirmations));
+        pods = api.map(client -> new PodAddresses(this, node, client, allowed, policies, confirmations));
         pods.ifPresent(node.attachments()::fixAddressesBy);
         // The thread's own requests renew the allocator's status too.
         node.allocator().listen(next -> {

@@ -11,6 +11,7 @@ import io.fastdp.controller.attach.Attachment;
 import io.fastdp.controller.attach.FixedAddressSource;
 import io.fastdp.controller.attach.PodRef;
 import io.fastdp.controller.attach.RequestedAddress;
+import io.fastdp.controller.state.StateFile;
 import io.fastdp.fixed.gossip.AddressUse;
 import io.fastdp.fixed.pod.AddressRequest;
 import io.fastdp.fixed.pod.Arbiter;
@@ -79,6 +80,7 @@ final class PodAddresses implements FixedAddressSource, Closeable {
             FixedAddresses fixed,
             FixedAddresses.Node node,
             ApiServerClient api,
+            StateFile allowed,
             PodPolicies policies,
             GrantConfirmations confirmations) {
         this.confirmations = confirmations;
@@ -88,7 +90,12 @@ final class PodAddresses implements FixedAddressSource, Closeable {
         this.cluster = new KubernetesPodApi(api);
         this.arbiter = new Arbiter(cluster, () -> fixed.status().holders());
         this.guard = new VacantAddressGuard(
-                fixed.status().range(), api, node.attached().ownership(), fixed::changed);
+                fixed.status().range(),
+                api,
+                allowed,
+                node.problems(),
+                node.attached().ownership(),
+                fixed::changed);
         this.staticPods = new StaticPods(cluster, node.problems(), Stopwatch.createStarted()::elapsed);
         this.stale = new StaleContainers(cluster, node.attachments().ports(), threads);
     }

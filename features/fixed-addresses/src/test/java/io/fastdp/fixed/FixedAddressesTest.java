@@ -92,7 +92,7 @@ class FixedAddressesTest {
         var node = new FixedAddresses.Node(unstarted, allocator, mock(), mock(), List::of, problems);
 
         try (FixedAddresses fixed = new FixedAddresses(RANGE, file(), node)) {
-            fixed.start(Optional.empty(), mock(), mock());
+            fixed.start(Optional.empty(), mock(), mock(), mock());
             while (fixed.status().holders().isEmpty()) {
                 Thread.sleep(10);
             }
