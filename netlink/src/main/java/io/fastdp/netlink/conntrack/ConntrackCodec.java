@@ -86,7 +86,9 @@ final class ConntrackCodec {
 
     /** Requests the connections of both IP versions that have all these bits in their mark. */
     static AttributeWriter requestMarked(int bits) {
-        return NetfilterMessage.body(AF_UNSPEC, 0).be32(CTA_MARK, bits).be32(CTA_MARK_MASK, bits);
+        AttributeWriter all = NetfilterMessage.body(AF_UNSPEC, 0);
+        // A kernel without CONFIG_NF_CONNTRACK_MARK refuses these attributes, even with an empty mask.
+        return bits == 0 ? all : all.be32(CTA_MARK, bits).be32(CTA_MARK_MASK, bits);
     }
 
     static AttributeWriter setTimeout(TrackedConnection connection, Duration timeout) {
@@ -151,7 +153,7 @@ final class ConntrackCodec {
     /** Identifies one connection for the kernel. Without a tuple the request would apply to all. */
     static AttributeWriter name(TrackedConnection connection) {
         ConnectionTuple tuple = connection.original();
-        return NetfilterMessage.body(family(tuple.source()), 0)
+        AttributeWriter name = NetfilterMessage.body(family(tuple.source()), 0)
                 .nestFlagged(
                         CTA_TUPLE_ORIG,
                         to -> to.nestFlagged(CTA_TUPLE_IP, ip -> {
@@ -159,8 +161,9 @@ final class ConntrackCodec {
                                     destination(tuple.destination(), ip);
                                 })
                                 .nestFlagged(CTA_TUPLE_PROTO, proto -> protocol(tuple, proto)))
-                .be32(CTA_ID, connection.id())
-                .be16(CTA_ZONE, connection.zone());
+                .be32(CTA_ID, connection.id());
+        // A kernel without CONFIG_NF_CONNTRACK_ZONES refuses the attribute, even for the default zone.
+        return connection.zone() == 0 ? name : name.be16(CTA_ZONE, connection.zone());
     }
 
     private static void protocol(ConnectionTuple tuple, AttributeWriter to) {

@@ -65,9 +65,20 @@ public final class ConntrackNetlink implements Closeable {
 
     /** Like {@link #forEachEstablished}, for TCP connections in any state. */
     public void forEachTcp(int markBits, Consumer<TcpEntry> entries) throws NetlinkException {
-        NetlinkMessage request = NetlinkMessage.request(
-                ConntrackCodec.GET, 0, ConntrackCodec.requestMarked(markBits).toByteBuffer());
-        socket.stream("list marked connections", request, message -> {
+        streamTcp("list marked connections", ConntrackCodec.requestMarked(markBits), entries);
+    }
+
+    /** Like {@link #forEach}, for TCP connections with their states. */
+    public void forEachTcp(ConnectionFilter filter, Consumer<TcpEntry> entries) throws NetlinkException {
+        streamTcp("list tracked TCP connections", ConntrackCodec.request(filter), entry -> {
+            if (filter.matches(entry.connection())) {
+                entries.accept(entry);
+            }
+        });
+    }
+
+    private void streamTcp(String operation, AttributeWriter body, Consumer<TcpEntry> entries) throws NetlinkException {
+        socket.stream(operation, NetlinkMessage.request(ConntrackCodec.GET, 0, body.toByteBuffer()), message -> {
             if (message.type() == ConntrackCodec.NEW) {
                 ConntrackCodec.readTcp(message.payload()).ifPresent(entries);
             }

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A session with the connection tracking of Linux 6.18, byte for byte. */
+/** A session with the connection tracking of Linux 7.3, byte for byte. */
 class ConntrackGoldenTest {
     private static final ConnectionTuple TUPLE =
             new ConnectionTuple(TestNamespace.IPV4, TestNamespace.IPV4, 17, 1000, 53);

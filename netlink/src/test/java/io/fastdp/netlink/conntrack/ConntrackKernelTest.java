@@ -15,6 +15,8 @@ import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
@@ -99,6 +101,26 @@ class ConntrackKernelTest {
         assertThat(connections(ConnectionFilter.ALL))
                 .extracting(found -> found.original().source())
                 .containsExactly(TestNamespace.IPV6);
+    }
+
+    @Test
+    void tcpConnectionsAreListedWithTheirStates() throws IOException {
+        host.send(TestNamespace.IPV4, 1000, 53);
+        try (ServerSocket server = host.call(() -> new ServerSocket(53));
+                Socket wanted = host.call(() -> new Socket(TestNamespace.IPV4, server.getLocalPort()));
+                Socket other = host.call(() -> new Socket(TestNamespace.IPV4, server.getLocalPort()))) {
+            List<TcpEntry> found = new ArrayList<>();
+            List<TcpEntry> all = new ArrayList<>();
+
+            conntrack.forEachTcp(
+                    ConnectionFilter.ALL.withOriginal(TuplePattern.ANY.fromPort(wanted.getLocalPort())), found::add);
+            conntrack.forEachTcp(0, all::add);
+
+            assertThat(found).extracting(TcpEntry::state).containsExactly(TcpEntry.State.ESTABLISHED);
+            assertThat(all)
+                    .extracting(entry -> entry.connection().original().sourcePort())
+                    .containsExactlyInAnyOrder(wanted.getLocalPort(), other.getLocalPort());
+        }
     }
 
     @Test
