@@ -66,6 +66,9 @@ final class MarkRules {
                 NftRule.builder()
                         .equal(PacketField.DESTINATION_PORT, DNS_PORT, true)
                         .accept(),
+                // A DNS Service may lead to another port of its pods. UDP to a Service is never marked.
+                tcp().equal(PacketField.ORIGINAL_DESTINATION_PORT, DNS_PORT, true)
+                        .accept(),
                 tcp().markConnection(CONNECTION, true).goOn(),
                 NftRule.builder()
                         .anyBit(CONNECTION_STATUS, u32(TrackedConnection.DESTINATION_NAT), false)

@@ -49,7 +49,19 @@ record NameChains(NameResolution resolution, Set<IpVersion> families, List<InetA
     private List<Rule> toChain(String chain) {
         return pods.isEmpty()
                 ? List.of()
-                : List.of(Rule.of(NftVerdict.jump(chain), Match.is(Field.SOURCE_PORT, DNS_PORT)));
+                : List.of(
+                        Rule.of(NftVerdict.jump(chain), Match.is(Field.SOURCE_PORT, DNS_PORT)),
+                        fromTargetPort(Protocol.UDP),
+                        fromTargetPort(Protocol.TCP));
+    }
+
+    /** A Service may lead to another port of its pods, and the hooks see a reply before its source is translated back. */
+    private static Rule fromTargetPort(Protocol protocol) {
+        return Rule.of(
+                NftVerdict.jump(FORWARDED),
+                Match.is(Field.PROTOCOL, protocol.number()),
+                Match.is(Field.ORIGINAL_DESTINATION_PORT, DNS_PORT),
+                new Match.IsNot(Field.SOURCE_PORT, DNS_PORT));
     }
 
     /** The rules for an egress packet that is about to be refused. It waits only once. */

@@ -57,6 +57,13 @@ public final class PacketField {
     /** One octet: 0 = as the connection was opened, 1 = a reply. */
     public static final PacketField CONNECTION_DIRECTION = connection(Nft.NFT_CT_DIRECTION, 1);
 
+    /**
+     * The port to which the packet's connection was opened, before any DNAT. {@code nft} can load its listing of a rule
+     * only if the rule compares {@link #PROTOCOL} first.
+     */
+    public static final PacketField ORIGINAL_DESTINATION_PORT =
+            new PacketField(2, register -> NftExpression.original(Nft.NFT_CT_PROTO_DST, register));
+
     public static final PacketField DESTINATION_MAC = link(0, MacAddress.BYTES);
     public static final PacketField SOURCE_MAC = link(MacAddress.BYTES, MacAddress.BYTES);
 

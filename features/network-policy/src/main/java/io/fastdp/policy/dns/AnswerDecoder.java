@@ -9,8 +9,10 @@ import io.fastdp.policy.names.DnsAnswer;
 import io.fastdp.policy.names.FairTable;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Turns the IP packets that a DNS server sends to pods, over UDP or TCP, into answers. Confined to one thread. */
 final class AnswerDecoder {
@@ -23,6 +25,9 @@ final class AnswerDecoder {
      */
     static final int MAX_BATCH_BYTES = 1 << 17;
 
+    /** A gap that no retransmission fills in this time is a segment that the client has received, but whose copy was lost. */
+    static final Duration GAP_TIMEOUT = Duration.ofSeconds(5);
+
     private static final int UDP_HEADER = 8;
     private static final int TCP_SEQUENCE = 4;
     private static final int TCP_HEADER_LENGTH = 12;
@@ -31,14 +36,24 @@ final class AnswerDecoder {
     private static final int SYN = 2;
     private static final int RST = 4;
 
-    private record Connection(InetAddress server, short clientPort) {}
+    /** A TCP connection, as the copies of the server's segments show it. */
+    record Connection(InetAddress client, int clientPort, InetAddress server, int serverPort) {}
 
     private final FairTable<InetAddress, Connection, ResponseStream> streams = new FairTable<>(MAX_STREAM_BYTES);
 
     private final Multiset<InetAddress> batchBytes = HashMultiset.create();
 
-    /** Gives every client a new budget. */
-    void startBatch() {
+    private final Consumer<Connection> onUnreadable;
+    private long now;
+
+    /** @param onUnreadable is told of each segment with data that cannot be read, unless it ends its connection */
+    AnswerDecoder(Consumer<Connection> onUnreadable) {
+        this.onUnreadable = onUnreadable;
+    }
+
+    /** Gives every client a new budget, and sets the time from a monotonic clock. */
+    void startBatch(long nanos) {
+        now = nanos;
         batchBytes.clear();
     }
 
@@ -74,13 +89,22 @@ final class AnswerDecoder {
      * for the start of a message.
      */
     private List<byte[]> segment(InetAddress server, InetAddress client, ByteBuffer segment) {
-        Connection connection = new Connection(server, segment.getShort(Short.BYTES));
+        Connection connection = new Connection(client, segment.getChar(Short.BYTES), server, segment.getChar(0));
         int flags = segment.get(TCP_FLAGS);
         boolean isSyn = (flags & SYN) != 0;
         int sequence = segment.getInt(TCP_SEQUENCE) + (isSyn ? 1 : 0);
         byte[] data = bytes(from(segment, (segment.get(TCP_HEADER_LENGTH) >> 4 & 0xf) * Integer.BYTES));
         Optional<ResponseStream> known = streams.remove(client, connection);
-        if ((flags & RST) != 0 || (known.isEmpty() && !isSyn)) {
+        if ((flags & RST) != 0) {
+            return List.of();
+        }
+        boolean isReadable = isSyn
+                || known.filter(it -> it.missingFor(sequence, now) < GAP_TIMEOUT.toNanos())
+                        .isPresent();
+        if (!isReadable) {
+            if (data.length > 0 && (flags & FIN) == 0) {
+                onUnreadable.accept(connection);
+            }
             return List.of();
         }
         ResponseStream stream =

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /**
  * Passes the DNS answers that the kernel copies to a learner, and releases held packets once the learner has seen all
  * earlier answers. The kernel copies an answer before the pod gets it, so the answer that a held packet depends on is
- * always among those. The listener runs two threads, and its methods are for a third.
+ * always among those. The listener runs three threads, and its methods are for a fourth.
  */
 public final class AnswerListener implements Closeable {
     /** The largest bursts of eight pods fit into these two buffers at once; the rules limit each pod's rate. */
@@ -39,7 +39,8 @@ public final class AnswerListener implements Closeable {
     private final NetlinkKernel kernel;
     private final PacketLog copies;
     private final Consumer<List<DnsAnswer>> learner;
-    private final AnswerDecoder decoder = new AnswerDecoder();
+    private final StreamTerminator terminator;
+    private final AnswerDecoder decoder;
     private final AtomicReference<Optional<Held>> held = new AtomicReference<>(Optional.empty());
     private final List<Thread> threads = new ArrayList<>();
     private Optional<PacketQueue> queue = Optional.empty();
@@ -48,6 +49,8 @@ public final class AnswerListener implements Closeable {
         this.kernel = kernel;
         this.copies = copies;
         this.learner = learner;
+        this.terminator = new StreamTerminator(kernel);
+        this.decoder = new AnswerDecoder(terminator::request);
     }
 
     /**
@@ -60,6 +63,7 @@ public final class AnswerListener implements Closeable {
         AnswerListener listener = new AnswerListener(
                 kernel, PacketLog.openUnbatched(kernel, RuleAction.Copy.GROUP, COPY_BUFFER_BYTES), learner);
         listener.run("fastdp-dns-answers", "Reading DNS answers for network policies", listener::readCopies);
+        listener.run("fastdp-dns-resets", "Ending unreadable DNS connections", listener.terminator::terminateRequested);
         return listener;
     }
 
@@ -93,7 +97,7 @@ public final class AnswerListener implements Closeable {
         try {
             List<DnsAnswer> answers = new ArrayList<>();
             List<LoggedPacket> packets = copies.receive(waiting.isPresent() ? Duration.ZERO : IDLE);
-            decoder.startBatch();
+            decoder.startBatch(System.nanoTime());
             for (int reads = 1; !packets.isEmpty(); reads++) {
                 packets.forEach(packet -> answers.addAll(decoder.decode(packet.octets())));
                 packets = reads < MAX_READS_PER_BATCH ? copies.receive(Duration.ZERO) : List.of();

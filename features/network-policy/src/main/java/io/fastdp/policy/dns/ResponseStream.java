@@ -27,6 +27,11 @@ final class ResponseStream {
     private long offset;
     private byte[] incomplete = new byte[0];
 
+    /** The offset of the latest gap, and the time at which it was noticed. */
+    private long gap = -1;
+
+    private long gapNoticed;
+
     /** @param firstSequence the sequence number of the first byte of data */
     ResponseStream(int firstSequence) {
         this.firstSequence = firstSequence;
@@ -39,6 +44,18 @@ final class ResponseStream {
     /** Whether all data before this sequence number has arrived. */
     boolean hasReached(int sequence) {
         return distanceTo(sequence) <= 0;
+    }
+
+    /** For how long data before this sequence number has been missing, in the unit of {@code now}; 0 if none is. */
+    long missingFor(int sequence, long now) {
+        if (hasReached(sequence)) {
+            return 0;
+        }
+        if (gap != offset) {
+            gap = offset;
+            gapNoticed = now;
+        }
+        return now - gapNoticed;
     }
 
     private int distanceTo(int sequence) {

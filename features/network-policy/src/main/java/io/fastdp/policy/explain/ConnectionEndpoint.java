@@ -19,6 +19,11 @@ import java.util.Optional;
  * @param addresses at least one
  */
 record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
+    /** Why the node may not know a name that a pod has looked up (ADR 68). */
+    static final String UNREAD_ANSWERS =
+            "Answers over a TCP connection that is older than the agent or the rule do not count"
+                    + " until the pod reconnects.";
+
     private static final int SHOWN = 3;
 
     /**
@@ -68,7 +73,8 @@ record ConnectionEndpoint(Optional<Pod> pod, List<InetAddress> addresses) {
         List<InetAddress> addresses = evaluator.addressesOf(client.get(), domain.get());
         if (addresses.isEmpty()) {
             throw new InvalidQueryException("no pod is named \"" + text + "\", and node " + evaluator.node()
-                    + " has seen no DNS answer for that name to " + client.get() + ": let the pod look it up first");
+                    + " has seen no DNS answer for that name to " + client.get() + ": let the pod look it up first. "
+                    + UNREAD_ANSWERS);
         }
         return new ConnectionEndpoint(at(addresses.get(0), evaluator).pod(), addresses);
     }

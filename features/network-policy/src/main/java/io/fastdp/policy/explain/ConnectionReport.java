@@ -265,6 +265,7 @@ final class ConnectionReport {
                 && egress.pod().filter(evaluator::hasNameRules).isPresent()) {
             notes.add("Rules with domainNames allow an address once the cluster's DNS server has given it to a pod"
                     + (isElsewhere(source) ? ". Only the node of " + source.name() + " knows those addresses." : "."));
+            notes.add(ConnectionEndpoint.UNREAD_ANSWERS);
         }
     }
 

@@ -40,6 +40,8 @@ public enum Field {
     CONNECTION_DIRECTION(FieldType.PROTOCOL, PacketField.CONNECTION_DIRECTION),
     IPV4_ORIGINAL_DESTINATION(FieldType.IPV4_ADDRESS, PacketField.originalDestination(IpVersion.IPV4)),
     IPV6_ORIGINAL_DESTINATION(FieldType.IPV6_ADDRESS, PacketField.originalDestination(IpVersion.IPV6)),
+    /** The port to which the connection was opened, such as that of a Service. The rule must match the protocol first. */
+    ORIGINAL_DESTINATION_PORT(FieldType.PORT, PacketField.ORIGINAL_DESTINATION_PORT),
     /** The values of {@link PacketField#valueOf}. */
     IP_VERSION(FieldType.PROTOCOL, PacketField.IP_VERSION),
     /** Always 0: the key of a map with one element. Earlier releases can read such a map, and so delete it. */

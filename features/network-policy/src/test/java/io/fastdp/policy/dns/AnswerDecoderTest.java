@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Collections2;
 import com.google.common.primitives.Bytes;
 import io.fastdp.mesh.testing.Fuzzing;
+import io.fastdp.policy.dns.AnswerDecoder.Connection;
 import io.fastdp.policy.names.DnsAnswer;
 import io.fastdp.policy.testing.DnsMessages;
 import io.fastdp.policy.testing.DnsMessages.Answer;
@@ -39,7 +40,9 @@ class AnswerDecoderTest {
                     new Answer("edge.cdn.net", "192.0.2.7", 30),
                     new Answer("other.example.com", "192.0.2.66", 30)));
 
-    private final AnswerDecoder decoder = new AnswerDecoder();
+    private final List<Connection> unreadable = new ArrayList<>();
+    private final AnswerDecoder decoder = new AnswerDecoder(unreadable::add);
+    private long now;
 
     private static byte[] ip(String client, int protocol, byte[] payload) {
         byte[] address = forString(client).getAddress();
@@ -73,7 +76,7 @@ class AnswerDecoderTest {
     }
 
     private List<DnsAnswer> decode(byte[] packet) {
-        decoder.startBatch();
+        decoder.startBatch(now);
         return decoder.decode(ByteBuffer.wrap(packet));
     }
 
@@ -86,7 +89,7 @@ class AnswerDecoderTest {
 
         assertThat(decoder.decode(ByteBuffer.wrap(packet))).isEmpty();
         assertThat(decoder.decode(ByteBuffer.wrap(udp("10.32.0.6", SIMPLE)))).hasSize(1);
-        decoder.startBatch();
+        decoder.startBatch(now);
         assertThat(decoder.decode(ByteBuffer.wrap(packet))).hasSize(1);
     }
 
@@ -132,8 +135,50 @@ class AnswerDecoderTest {
     }
 
     @Test
-    void streamWhoseStartWasNotSeenTeachesNothing() {
-        assertThat(decode(tcp(POD, 1, FIRST, ACK, framed(SIMPLE)))).isEmpty();
+    void streamWhoseStartWasNotSeenTeachesNothingAndIsReported() {
+        assertThat(decode(tcp(POD, 40_000, FIRST, ACK, framed(SIMPLE)))).isEmpty();
+
+        assertThat(unreadable).containsExactly(new Connection(forString(POD), 40_000, forString("0.0.0.0"), 53));
+    }
+
+    @Test
+    void connectionThatEndsIsNotReported() {
+        byte[] answer = framed(SIMPLE);
+        decode(tcp(POD, 1, FIRST - 1, SYN_ACK, new byte[0]));
+        decode(tcp(POD, 1, FIRST, FIN, answer));
+
+        decode(tcp(POD, 1, FIRST, FIN, answer));
+        decode(tcp(POD, 1, FIRST + answer.length + 1, ACK, new byte[0]));
+
+        assertThat(unreadable).isEmpty();
+    }
+
+    @Test
+    void streamWithALastingGapIsReported() {
+        byte[] answer = framed(SIMPLE);
+        decode(tcp(POD, 1, FIRST - 1, SYN_ACK, new byte[0]));
+        now += Duration.ofHours(1).toNanos();
+        decode(tcp(POD, 1, FIRST + answer.length, ACK, answer));
+        assertThat(unreadable).isEmpty();
+
+        now += AnswerDecoder.GAP_TIMEOUT.toNanos();
+
+        assertThat(decode(tcp(POD, 1, FIRST + 2 * answer.length, ACK, answer))).isEmpty();
+        assertThat(unreadable).hasSize(1);
+    }
+
+    @Test
+    void gapsThatRetransmissionsFillAreNotReported() {
+        byte[] answer = framed(SIMPLE);
+        decode(tcp(POD, 1, FIRST - 1, SYN_ACK, new byte[0]));
+
+        for (int sequence = FIRST; sequence < FIRST + 4 * answer.length; sequence += 2 * answer.length) {
+            decode(tcp(POD, 1, sequence + answer.length, ACK, answer));
+            now += 2 * AnswerDecoder.GAP_TIMEOUT.toNanos();
+            assertThat(decode(tcp(POD, 1, sequence, ACK, answer))).hasSize(2);
+        }
+
+        assertThat(unreadable).isEmpty();
     }
 
     @Test

@@ -82,7 +82,9 @@ class ClusterPolicyQueriesTest {
         assertThat(explain("web-0", "192.0.2.2", "443").text())
                 .startsWith("blocked")
                 .contains("shop/web-0 was given this address for example.net.");
-        assertThatThrownBy(() -> explain("web-0", "new.example.com", "443")).hasMessageContaining("look it up first");
+        assertThatThrownBy(() -> explain("web-0", "new.example.com", "443"))
+                .hasMessageContainingAll("look it up first", "until the pod reconnects");
+        assertThat(explain("web-0", "192.0.2.3", "443").text()).containsIgnoringWhitespaces("until the pod reconnects");
     }
 
     @Test

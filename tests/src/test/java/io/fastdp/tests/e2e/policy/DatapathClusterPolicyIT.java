@@ -67,8 +67,8 @@ class DatapathClusterPolicyIT {
             node.run("sh", "-ec", """
                     nft flush chain inet cluster services; conntrack -F
                     ip link add kube-ipvs0 type dummy; ip address add %1$s dev kube-ipvs0
-                    ipvsadm -A -u %1$s:53; ipvsadm -a -u %1$s:53 -r %2$s:53 -m; sysctl -qw net.ipv4.vs.conntrack=1
-                    """.formatted(SERVICE, network.dnsPod().address()))
+                    ipvsadm -A -u %1$s:53; ipvsadm -a -u %1$s:53 -r %2$s:%3$d -m; sysctl -qw net.ipv4.vs.conntrack=1
+                    """.formatted(SERVICE, network.dnsPod().address(), BuildJobNetwork.TARGET_PORT))
                     .orFail();
             network.inPod(() -> network.outside()
                     .assertOnlyLastIsReached(

@@ -18,9 +18,13 @@ import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
+import io.fastdp.tests.lab.policy.LabDnsServer;
 import io.fastdp.tests.lab.policy.OutsideServers;
 import io.fastdp.tests.lab.policy.PodSockets;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +45,8 @@ class DomainNamePolicyIT {
             assertEveryKindOfAnswerCounts(network);
             assertOthersAreBlocked(network);
             assertChangedPolicyKnowsEarlierAnswers(network);
-            assertOutageKeepsKnownAddresses(network);
+            assertServiceMayLeadToAnotherPort(network);
+            assertUnreadableConnectionsAreReset(network, () -> assertOutageKeepsKnownAddresses(network));
         }
     }
 
@@ -58,6 +63,15 @@ class DomainNamePolicyIT {
             assertNewAddressesConnectAtOnce(network, NAMES);
             assertEveryKindOfAnswerCounts(network);
             assertOthersAreBlocked(network);
+            assertServiceMayLeadToAnotherPort(network);
+            network.kubernetes().node().run("nft", """
+                            add chain inet cluster masquerading { type nat hook postrouting priority 100; }
+                            add rule inet cluster masquerading ct status dnat masquerade""").orFail();
+            assertUnreadableConnectionsAreReset(network, () -> {
+                network.agent().kill();
+                network.launchAgain();
+                network.kubernetes().awaitEnforced();
+            });
         }
     }
 
@@ -213,6 +227,61 @@ class DomainNamePolicyIT {
                 .contains("accepted by Admin policy build spec.egress[1] (mirrors)");
     }
 
+    /** Several queries share a TCP connection, so that the eBPF cache would take it over. */
+    private static void assertServiceMayLeadToAnotherPort(BuildJobNetwork network) {
+        network.useTargetPort();
+
+        network.inPod(() -> {
+            int number = 6000;
+            for (String server : List.of(SERVICE, SERVICE6)) {
+                PodSockets.lookUp(server, ++number + ".ok.test");
+                network.outside().assertOnlyLastIsReached(addressOf(number + ".ok.test"));
+                try (Socket connection = PodSockets.connect(server, LabDnsServer.PORT)) {
+                    for (int i = 0; i < 10; i++) {
+                        PodSockets.lookUp(connection, ++number + ".ok.test");
+                        network.outside().assertOnlyLastIsReached(addressOf(number + ".ok.test"));
+                    }
+                }
+            }
+            try (Socket untrusted = PodSockets.connect(network.dnsPod().address(), BuildJobNetwork.TARGET_PORT)) {
+                PodSockets.lookUp(untrusted, "6100.ok.test");
+            }
+            network.outside().assertOnlyLastIsReached(addressOf("6100.ok.test"), resolve("6101.ok.test"));
+        });
+    }
+
+    private static void assertUnreadableConnectionsAreReset(BuildJobNetwork network, Runnable restart)
+            throws IOException {
+        try (Socket old4 = connectToDns(network, SERVICE);
+                Socket old6 = connectToDns(network, SERVICE6)) {
+            restart.run();
+
+            try (Socket fresh = connectToDns(network, SERVICE)) {
+                for (Socket old : List.of(old4, old6)) {
+                    Await.until("a reset", Lab.COMMAND_LIMIT, network.agent()::log, () -> isReset(old));
+                }
+                PodSockets.lookUp(fresh, "7002.ok.test");
+                network.inPod(() -> network.outside()
+                        .assertOnlyLastIsReached(addressOf("7001.ok.test"), addressOf("7002.ok.test")));
+            }
+        }
+    }
+
+    private static Socket connectToDns(BuildJobNetwork network, String server) {
+        return network.kubernetes().lab().inside("build-0", () -> PodSockets.connect(server, LabDnsServer.PORT));
+    }
+
+    private static boolean isReset(Socket connection) {
+        try {
+            PodSockets.lookUp(connection, "7001.ok.test");
+            return false;
+        } catch (SocketException e) {
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static void assertChangedPolicyKnowsEarlierAnswers(BuildJobNetwork network) {
         network.allowNames("'*.ok.test','3002.no.test'");
 
@@ -232,9 +301,11 @@ class DomainNamePolicyIT {
         network.launchAgain();
         network.kubernetes().awaitEnforced();
 
-        network.inPod(() -> {
-            network.outside().assertOnlyLastIsReached(addressOf("4004.ok.test"), KNOWN);
-            network.outside().assertOnlyLastIsReached(resolve("4003.no.test"), resolve("4004.ok.test"));
-        });
+        long denied = network.deniedPackets();
+        network.inPod(() -> network.outside().assertOnlyLastIsReached(addressOf("4004.ok.test"), KNOWN));
+        // The next lookup would allow that datagram if it were still held.
+        Await.until("a denial", Lab.COMMAND_LIMIT, network.agent()::log, () -> network.deniedPackets() > denied);
+        network.inPod(
+                () -> network.outside().assertOnlyLastIsReached(resolve("4003.no.test"), resolve("4004.ok.test")));
     }
 }

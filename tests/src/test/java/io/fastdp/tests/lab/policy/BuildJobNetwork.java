@@ -19,11 +19,14 @@ public final class BuildJobNetwork implements Closeable {
     public static final String SERVICE = "10.96.0.10";
     public static final String SERVICE6 = "fd00:96::10";
     public static final String CACHE = "169.254.20.10";
+    /** The DNS pod also listens on this port. */
+    public static final int TARGET_PORT = 8053;
 
     private static final String RULES = """
             'egress':[
               {'name':'dns','action':'Accept','to':[{'networks':['0.0.0.0/0','::/0']}],
-                'protocols':[{'udp':{'destinationPort':{'number':53}}},{'tcp':{'destinationPort':{'number':53}}}]},
+                'protocols':[{'udp':{'destinationPort':{'number':53}}},{'tcp':{'destinationPort':{'number':53}}},
+                  {'udp':{'destinationPort':{'number':8053}}},{'tcp':{'destinationPort':{'number':8053}}}]},
               {'name':'mirrors','action':'Accept','to':[{'domainNames':[%s]}],
                 'protocols':[{'udp':{'destinationPort':{'number':443}}},{'tcp':{'destinationPort':{'number':443}}}]},
               {'name':'rest','action':'Deny','to':[{'networks':['0.0.0.0/0','::/0']}]}]""";
@@ -85,11 +88,11 @@ public final class BuildJobNetwork implements Closeable {
                 .orFail();
         Lab.ip("-n %s address add %s dev lo", node, CACHE);
         outside = new OutsideServers(kubernetes.lab().node(3), node);
-        servers.addAll(List.of(
-                outside,
-                new LabDnsServer(kubernetes.lab(), dns.toString(), dns.address()),
-                new LabDnsServer(kubernetes.lab(), dns.toString(), dns6),
-                new LabDnsServer(kubernetes.lab(), node.name(), CACHE)));
+        servers.addAll(List.of(outside, new LabDnsServer(kubernetes.lab(), node.name(), CACHE, LabDnsServer.PORT)));
+        for (int port : List.of(LabDnsServer.PORT, TARGET_PORT)) {
+            servers.add(new LabDnsServer(kubernetes.lab(), dns.toString(), dns.address(), port));
+            servers.add(new LabDnsServer(kubernetes.lab(), dns.toString(), dns6, port));
+        }
         if (isServerRemote) {
             kubernetes.agent().awaitEstablished("fastdp", 1);
         }
@@ -98,6 +101,18 @@ public final class BuildJobNetwork implements Closeable {
             PodSockets.lookUpOverTcp(SERVICE, "0.no.test");
             PodSockets.lookUpOverTcp(SERVICE6, "0.no.test");
         });
+    }
+
+    /** Lets the Service's port lead to {@link #TARGET_PORT}, for new connections. */
+    public void useTargetPort() {
+        String dns6 = dns.withDerivedIpv6(Lab.IPV6_RANGE).address();
+        kubernetes
+                .node()
+                .run("nft", """
+                insert rule inet cluster services ip daddr %s meta l4proto { tcp, udp } dnat ip to %s:%5$d
+                insert rule inet cluster services ip6 daddr %s meta l4proto { tcp, udp } dnat ip6 to [%s]:%5$d
+                """.formatted(SERVICE, dns.address(), SERVICE6, dns6, TARGET_PORT))
+                .orFail();
     }
 
     /** Allows these patterns, which are quoted with ' and separated by commas. */

@@ -27,12 +27,12 @@ public final class LabDnsServer implements Closeable {
     private final DatagramSocket datagrams;
     private final ServerSocket streams;
 
-    public LabDnsServer(Lab lab, String namespace, String address) {
-        InetSocketAddress local = new InetSocketAddress(address, PORT);
+    public LabDnsServer(Lab lab, String namespace, String address, int port) {
+        InetSocketAddress local = new InetSocketAddress(address, port);
         datagrams = lab.inside(namespace, () -> new DatagramSocket(local));
-        streams = lab.inside(namespace, () -> new ServerSocket(PORT, 50, local.getAddress()));
+        streams = lab.inside(namespace, () -> new ServerSocket(port, 50, local.getAddress()));
         repeat(this::answerDatagram);
-        repeat(this::answerStream);
+        repeat(this::acceptStream);
     }
 
     /** Runs the step until its socket is closed. */
@@ -75,14 +75,23 @@ public final class LabDnsServer implements Closeable {
         return true;
     }
 
-    private boolean answerStream() throws IOException {
-        try (Socket client = streams.accept()) {
+    private boolean acceptStream() throws IOException {
+        Socket client = streams.accept();
+        client.setTcpNoDelay(true);
+        repeat(() -> answerStream(client));
+        return true;
+    }
+
+    private static boolean answerStream(Socket client) throws IOException {
+        try {
             DataInputStream in = new DataInputStream(client.getInputStream());
-            client.setTcpNoDelay(true);
             byte[] response = DnsMessages.framed(response(in.readNBytes(in.readUnsignedShort())));
             client.getOutputStream().write(response, 0, 9);
             client.getOutputStream().write(response, 9, response.length - 9);
             return true;
+        } catch (IOException e) {
+            client.close();
+            throw e;
         }
     }
 

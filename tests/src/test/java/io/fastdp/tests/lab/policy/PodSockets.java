@@ -30,10 +30,15 @@ public final class PodSockets {
 
     public static byte[] lookUpOverTcp(String server, String name) throws IOException {
         try (Socket socket = connect(server, LabDnsServer.PORT)) {
-            socket.getOutputStream().write(DnsMessages.framed(DnsMessages.query(name)));
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            return in.readNBytes(in.readUnsignedShort());
+            return lookUp(socket, name);
         }
+    }
+
+    /** Sends one query over a TCP connection that stays open, and returns the response. */
+    public static byte[] lookUp(Socket connection, String name) throws IOException {
+        connection.getOutputStream().write(DnsMessages.framed(DnsMessages.query(name)));
+        DataInputStream in = new DataInputStream(connection.getInputStream());
+        return in.readNBytes(in.readUnsignedShort());
     }
 
     public static Socket connect(String address, int port) throws IOException {
