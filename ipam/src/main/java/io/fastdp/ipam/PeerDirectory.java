@@ -1,6 +1,5 @@
 package io.fastdp.ipam;
 
-import com.google.common.collect.Maps;
 import io.fastdp.mesh.peer.PeerId;
 import io.fastdp.mesh.peer.PeerName;
 import java.time.Duration;
@@ -79,7 +78,9 @@ final class PeerDirectory {
 
     /** Begins to gossip the restored nicknames of the peers that stay away, so that new peers learn them too. */
     void announceRestored(Instant now) {
-        learn(new TreeMap<>(Maps.filterKeys(restored, peer -> isMissing(peer, RESTORED_DELAY, now))));
+        Map<PeerName, String> missing = new TreeMap<>(restored);
+        missing.keySet().removeIf(peer -> !isMissing(peer, RESTORED_DELAY, now));
+        learn(missing);
     }
 
     void forgetUnless(Predicate<PeerName> keep) {
