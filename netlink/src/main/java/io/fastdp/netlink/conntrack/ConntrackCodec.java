@@ -150,18 +150,21 @@ final class ConntrackCodec {
         ip.ip(isIpv4(address) ? CTA_IP_V4_DST : CTA_IP_V6_DST, address);
     }
 
-    /** Identifies one connection for the kernel. Without a tuple the request would apply to all. */
-    static AttributeWriter name(TrackedConnection connection) {
-        ConnectionTuple tuple = connection.original();
-        AttributeWriter name = NetfilterMessage.body(family(tuple.source()), 0)
+    /** Identifies the connection in the default zone that has this tuple in either direction. */
+    static AttributeWriter name(ConnectionTuple tuple) {
+        return NetfilterMessage.body(family(tuple.source()), 0)
                 .nestFlagged(
                         CTA_TUPLE_ORIG,
                         to -> to.nestFlagged(CTA_TUPLE_IP, ip -> {
                                     source(tuple.source(), ip);
                                     destination(tuple.destination(), ip);
                                 })
-                                .nestFlagged(CTA_TUPLE_PROTO, proto -> protocol(tuple, proto)))
-                .be32(CTA_ID, connection.id());
+                                .nestFlagged(CTA_TUPLE_PROTO, proto -> protocol(tuple, proto)));
+    }
+
+    /** Identifies one connection for the kernel. Without a tuple the request would apply to all. */
+    static AttributeWriter name(TrackedConnection connection) {
+        AttributeWriter name = name(connection.original()).be32(CTA_ID, connection.id());
         // A kernel without CONFIG_NF_CONNTRACK_ZONES refuses the attribute, even for the default zone.
         return connection.zone() == 0 ? name : name.be16(CTA_ZONE, connection.zone());
     }

@@ -11,6 +11,8 @@ import io.fastdp.netlink.NetlinkSocket;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -83,6 +85,17 @@ public final class ConntrackNetlink implements Closeable {
                 ConntrackCodec.readTcp(message.payload()).ifPresent(entries);
             }
         });
+    }
+
+    /** Looks up the connection in the default zone that has this tuple in either direction. It walks no table. */
+    public Optional<TrackedConnection> find(ConnectionTuple tuple) throws NetlinkException {
+        String operation = "look up " + tuple;
+        NetlinkMessage request = NetlinkMessage.request(
+                ConntrackCodec.GET, 0, ConntrackCodec.name(tuple).toByteBuffer());
+        List<NetlinkMessage> answers = NetlinkCalls.ifPresent(() -> socket.query(operation, request), Errno.ENOENT)
+                .orElse(List.of());
+        return NetlinkCalls.decoding(
+                operation, () -> answers.stream().findFirst().map(answer -> ConntrackCodec.read(answer.payload())));
     }
 
     /** Sets the time until a connection's entry expires, unless it is gone. Its next packet sets that time again. */

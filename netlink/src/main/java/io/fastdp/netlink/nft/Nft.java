@@ -152,6 +152,8 @@ final class Nft {
     static final int NFT_META_NFPROTO = 15;
     static final int NFT_META_L4PROTO = 16;
     static final int NFT_META_PKTTYPE = 19;
+    static final int NFT_META_SECPATH = 25;
+    static final int NFT_RT_XFRM = 4;
     static final int NFT_PAYLOAD_LL_HEADER = 0;
     static final int NFT_PAYLOAD_NETWORK_HEADER = 1;
     static final int NFT_PAYLOAD_TRANSPORT_HEADER = 2;

@@ -220,11 +220,16 @@ public record NftExpression(String name, ByteBuffer attributes) {
         return of("masq", to -> {});
     }
 
-    /** Translates the source of the packet's connection to the address in the register. */
-    static NftExpression sourceNat(NftFamily family) {
+    /** Loads a property of the packet's route into a register; key: {@code enum nft_rt_keys}. */
+    static NftExpression route(int key, int register) {
+        return of("rt", to -> to.be32(1, register).be32(2, key));
+    }
+
+    /** Translates an address of the packet's connection to that in the register; type: {@code enum nft_nat_types}. */
+    static NftExpression nat(int type, NftFamily family) {
         return of(
                 "nat",
-                to -> to.be32(Nft.NFTA_NAT_TYPE, Nft.NFT_NAT_SNAT)
+                to -> to.be32(Nft.NFTA_NAT_TYPE, type)
                         .be32(Nft.NFTA_NAT_FAMILY, family.number())
                         .be32(Nft.NFTA_NAT_REG_ADDR_MIN, Nft.NFT_REG_1));
     }

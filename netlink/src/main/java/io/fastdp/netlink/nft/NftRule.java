@@ -427,7 +427,28 @@ public record NftRule(List<NftExpression> expressions, String comment) {
          */
         public NftRule keepSource(boolean ipv6) {
             return load(ipv6 ? PacketField.IPV6_SOURCE : PacketField.IPV4_SOURCE)
-                    .end(NftExpression.sourceNat(ipv6 ? NftFamily.IP6 : NftFamily.IP));
+                    .end(NftExpression.nat(Nft.NFT_NAT_SNAT, ipv6 ? NftFamily.IP6 : NftFamily.IP));
+        }
+
+        /** Like {@link #keepSource}, for the destination's address and port. */
+        public NftRule keepDestination(IpVersion version) {
+            return load(PacketField.destination(version))
+                    .end(NftExpression.nat(Nft.NFT_NAT_DNAT, NftFamily.of(version)));
+        }
+
+        /** Translates the source to the address that a map has for the packet's source and destination, if it has one. */
+        public NftRule sourceFrom(String map, IpVersion version) {
+            return translate(Nft.NFT_NAT_SNAT, map, version);
+        }
+
+        /** Like {@link #sourceFrom}, but translates the destination. */
+        public NftRule destinationFrom(String map, IpVersion version) {
+            return translate(Nft.NFT_NAT_DNAT, map, version);
+        }
+
+        private NftRule translate(int type, String map, IpVersion version) {
+            load(PacketField.source(version), PacketField.destination(version)).add(NftExpression.valueFrom(map));
+            return end(NftExpression.nat(type, NftFamily.of(version)));
         }
 
         /**

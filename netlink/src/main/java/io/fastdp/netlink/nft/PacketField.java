@@ -36,6 +36,13 @@ public final class PacketField {
     /** One octet, {@code PACKET_} of linux/if_packet.h: 0 = to this host, 1 = broadcast, 2 = multicast, 3 = to another. */
     public static final PacketField PACKET_TYPE = meta(Nft.NFT_META_PKTTYPE, 1);
 
+    /** One octet: 1 if IPsec will transform the packet, according to its present route, and otherwise 0. */
+    public static final PacketField IPSEC_ROUTE =
+            new PacketField(1, register -> NftExpression.route(Nft.NFT_RT_XFRM, register));
+
+    /** One octet: 1 if the packet has arrived in IPsec, and otherwise 0. Only the hooks of incoming packets have it. */
+    public static final PacketField DECRYPTED = meta(Nft.NFT_META_SECPATH, 1);
+
     public static final PacketField INCOMING_INDEX = meta(Nft.NFT_META_IIF, 4);
 
     /** Two octets in host order, {@code ARPHRD_} of linux/if_arp.h: 1 = Ethernet. */

@@ -89,6 +89,17 @@ class ConntrackKernelTest {
     }
 
     @Test
+    void connectionIsLookedUpByTheTupleOfEitherDirection() throws IOException {
+        host.send(TestNamespace.IPV6, 1000, 53);
+        TrackedConnection sent = connections(ConnectionFilter.ALL).get(0);
+
+        assertThat(conntrack.find(sent.original())).contains(sent);
+        assertThat(conntrack.find(sent.reply())).contains(sent);
+        assertThat(conntrack.find(new ConnectionTuple(TestNamespace.IPV6, TestNamespace.IPV6, UDP, 1000, 54)))
+                .isEmpty();
+    }
+
+    @Test
     void aDeletedConnectionIsGoneAndTheOthersStay() throws IOException {
         host.send(TestNamespace.IPV4, 1000, 53);
         host.send(TestNamespace.IPV6, 1000, 53);
