@@ -9,6 +9,7 @@ import io.fastdp.diagnostics.doctor.check.AttachedBridgeCheck;
 import io.fastdp.diagnostics.doctor.check.Checks;
 import io.fastdp.diagnostics.doctor.check.HostRulesCheck;
 import io.fastdp.diagnostics.doctor.check.PodCheck;
+import io.fastdp.diagnostics.doctor.check.TunnelRouteCheck;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.NodeFindings;
 import io.fastdp.diagnostics.doctor.reading.AgentReader;
@@ -152,6 +153,7 @@ public final class Doctor {
                 () -> new Host(CounterReader.settings(devices), grown, reader.neighbours()));
         AgentSnapshot end = agentReader.end();
         end.report().ifPresent(report -> external.addAll(Checks.advice(report, settled, ends, host)));
+        external.addAll(TunnelRouteCheck.of(filter.tunnelRoutes(), end.stableConnections()));
         CpuLoad cpuLoad = load.end(scan.hasTimedOut());
         return new NodeReadings(
                 end,
@@ -213,7 +215,7 @@ public final class Doctor {
             AgentReader agentReader,
             List<PodInterfaceSnapshot> pods,
             int meshPort) {
-        Filter nothing = new Filter(Optional.empty(), List.of(), false, List.of(), false, List.of());
+        Filter nothing = new Filter(Optional.empty(), List.of(), false, List.of(), false, List.of(), List.of());
         if (!NetAdminCapability.isGiven()) {
             scan.markUnknown("packet filter", "run as root");
             return nothing;

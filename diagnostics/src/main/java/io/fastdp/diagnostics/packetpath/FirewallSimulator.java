@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.packetpath;
 
+import com.google.common.collect.Iterables;
 import io.fastdp.diagnostics.packetpath.ChainTraversal.Outcome;
 import io.fastdp.diagnostics.packetpath.NftRegisters.Value;
 import io.fastdp.diagnostics.packetpath.NftablesMatcher.SetContent;
@@ -211,6 +212,24 @@ public final class FirewallSimulator {
             }
         }
         return legacy.mayMasquerade(packet);
+    }
+
+    /** Returns the NAT rule that changes a packet which this host sends, unless an uncertain rule takes it first. */
+    public Optional<FirewallRuleDescription> natRule(SyntheticPacket packet) {
+        for (Hook hook : List.of(Hook.OUTPUT, Hook.POSTROUTING)) {
+            for (Chain chain : chains(hook, packet)) {
+                NftablesMatcher matcher = matcher(chain, new NftPacketFields(packet, devices), NftPacketFields.host(0));
+                Outcome<Chain, Rule> end = Iterables.getLast(ChainTraversal.outcomes(matcher, chain));
+                if (end.rule().filter(rule -> NatTargets.changes(rule, packet)).isPresent()) {
+                    return Optional.of(FirewallRuleDescription.of(end.chain(), end.rule()));
+                }
+            }
+            Optional<String> ofLegacy = legacy.natRule(hook.name(), packet);
+            if (ofLegacy.isPresent()) {
+                return ofLegacy.map(FirewallRuleDescription::ofIptables);
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<InetAddress> sourceTowards(InetAddress destination) {

@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.packetpath;
 
+import com.google.common.collect.Iterables;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.packetpath.ChainTraversal.Outcome;
@@ -78,6 +79,19 @@ public final class IptablesEvaluator {
             ChainTraversal.outcomes(matcher, "POSTROUTING");
             return matcher.mayMasquerade();
         });
+    }
+
+    /** Returns the rule in a chain of the nat table that translates a packet, unless an uncertain one takes it first. */
+    Optional<String> natRule(String chain, SyntheticPacket packet) {
+        return flavours.stream()
+                .map(tables ->
+                        Iterables.getLast(ChainTraversal.outcomes(new IptablesMatcher(tables, "nat", packet), chain)))
+                .flatMap(end -> end
+                        .rule()
+                        .filter(rule -> NatTargets.changes(rule, packet))
+                        .map(rule -> IptablesSnapshot.ruleText(end.chain(), rule))
+                        .stream())
+                .findFirst();
     }
 
     /** Returns whether kube-proxy rejects the packet because its service has no endpoints. */

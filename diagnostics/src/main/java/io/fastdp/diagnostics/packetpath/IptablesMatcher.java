@@ -85,7 +85,7 @@ final class IptablesMatcher implements ChainTraversal.Matcher<String, List<Strin
             case "DNAT", "REDIRECT" -> Evaluation.of(match, new Decide<>(Verdict.TRANSLATED));
             case "MASQUERADE", "SNAT" -> {
                 masquerades = true;
-                yield new Evaluation<>(match, List.of(), false);
+                yield Evaluation.of(match, new Decide<>(Verdict.ACCEPTED));
             }
             default -> Evaluation.nonTerminating(match);
         };

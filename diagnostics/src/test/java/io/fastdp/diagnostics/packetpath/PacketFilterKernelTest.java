@@ -13,11 +13,14 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Evaluates rules of the real kernel, in a private network namespace. The packet goes from a pod to an external web
@@ -36,6 +39,10 @@ public class PacketFilterKernelTest {
 
     private static Optional<Refusal> refusal(String program, String rules, Hook hook, SyntheticPacket packet)
             throws IOException {
+        return ask(program, rules, filter -> filter.traversal().refusal(hook, packet));
+    }
+
+    private static <T> T ask(String program, String rules, Function<FirewallSimulator, T> question) throws IOException {
         KernelFeature.ofFirewallProgram(program).require();
         HostProgram found = HostProgram.find(program).orElseThrow();
         try (NetworkNamespace own = NetworkNamespace.create()) {
@@ -44,11 +51,49 @@ public class PacketFilterKernelTest {
                 assertThat(added.status()).as(added.errors()).isZero();
                 Result ended = program.equals("nft") ? found.run(rules, "-f", "-") : found.run(rules, "--noflush");
                 assertThat(ended.status()).as(ended.errors()).isZero();
-                return FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4)
-                        .traversal()
-                        .refusal(hook, packet);
+                return question.apply(FirewallSimulator.read(NetlinkKernel.host(), IpVersion.IPV4));
             });
         }
+    }
+
+    private static boolean isTranslated(String program, String rules) throws IOException {
+        InetAddress own = InetAddresses.forString("172.17.0.11");
+        SyntheticPacket vxlan = new SyntheticPacket(
+                own, InetAddresses.forString("172.17.0.12"), ProbePacket.UDP, 6784, "", "lo", false, Set.of(own));
+        return ask(program, rules, filter -> filter.natRule(vxlan)).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "postrouting | oifname lo snat to 172.17.0.111 | true",
+                "postrouting | snat to 172.17.0.11 | false",
+                "postrouting | masquerade | false",
+                "postrouting | udp dport 6784 accept; snat to 172.17.0.111 | false",
+                "postrouting | ip saddr 10.32.0.0/12 snat to 172.17.0.111 | false",
+                "output | udp dport 6784 dnat to :7784 | true",
+                "output | redirect | true"
+            })
+    void natRuleOfNftablesIsFoundIfItChangesThePacket(String hook, String rules, boolean expected) throws IOException {
+        String table = "table ip mine { chain c { type nat hook " + hook + " priority 100; " + rules + "; }; }\n";
+
+        assertThat(isTranslated("nft", table)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"iptables-nft-restore", "iptables-legacy-restore"})
+    void natRuleOfIptablesIsFoundIfItChangesThePacket(String program) throws IOException {
+        String table = "*nat\n-A %s\nCOMMIT\n";
+
+        assertThat(isTranslated(program, table.formatted("POSTROUTING -j SNAT --to 172.17.0.111")))
+                .isTrue();
+        assertThat(isTranslated(program, table.formatted("OUTPUT -p udp -j DNAT --to 172.17.0.99")))
+                .isTrue();
+        assertThat(isTranslated(program, table.formatted("POSTROUTING -j SNAT --to 172.17.0.11")))
+                .isFalse();
+        assertThat(isTranslated(program, table.formatted("POSTROUTING -j MASQUERADE")))
+                .isFalse();
     }
 
     private static String text(Optional<Refusal> refusal) {

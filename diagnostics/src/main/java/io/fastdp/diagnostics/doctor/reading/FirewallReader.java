@@ -5,6 +5,7 @@ import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.Ipv6Range;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.BlockingRule;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Filter;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.TunnelRoute;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck;
 import io.fastdp.diagnostics.packetpath.ReachabilityCheck.Blockage;
@@ -79,11 +80,10 @@ public final class FirewallReader {
                                     peers,
                                     Optional.of(filter).filter(any -> rulesIntact),
                                     root));
-            List<BlockingRule> blocks = new ArrayList<>(blocks(
+            NodeTraffic traffic = new NodeTraffic(route, connections, new ArrayList<>(), new ArrayList<>());
+            traffic.evaluate(
                     new NodeTrafficBlockFinder(filter, meshPort),
-                    route,
-                    connections,
-                    peers.isEmpty() && ipv6Peers.isEmpty() ? List.of(PLACEHOLDER_PEER) : peers));
+                    peers.isEmpty() && ipv6Peers.isEmpty() ? List.of(PLACEHOLDER_PEER) : peers);
             boolean hasIpv6 = hasDerivedIpv6Address(route, parts.bridge());
             boolean servicesOfIpv6 = false;
             List<IpPrefix> clusterCidrs = new ArrayList<>();
@@ -92,11 +92,18 @@ public final class FirewallReader {
                 FirewallSimulator ipv6Filter = FirewallSimulator.read(kernel, IpVersion.IPV6);
                 cuts.addAll(
                         ReachabilityCheck.check(route, parts.bridge(), true, ipv6Peers, Optional.of(ipv6Filter), root));
-                blocks.addAll(blocks(new NodeTrafficBlockFinder(ipv6Filter, meshPort), route, connections, ipv6Peers));
+                traffic.evaluate(new NodeTrafficBlockFinder(ipv6Filter, meshPort), ipv6Peers);
                 servicesOfIpv6 = hasIpv6 && ipv6Filter.hasServices();
                 ipv6Filter.clusterCidr().ifPresent(clusterCidrs::add);
             }
-            return new Filter(rules, blocks, !ipv6Only && filter.hasServices(), cuts, servicesOfIpv6, clusterCidrs);
+            return new Filter(
+                    rules,
+                    traffic.blocks(),
+                    !ipv6Only && filter.hasServices(),
+                    cuts,
+                    servicesOfIpv6,
+                    clusterCidrs,
+                    traffic.routes());
         }
     }
 
@@ -115,34 +122,33 @@ public final class FirewallReader {
                         .anyMatch(each -> Ipv6Range.ipv4Of(each.prefix()).isPresent());
     }
 
-    private static List<BlockingRule> blocks(
-            NodeTrafficBlockFinder traffic,
+    /** Collects what the host does to the traffic between nodes. */
+    private record NodeTraffic(
             RouteNetlink route,
             List<ConnectionReport> connections,
-            List<InetAddress> peers)
-            throws IOException {
-        List<BlockingRule> blocks = new ArrayList<>();
-        for (InetAddress peer : peers.subList(0, Math.min(MAX_PEERS, peers.size()))) {
+            List<BlockingRule> blocks,
+            List<TunnelRoute> routes) {
+        void evaluate(NodeTrafficBlockFinder finder, List<InetAddress> peers) throws IOException {
+            for (InetAddress peer : peers.subList(0, Math.min(MAX_PEERS, peers.size()))) {
+                NodeTrafficBlockFinder.Path path = pathTo(peer);
+                finder.blocks(path).stream()
+                        .filter(block -> !blocks.contains(block))
+                        .forEach(blocks::add);
+                routes.add(finder.route(path));
+            }
+        }
+
+        private NodeTrafficBlockFinder.Path pathTo(InetAddress peer) throws IOException {
             RouteAnswer answer = route.routes().ask(RouteQuestion.to(peer));
-            String device = route.links().of(answer).map(Link::name).orElse("");
             OptionalInt port = connections.stream()
                     .filter(each -> each.ipAddress().equals(Optional.of(peer)))
                     .flatMapToInt(each -> each.dialledPort().stream())
                     .findFirst();
-            traffic
-                    .blocks(new NodeTrafficBlockFinder.Path(
-                            answer.source()
-                                    .orElse(
-                                            peer instanceof Inet6Address
-                                                    ? PLACEHOLDER_SOURCE_IPV6
-                                                    : PLACEHOLDER_SOURCE),
-                            peer,
-                            port,
-                            device))
-                    .stream()
-                    .filter(block -> !blocks.contains(block))
-                    .forEach(blocks::add);
+            return new NodeTrafficBlockFinder.Path(
+                    answer.source().orElse(peer instanceof Inet6Address ? PLACEHOLDER_SOURCE_IPV6 : PLACEHOLDER_SOURCE),
+                    peer,
+                    port,
+                    route.links().of(answer).map(Link::name).orElse(""));
         }
-        return blocks;
     }
 }

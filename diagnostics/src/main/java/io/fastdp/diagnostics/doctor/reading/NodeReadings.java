@@ -206,6 +206,15 @@ public record NodeReadings(
     public record BlockingRule(String protocol, int port, boolean incoming, String place, String rule) {}
 
     /**
+     * What this host does to the VXLAN packets for a peer, apart from filtering them.
+     *
+     * @param natRule the place and text of a rule that translates them
+     * @param ipsecOffSetting the sysctl that turns IPsec off on their device, if it is set
+     */
+    public record TunnelRoute(
+            InetAddress peer, int udpPort, Optional<String> natRule, Optional<String> ipsecOffSetting) {}
+
+    /**
      * The effect of the host's firewall and routes on traffic.
      *
      * @param rules fastdp's own rules; absent if they could not be read or are disabled
@@ -214,6 +223,7 @@ public record NodeReadings(
      * @param cuts the routes, rules and settings that block pod traffic
      * @param ipv6Services whether kube-proxy has IPv6 rules and the bridge has an IPv6 address
      * @param clusterCidrs the networks of kube-proxy's {@code --cluster-cidr}, as far as its rules name them
+     * @param tunnelRoutes one for each peer for which the rules were evaluated
      */
     public record Filter(
             Optional<InstalledRules> rules,
@@ -221,7 +231,8 @@ public record NodeReadings(
             boolean services,
             List<Blockage> cuts,
             boolean ipv6Services,
-            List<IpPrefix> clusterCidrs) {}
+            List<IpPrefix> clusterCidrs,
+            List<TunnelRoute> tunnelRoutes) {}
 
     /**
      * The kernel's settings and counters.

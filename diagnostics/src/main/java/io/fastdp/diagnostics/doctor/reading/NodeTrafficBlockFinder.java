@@ -1,13 +1,17 @@
 package io.fastdp.diagnostics.doctor.reading;
 
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.BlockingRule;
+import io.fastdp.diagnostics.doctor.reading.NodeReadings.TunnelRoute;
+import io.fastdp.diagnostics.packetpath.FirewallRuleDescription;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Hook;
 import io.fastdp.diagnostics.packetpath.FirewallSimulator.Refusal;
 import io.fastdp.diagnostics.packetpath.SyntheticPacket;
 import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.Sysctl;
 import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +103,20 @@ public final class NodeTrafficBlockFinder {
         return found;
     }
 
+    /** Returns what else happens to the VXLAN packets that leave on this path. */
+    TunnelRoute route(Path path) throws IOException {
+        int udpPort = port(path, false) + 1;
+        String setting = "ipv4/conf/" + path.device() + "/disable_xfrm";
+        boolean ipsecIsOff = path.peer() instanceof Inet4Address
+                && !path.device().isEmpty()
+                && Sysctl.read(setting).equals(Optional.of("1"));
+        return new TunnelRoute(
+                path.peer(),
+                udpPort,
+                filter.natRule(packet(path, ProbePacket.UDP, udpPort, false)).map(FirewallRuleDescription::text),
+                Optional.of("net/" + setting).filter(any -> ipsecIsOff));
+    }
+
     private static void add(
             List<BlockingRule> to, String protocol, int port, boolean incoming, Optional<Refusal> refusal) {
         refusal.map(Refusal::name)
@@ -116,7 +134,14 @@ public final class NodeTrafficBlockFinder {
     }
 
     private Optional<Refusal> refusal(Path path, int protocol, int port, boolean incoming) {
-        SyntheticPacket packet = new SyntheticPacket(
+        SyntheticPacket packet = packet(path, protocol, port, incoming);
+        return incoming
+                ? filter.refusal(packet, Hook.INGRESS, Hook.PREROUTING, Hook.INPUT)
+                : filter.refusal(packet, Hook.OUTPUT, Hook.POSTROUTING, Hook.EGRESS);
+    }
+
+    private static SyntheticPacket packet(Path path, int protocol, int port, boolean incoming) {
+        return new SyntheticPacket(
                 incoming ? path.peer() : path.own(),
                 incoming ? path.own() : path.peer(),
                 protocol,
@@ -125,8 +150,5 @@ public final class NodeTrafficBlockFinder {
                 incoming ? "" : path.device(),
                 false,
                 Set.of(path.own()));
-        return incoming
-                ? filter.refusal(packet, Hook.INGRESS, Hook.PREROUTING, Hook.INPUT)
-                : filter.refusal(packet, Hook.OUTPUT, Hook.POSTROUTING, Hook.EGRESS);
     }
 }

@@ -223,7 +223,7 @@ public final class SimulatedReadings {
                         features),
                 List.of(pod),
                 duplicates,
-                new Filter(rules, blocks, services, cuts, false, clusterCidrs),
+                new Filter(rules, blocks, services, cuts, false, clusterCidrs, List.of()),
                 refusals,
                 List.of(),
                 FloodedTraffic.NONE,
