@@ -15,6 +15,7 @@ import io.fastdp.netlink.xfrm.XfrmNetlink;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,6 +101,11 @@ final class IpsecReconciler {
     /** How many associations and policies of ours the kernel has. */
     int size() {
         return associations.size() + policies.size();
+    }
+
+    /** The policies of ours that the kernel has, as a view. */
+    Set<Policy> installedPolicies() {
+        return Collections.unmodifiableSet(policies);
     }
 
     /** Whether the kernel has all policies of the newest plan. */

@@ -1,6 +1,7 @@
 package io.fastdp.controller.kernel;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.fastdp.base.concurrent.Closer;
 import io.fastdp.controller.config.MeshOptions;
 import io.fastdp.controller.forwarding.DatapathPorts;
@@ -56,11 +57,13 @@ public final class IpsecSetup {
     }
 
     /**
-     * Blocks cleartext VXLAN from all other senders. A failure is reported later, when the kernel programmer needs the
+     * Blocks cleartext VXLAN from and to all other hosts. A failure is reported later, when the kernel programmer needs the
      * policies.
      */
     public void closePort() {
-        Set<Policy> wanted = cleartextSenders().policies(Set.of(mesh.vxlanPort()), Network.ANY);
+        Set<Policy> wanted = Sets.union(
+                cleartextSenders().policies(Set.of(mesh.vxlanPort()), Network.ANY),
+                cleartextSenders().outboundPolicies(Set.of(mesh.vxlanPort()), Network.ANY));
         if (wanted.isEmpty()) {
             return;
         }

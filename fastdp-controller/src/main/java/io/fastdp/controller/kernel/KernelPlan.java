@@ -1,17 +1,24 @@
 package io.fastdp.controller.kernel;
 
+import com.google.common.collect.ImmutableSet;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
+import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
 import io.fastdp.controller.forwarding.plan.EncryptionPlan;
 import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.xfrm.Network;
+import io.fastdp.netlink.xfrm.Policy;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The desired state of the kernel, derived from one version of the node's forwarding state. The {@link
  * KernelProgrammer} applies the components in the order below.
  *
  * @param encryption the IPsec associations and policies
+ * @param guard present if a {@link CleartextGuard} is needed
  * @param senders present if a {@link SenderFilter} may refuse unknown senders, in place of the IPsec policies that
  *     {@code encryption} has for that purpose
  * @param tables an action that brings the openvswitch flows or VXLAN devices to their desired state, through the {@link
@@ -19,11 +26,26 @@ import java.util.Optional;
  * @param endpoints the remote addresses for which the bridge should have neighbour and forwarding (FDB) entries
  */
 public record KernelPlan(
-        EncryptionPlan encryption, Optional<AllowedSenders> senders, TableUpdate tables, ReachableEndpoints endpoints) {
+        EncryptionPlan encryption,
+        Optional<CleartextGuardPlan> guard,
+        Optional<AllowedSenders> senders,
+        TableUpdate tables,
+        ReachableEndpoints endpoints) {
 
-    /** A plan for a data path that checks senders itself. */
+    /** A plan without any nftables table. */
     public KernelPlan(EncryptionPlan encryption, TableUpdate tables, ReachableEndpoints endpoints) {
-        this(encryption, Optional.empty(), tables, endpoints);
+        this(encryption, Optional.empty(), Optional.empty(), tables, endpoints);
+    }
+
+    /** The plan of a data path that checks senders itself. */
+    public static KernelPlan of(
+            ForwardingState state, CleartextAllowlist cleartext, TableUpdate tables, ReachableEndpoints endpoints) {
+        return new KernelPlan(
+                ipsec(state, cleartext, cleartext),
+                CleartextGuardPlan.of(state, cleartext),
+                Optional.empty(),
+                tables,
+                endpoints);
     }
 
     /** Applies a data path's own part of a plan, on the programmer's thread. Skipped if a newer plan is waiting. */
@@ -31,9 +53,16 @@ public record KernelPlan(
         void apply() throws NetlinkException;
     }
 
-    /** The IPsec for a state's connections, plus the policies that reject cleartext VXLAN from all but these senders. */
-    public static EncryptionPlan ipsec(ForwardingState state, CleartextAllowlist senders) {
-        return EncryptionPlan.of(state)
-                .with(senders.policies(state.ports().vxlan().keySet(), state.links()));
+    /** The IPsec for a state's connections, plus the policies that limit cleartext VXLAN to these senders and receivers. */
+    public static EncryptionPlan ipsec(
+            ForwardingState state, CleartextAllowlist senders, CleartextAllowlist receivers) {
+        Set<Integer> udpPorts = state.ports().vxlan().keySet();
+        ImmutableSet.Builder<Policy> limits = ImmutableSet.builder();
+        for (Network all : CleartextAllowlist.usesIpv6(state.links())
+                ? List.of(Network.ANY, Network.ANY_IPV6)
+                : List.of(Network.ANY)) {
+            limits.addAll(senders.policies(udpPorts, all)).addAll(receivers.outboundPolicies(udpPorts, all));
+        }
+        return EncryptionPlan.of(state).with(limits.build());
     }
 }

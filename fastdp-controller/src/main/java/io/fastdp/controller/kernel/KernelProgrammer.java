@@ -1,5 +1,6 @@
 package io.fastdp.controller.kernel;
 
+import com.google.common.hash.Hashing;
 import io.fastdp.base.concurrent.LatestValue;
 import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.log.OpenProblems;
@@ -18,6 +19,7 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Policy;
 import io.fastdp.odp.Action;
+import io.fastdp.odp.FlowKeys;
 import io.fastdp.odp.PacketOut;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -67,10 +70,16 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Flows used within this time, or since the last audit, are reported as used. */
     private static final Duration RECENT = Duration.ofSeconds(20);
 
+    /** As long as conntrack remembers a UDP flow, so that heartbeats have two entries for each direction at most. */
+    private static final Duration HEARTBEAT_PORT_LIFETIME = Duration.ofSeconds(30);
+    /** {@code OVS_PACKET_HASH_SW_BIT}: the kernel takes this hash for the source port, instead of computing one. */
+    private static final long SOFTWARE_HASH = 1L << 32;
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
     private static final Logger LOG = LoggerFactory.getLogger(KernelProgrammer.class);
 
     private final SenderFilter senders;
+    private final CleartextGuard guard;
     private final DataPathReconciler tables;
     private final BridgeNeighbours neighbours;
     private final EventSink events;
@@ -110,6 +119,7 @@ public final class KernelProgrammer implements AutoCloseable {
             ProgrammerCounters counters,
             OpenProblems problems) {
         this.senders = new SenderFilter(kernel);
+        this.guard = new CleartextGuard(kernel, () -> encryption == null ? Set.of() : encryption.installedPolicies());
         this.tables = tables;
         this.neighbours = neighbours;
         this.events = events;
@@ -127,6 +137,7 @@ public final class KernelProgrammer implements AutoCloseable {
         later(ADOPTION_GRACE, "end of adoption", tables::endAdoption);
         every(AUDIT_INTERVAL, "audit of flows", paced(this::audit));
         every(ENCRYPTION_INTERVAL, "IPsec", this::auditEncryption);
+        every(AUDIT_INTERVAL, "cleartext guard", guard::audit);
         later(AUDIT_INTERVAL, "neighbours", () -> every(AUDIT_INTERVAL, "neighbours", paced(this::checkNeighbours)));
     }
 
@@ -197,8 +208,24 @@ public final class KernelProgrammer implements AutoCloseable {
 
     /** Sends a frame through the data path, however many are waiting. */
     public synchronized void send(byte[] frame, List<Action> actions) {
-        openBatch().frames().add(PacketOut.of(ByteBuffer.wrap(frame), actions));
-        waiting += frame.length + FRAME_OVERHEAD;
+        queue(PacketOut.of(ByteBuffer.wrap(frame), actions));
+    }
+
+    /**
+     * Sends a heartbeat, from a UDP source port that changes with the time. NAT rules and stateful filters judge only
+     * new flows, so heartbeats from a constant port would miss a rule that breaks the containers' traffic.
+     */
+    public synchronized void sendHeartbeat(byte[] frame, List<Action> actions) {
+        long period = System.nanoTime() / HEARTBEAT_PORT_LIFETIME.toNanos();
+        long hash = SOFTWARE_HASH
+                | Integer.toUnsignedLong(
+                        Hashing.murmur3_32_fixed().hashLong(period).asInt());
+        queue(new PacketOut(ByteBuffer.wrap(frame), FlowKeys.NONE, actions, OptionalLong.of(hash)));
+    }
+
+    private void queue(PacketOut packet) {
+        openBatch().frames().add(packet);
+        waiting += packet.frame().remaining() + FRAME_OVERHEAD;
     }
 
     /** Runs an action when the frames queued so far have been sent or have failed. It must not block. */
@@ -330,6 +357,7 @@ public final class KernelProgrammer implements AutoCloseable {
     /** Applies IPsec and the sender filter. Whichever of them refuses unknown senders is in place before the other goes. */
     private void protect(KernelPlan plan) {
         unfiltered = plan.encryption();
+        watched("cleartext guard", () -> guard.want(plan.guard(), unfiltered.kept()));
         boolean filtered = plan.senders().filter(senders::allowOnly).isPresent();
         if (encryption != null) {
             encryption.want(filtered ? unfiltered.betweenHosts() : unfiltered);
@@ -360,7 +388,7 @@ public final class KernelProgrammer implements AutoCloseable {
     }
 
     private void refuse(Policy policy) {
-        if (policy.direction() == Direction.OUT) {
+        if (policy.direction() == Direction.OUT && policy.isBetweenHosts()) {
             events.post(new AgentEvent.EncryptionRefused(
                     policy.destination().first(),
                     "IPsec: this kernel does not offer it (modprobe xfrm_user esp4, then restart the agent)"));
@@ -434,6 +462,7 @@ public final class KernelProgrammer implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             senders.close();
+            guard.close();
         }
     }
 

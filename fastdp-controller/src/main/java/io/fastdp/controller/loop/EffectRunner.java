@@ -176,7 +176,7 @@ public final class EffectRunner implements AgentLoop.Output {
             // A single heartbeat is capped at the path MTU, which the state may not know yet. Several heartbeats probe
             // which size arrives, so they keep their sizes.
             int sent = sizes.size() == 1 ? Math.min(fits, size) : size;
-            programmer.send(HeartbeatFrame.encode(neighbour.connectionUid(), sent), effect.actions());
+            programmer.sendHeartbeat(HeartbeatFrame.encode(neighbour.connectionUid(), sent), effect.actions());
         }
         if (fixedMtu.isEmpty()
                 && neighbour.heartbeats().answered()

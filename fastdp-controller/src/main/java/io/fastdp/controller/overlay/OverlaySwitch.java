@@ -182,7 +182,9 @@ public final class OverlaySwitch implements Overlay {
             Optional<FallbackReason> excluded,
             boolean withSleeve) {
         NeighbourConnection neighbour = NeighbourConnection.prepared(
-                handle, setup.connectionUid(), setup.remote(), setup.remoteShortId(), link);
+                        handle, setup.connectionUid(), setup.remote(), setup.remoteShortId(), link)
+                .between(new NeighbourConnection.TcpPorts(
+                        setup.localAddress().getPort(), setup.remoteAddress().getPort()));
         if (MeshConfig.comparesStates(setup.remoteFeatures())) {
             neighbour = neighbour.toFastdpPeer();
         }

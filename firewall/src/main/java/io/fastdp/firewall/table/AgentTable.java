@@ -20,6 +20,7 @@ import java.util.List;
 /** The registry of all nftables tables that an agent may create. An entry has one table in each of its families. */
 public enum AgentTable {
     VXLAN("fastdp-vxlan", Scope.DATA_PATH, Protection.PERSISTENT_OWNER, IP, IP6),
+    IPSEC("fastdp-ipsec", Scope.DATA_PATH, Protection.PERSISTENT_OWNER_OR_AUDIT, IP, IP6),
     REFLECTED("fastdp-reflected", Scope.DATA_PATH, Protection.AUDIT, BRIDGE),
     PROBES("fastdp-probes", Scope.DATA_PATH, Protection.AUDIT, NETDEV),
     SECONDARY("fastdp-secondary", Scope.ISOLATION, Protection.AUDIT, INET, BRIDGE),
@@ -54,6 +55,8 @@ public enum AgentTable {
         AUDIT,
         /** The kernel refuses their changes, and keeps the table when the agent exits. This needs Linux 6.9. */
         PERSISTENT_OWNER,
+        /** The same where the kernel supports it. Before Linux 6.9, the table is audited. */
+        PERSISTENT_OWNER_OR_AUDIT,
         /** The kernel refuses their changes, and deletes the table with its socket. Before Linux 5.13, it is audited. */
         TEMPORARY_OWNER
     }

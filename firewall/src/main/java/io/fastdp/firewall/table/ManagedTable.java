@@ -128,20 +128,25 @@ public final class ManagedTable implements Closeable {
         try {
             commit(first, empty, wanted);
         } catch (RefusedChangeException e) {
-            if (protection != Protection.TEMPORARY_OWNER
-                    || e.index() != first.size() - 1
-                    || !e.is(Errno.EINVAL, Errno.EOPNOTSUPP)) {
+            boolean ownerIsOptional =
+                    protection == Protection.TEMPORARY_OWNER || protection == Protection.PERSISTENT_OWNER_OR_AUDIT;
+            if (!ownerIsOptional || e.index() != first.size() - 1 || !e.is(Errno.EINVAL, Errno.EOPNOTSUPP)) {
                 throw e;
             }
+            boolean persists = protection == Protection.PERSISTENT_OWNER_OR_AUDIT;
             forgoOwner();
-            replace(wanted);
+            if (persists) {
+                reconcile(wanted); // The table of the previous agent may be carrying traffic.
+            } else {
+                replace(wanted);
+            }
         }
     }
 
     private NftChange creation() {
         return switch (protection) {
             case AUDIT -> make.addTable();
-            case PERSISTENT_OWNER -> make.addOwnedTable();
+            case PERSISTENT_OWNER, PERSISTENT_OWNER_OR_AUDIT -> make.addOwnedTable();
             case TEMPORARY_OWNER -> make.addTemporaryTable();
         };
     }
@@ -345,6 +350,7 @@ public final class ManagedTable implements Closeable {
     public void close() {
         if (kernel != null && socket != null) {
             socket.close();
+            socket = null;
         }
     }
 }

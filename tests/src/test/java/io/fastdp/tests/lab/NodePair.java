@@ -25,7 +25,8 @@ public record NodePair(Cluster cluster, TestPod left, TestPod right) implements 
                 Cluster.startSleeveOnly(2, flags), pair -> pair.left.awaitPing(pair.right, pair.cluster.agent(1)::log));
     }
 
-    private static NodePair of(Cluster cluster) {
+    /** Adds the pods to a cluster of two nodes, which is closed with the pair. */
+    public static NodePair of(Cluster cluster) {
         return of(cluster, pair -> {
             cluster.awaitForwardingEntry(pair.left, cluster.node(2));
             cluster.awaitForwardingEntry(pair.right, cluster.node(1));

@@ -178,8 +178,7 @@ public final class OpenvswitchDataPath implements DataPath {
 
     @Override
     public KernelPlan plan(ForwardingState state) {
-        return new KernelPlan(
-                KernelPlan.ipsec(state, cleartext), flows.want(plans.next(state)), ReachableEndpoints.of(state, false));
+        return KernelPlan.of(state, cleartext, flows.want(plans.next(state)), ReachableEndpoints.of(state, false));
     }
 
     @Override

@@ -61,6 +61,6 @@ public final class SleeveDataPath implements DataPath {
 
     @Override
     public KernelPlan plan(ForwardingState state) {
-        return new KernelPlan(KernelPlan.ipsec(state, cleartext), () -> {}, ReachableEndpoints.of(state, false));
+        return KernelPlan.of(state, cleartext, () -> {}, ReachableEndpoints.of(state, false));
     }
 }

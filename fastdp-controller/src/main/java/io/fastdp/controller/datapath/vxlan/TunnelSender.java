@@ -25,6 +25,16 @@ final class TunnelSender implements AutoCloseable {
     private final Map<InetAddress, UdpSocket> sockets = new ConcurrentHashMap<>();
     private final NativeMemory packet = NativeMemory.ofNetworkOrder(HEADER + MAX_FRAME);
     private final DatagramQueue queue = new DatagramQueue(1);
+    private long hash;
+
+    /** Takes new source ports when the frames' hash changes, as a tunnel of the kernel does. */
+    void followHash(long next) {
+        if (next != hash) {
+            hash = next;
+            close();
+            sockets.clear();
+        }
+    }
 
     /** Like the kernel, drops a frame that has no route or is too large for it. */
     void send(ByteBuffer frame, TunnelKey key, int udpPort) throws NetlinkException {

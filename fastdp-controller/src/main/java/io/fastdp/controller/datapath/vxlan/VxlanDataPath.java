@@ -10,6 +10,7 @@ import io.fastdp.controller.forwarding.EventSink;
 import io.fastdp.controller.forwarding.ForwardingState;
 import io.fastdp.controller.forwarding.path.AllowedSenders;
 import io.fastdp.controller.forwarding.path.CleartextAllowlist;
+import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
 import io.fastdp.controller.forwarding.plan.TunnelPlan;
 import io.fastdp.controller.kernel.DataPathReconciler;
 import io.fastdp.controller.kernel.KernelPlan;
@@ -103,7 +104,8 @@ public final class VxlanDataPath implements DataPath {
                 ? Optional.empty()
                 : Optional.of(senders.hosts(state.ports().vxlan().keySet()));
         return new KernelPlan(
-                KernelPlan.ipsec(state, senders),
+                KernelPlan.ipsec(state, senders, cleartext),
+                CleartextGuardPlan.of(state, cleartext),
                 filter,
                 () -> table().want(tunnels),
                 ReachableEndpoints.of(state, true));

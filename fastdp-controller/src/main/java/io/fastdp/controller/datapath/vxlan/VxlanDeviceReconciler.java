@@ -398,6 +398,7 @@ final class VxlanDeviceReconciler implements DataPathReconciler {
     public void send(List<PacketOut> frames) throws IOException {
         BestEffort.run(frames, frame -> {
             boolean heartbeat = frame.frame().getLong(0) == 0;
+            frame.hash().ifPresent(sender::followHash);
             List<Action> actions = frame.actions();
             for (int i = 1; i < actions.size(); i++) {
                 if (actions.get(i - 1) instanceof Action.SetTunnel set

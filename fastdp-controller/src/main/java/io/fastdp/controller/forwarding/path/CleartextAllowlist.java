@@ -1,16 +1,18 @@
 package io.fastdp.controller.forwarding.path;
 
 import com.google.common.collect.ImmutableSet;
+import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.xfrm.Direction;
 import io.fastdp.netlink.xfrm.Network;
 import io.fastdp.netlink.xfrm.Policy;
+import java.net.InetAddress;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The underlay networks that may send unencrypted VXLAN packets to this node: the trusted subnets if a password is set,
- * otherwise all. IPsec policies enforce it. A tunnel id has 24 bits and is not secret, so nothing else distinguishes a
- * peer's frame from a forged one. Immutable.
+ * The underlay networks with which this node may exchange unencrypted VXLAN packets: the trusted subnets if a password
+ * is set, otherwise all. IPsec policies enforce it. A tunnel id has 24 bits and is not secret, so nothing else
+ * distinguishes a peer's frame from a forged one. Immutable.
  *
  * @param networks the permitted networks
  */
@@ -36,18 +38,44 @@ public record CleartextAllowlist(ImmutableSet<Network> networks) {
                 networks.stream().map(Network::first).collect(ImmutableSet.toImmutableSet()));
     }
 
-    /**
-     * The IPsec policies for IPv4, and for IPv6 if any path uses it. Without such a path, no flow or device accepts
-     * IPv6 packets.
-     */
-    public ImmutableSet<Policy> policies(Set<Integer> udpPorts, NeighbourPaths links) {
-        boolean ipv6 = Stream.concat(
-                        links.connections().values().stream().map(NeighbourConnection::link), links.vxlanPaths())
+    /** Whether any path uses IPv6. Without one, no flow or device sends or accepts IPv6 packets. */
+    public static boolean usesIpv6(NeighbourPaths links) {
+        return Stream.concat(links.connections().values().stream().map(NeighbourConnection::link), links.vxlanPaths())
                 .anyMatch(VxlanPath::isIpv6);
-        return ImmutableSet.<Policy>builder()
-                .addAll(policies(udpPorts, Network.ANY))
-                .addAll(ipv6 ? policies(udpPorts, Network.ANY_IPV6) : Set.of())
-                .build();
+    }
+
+    /**
+     * Policies that keep plain frames from leaving for other networks. They name no source, because the kernel looks up
+     * the policy again after NAT or a change of route. They drop a packet by requiring a key that does not exist.
+     * Earlier releases therefore recognise them as their own, and remove them after a rollback.
+     *
+     * <p>The permitted networks are cut out instead of getting policies of their own, which would override the host's
+     * IPsec policies for those networks.
+     *
+     * @param all all addresses of one family
+     */
+    public ImmutableSet<Policy> outboundPolicies(Set<Integer> udpPorts, Network all) {
+        return outside(all)
+                .flatMap(destination -> udpPorts.stream()
+                        .map(port ->
+                                new Policy(Direction.OUT, all, destination, port, false, ConnectionEncryption.REQ_ID)))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /** The fewest prefixes that cover the addresses of a range which are in none of the networks. */
+    private Stream<Network> outside(Network range) {
+        if (networks.stream()
+                .anyMatch(each -> each.prefixLength() <= range.prefixLength() && each.contains(range.first()))) {
+            return Stream.empty();
+        }
+        if (networks.stream().noneMatch(each -> range.contains(each.first()))) {
+            return Stream.of(range);
+        }
+        int length = range.prefixLength() + 1;
+        InetAddress last = new IpPrefix(range.first(), range.prefixLength()).last();
+        return Stream.concat(
+                outside(new Network(range.first(), length)),
+                outside(new Network(new IpPrefix(last, length).network(), length)));
     }
 
     /**

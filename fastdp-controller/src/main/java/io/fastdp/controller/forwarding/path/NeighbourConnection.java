@@ -46,6 +46,7 @@ public record NeighbourConnection(
      * @param shortId the peer's 12-bit id for VXLAN tunnel ids, if it sent one in the handshake
      * @param home the peer's underlay address at that time; the path may have moved since
      * @param transit what lies between the two ends
+     * @param ports those of the mesh's TCP connection
      */
     public record Handshake(
             long connection,
@@ -54,7 +55,13 @@ public record NeighbourConnection(
             boolean runsFastdp,
             Optional<ShortId> shortId,
             InetAddress home,
-            Transit transit) {}
+            Transit transit,
+            TcpPorts ports) {}
+
+    /** The ports of a TCP connection, as this node's socket has them. */
+    public record TcpPorts(int local, int remote) {
+        static final TcpPorts UNKNOWN = new TcpPorts(0, 0);
+    }
 
     /** What lies between the two ends of a connection. */
     public enum Transit {
@@ -85,7 +92,15 @@ public record NeighbourConnection(
     public static NeighbourConnection prepared(
             long connection, long connectionUid, PeerId peer, Optional<ShortId> shortId, VxlanPath link) {
         return new NeighbourConnection(
-                new Handshake(connection, connectionUid, peer, false, shortId, link.remote(), Transit.PLAIN),
+                new Handshake(
+                        connection,
+                        connectionUid,
+                        peer,
+                        false,
+                        shortId,
+                        link.remote(),
+                        Transit.PLAIN,
+                        TcpPorts.UNKNOWN),
                 link,
                 HeartbeatState.NONE,
                 PathMtuDiscovery.UNKNOWN,
@@ -117,14 +132,20 @@ public record NeighbourConnection(
 
     /** Records that the peer's handshake has a feature that Weave Net lacks. */
     public NeighbourConnection toFastdpPeer() {
-        Handshake next = new Handshake(
-                connection(), connectionUid(), peer(), true, shortId(), handshake.home(), handshake.transit());
-        return new NeighbourConnection(next, link, heartbeats, size, encryption, excluded, sleeve, idle);
+        return with(true, handshake.transit(), handshake.ports());
     }
 
     public NeighbourConnection through(Transit transit) {
+        return with(runsFastdp(), transit, handshake.ports());
+    }
+
+    public NeighbourConnection between(TcpPorts ports) {
+        return with(runsFastdp(), handshake.transit(), ports);
+    }
+
+    private NeighbourConnection with(boolean runsFastdp, Transit transit, TcpPorts ports) {
         Handshake next = new Handshake(
-                connection(), connectionUid(), peer(), runsFastdp(), shortId(), handshake.home(), transit);
+                connection(), connectionUid(), peer(), runsFastdp, shortId(), handshake.home(), transit, ports);
         return new NeighbourConnection(next, link, heartbeats, size, encryption, excluded, sleeve, idle);
     }
 

@@ -33,8 +33,10 @@ class TrustedSubnetsIT {
             relaunchTrusting(cluster, 2);
             left.awaitPing(right, cluster::logs);
 
-            assertThat(cluster.node(1).policies()).doesNotContain("dir out");
-            assertThat(cluster.node(2).policies()).doesNotContain("dir out");
+            assertThat(cluster.node(1).policies())
+                    .doesNotContain("dst " + cluster.node(2).address() + "/32");
+            assertThat(cluster.node(2).policies())
+                    .doesNotContain("dst " + cluster.node(1).address() + "/32");
             assertThat(droppedWithoutKey(cluster)).isEqualTo(dropped);
         }
     }

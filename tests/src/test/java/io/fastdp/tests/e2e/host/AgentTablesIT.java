@@ -21,9 +21,11 @@ import io.fastdp.netlink.nft.TableName;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
@@ -53,6 +55,7 @@ class AgentTablesIT {
         PRIMARY,
         SECONDARY,
         KUBERNETES,
+        PASSWORD,
         /** Only older kernels or releases have the table. {@code DirectKernelKernelTest} damages the one in use. */
         NONE,
         /** The table needs WireGuard. {@code TwoHomesIT} deletes it. */
@@ -81,6 +84,7 @@ class AgentTablesIT {
                     ROUTED_RANGE,
                     HOST_RULES -> Setup.PRIMARY;
             case SECONDARY -> Setup.SECONDARY;
+            case IPSEC -> Setup.PASSWORD;
             case POLICY -> Setup.KUBERNETES;
             case DIRECT_ON_BRIDGE, FORMER_DIRECT -> Setup.NONE;
             case WIREGUARD -> Setup.WIREGUARD;
@@ -128,6 +132,16 @@ class AgentTablesIT {
             damageEach(Setup.SECONDARY, node, agent);
 
             assertNoTableAfter(node, "reset", "--force");
+        }
+    }
+
+    @Test
+    void tablesOfEncryptionAreDefended() throws IOException {
+        try (Cluster cluster = Cluster.start(Lab.open(Lab.Underlay.IPV6), 2, SharedPair.PASSWORD)) {
+            damageEach(Setup.PASSWORD, cluster.node(1), cluster.agent(1));
+
+            assertNoTableAfter(cluster.node(1), "reset");
+            assertNoTableAfter(cluster.node(2), "hand-back");
         }
     }
 

@@ -1,0 +1,190 @@
+package io.fastdp.controller.kernel;
+
+import static io.fastdp.netlink.nft.FieldValue.address;
+import static io.fastdp.netlink.nft.FieldValue.be16;
+import static io.fastdp.netlink.nft.FieldValue.u8;
+
+import io.fastdp.controller.device.DeviceNames;
+import io.fastdp.controller.forwarding.plan.CleartextGuardPlan;
+import io.fastdp.controller.kernel.EspTranslations.Translation;
+import io.fastdp.firewall.table.TableContent;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.nft.FieldType;
+import io.fastdp.netlink.nft.FieldValue;
+import io.fastdp.netlink.nft.NftChain;
+import io.fastdp.netlink.nft.NftElement;
+import io.fastdp.netlink.nft.NftHook;
+import io.fastdp.netlink.nft.NftRule;
+import io.fastdp.netlink.nft.NftSet;
+import io.fastdp.netlink.nft.PacketField;
+import io.fastdp.netlink.route.IpPrefix;
+import io.fastdp.netlink.xfrm.Network;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * Builds the table {@code fastdp-ipsec} for one IP version. Pure. For IPv4 and the default port, the filter is:
+ *
+ * <pre>
+ * chain output        udp → goto udp-packets; icmp → goto icmp-packets
+ * chain udp-packets   rt ipsec exists → accept; the port is or was 6784 → goto cleartext
+ * chain icmp-packets  an error that quotes a packet to port 6784 → goto cleartext
+ * chain cleartext     to lo, vethwe-wg or a trusted subnet → accept; count and drop
+ * </pre>
+ *
+ * <p>Four NAT chains precede those of the host. They bind protected VXLAN to its own addresses, and ESP to those that
+ * {@link EspTranslations} has found. The kernel consults no further NAT chain for a connection that is bound.
+ */
+final class CleartextRules {
+    /** After all rules that translate or reroute a packet in this hook. */
+    private static final NftChain OUTPUT = NftChain.at(NftHook.OUTPUT, Integer.MAX_VALUE, false, "output");
+
+    /** The earliest priority that the kernel accepts for a NAT chain. */
+    private static final int FIRST_NAT = -199;
+
+    private static final String UDP_CHAIN = "udp-packets";
+    private static final String ICMP_CHAIN = "icmp-packets";
+    private static final String CLEARTEXT = "cleartext";
+    private static final String REFUSED = "refused";
+    private static final int UDP = 17;
+    private static final int ICMP_HEADER = 8;
+    private static final FieldValue YES = u8(1);
+    private static final PacketField ICMP_TYPE = PacketField.transport(0, 1);
+
+    private final CleartextGuardPlan plan;
+    private final IpVersion version;
+    private final NftSet sources;
+    private final NftSet destinations;
+
+    CleartextRules(CleartextGuardPlan plan, IpVersion version) {
+        this.plan = plan;
+        this.version = version;
+        FieldType type = FieldType.address(version);
+        this.sources = NftSet.of("esp-sources", type, type);
+        this.destinations = NftSet.of("esp-destinations", type, type);
+    }
+
+    /** The filter alone, for a kernel whose nftables has no NAT or no access to conntrack. */
+    TableContent withoutNat() {
+        return filter(List.of(PacketField.DESTINATION_PORT));
+    }
+
+    /** The whole table. Translations of the other IP version are ignored. */
+    TableContent with(Collection<Translation> translations) {
+        Map<FieldValue, InetAddress> newSources = new HashMap<>();
+        Map<FieldValue, InetAddress> newDestinations = new HashMap<>();
+        for (Translation each : translations) {
+            InetAddress local = each.hosts().local();
+            InetAddress remote = each.hosts().remote();
+            if (IpVersion.of(local) == version) {
+                // In both directions, the kernel translates the destination first.
+                newDestinations.put(pair(local, remote), each.wire().remote());
+                newSources.put(pair(local, each.wire().remote()), each.wire().local());
+                newDestinations.put(pair(each.wire().remote(), each.wire().local()), local);
+                newSources.put(pair(each.wire().remote(), local), remote);
+            }
+        }
+        TableContent table = filter(List.of(PacketField.DESTINATION_PORT, PacketField.ORIGINAL_DESTINATION_PORT));
+        addMap(table, sources, newSources);
+        addMap(table, destinations, newDestinations);
+        for (NftHook hook : List.of(NftHook.OUTPUT, NftHook.POSTROUTING, NftHook.PREROUTING, NftHook.INPUT)) {
+            String name = "nat-" + hook.name().toLowerCase(Locale.ROOT);
+            table.natChain(NftChain.at(hook, FIRST_NAT, false, name), natRules(hook));
+        }
+        return table;
+    }
+
+    private static FieldValue pair(InetAddress source, InetAddress destination) {
+        return FieldValue.joined(address(source), address(destination));
+    }
+
+    private void addMap(TableContent table, NftSet map, Map<FieldValue, InetAddress> entries) {
+        table.set(map, (make, set) -> make.addMap(set, FieldType.address(version)))
+                .fill(
+                        map,
+                        () -> entries.entrySet().stream()
+                                .map(each -> NftElement.of(each.getKey()).toValue(address(each.getValue()))));
+    }
+
+    private TableContent filter(List<PacketField> portFields) {
+        List<NftRule> udp = new ArrayList<>();
+        udp.add(NftRule.builder().equal(PacketField.IPSEC_ROUTE, YES, true).accept());
+        List<NftRule> icmp = new ArrayList<>();
+        for (int port : plan.udpPorts()) {
+            for (PacketField field : portFields) {
+                udp.add(protocol(UDP).equal(field, be16(port), true).goTo(CLEARTEXT));
+            }
+            errorTypes().forEach(type -> icmp.add(quotingVxlan(type, port)));
+        }
+        return new TableContent()
+                .counter(REFUSED)
+                .chain(NftChain.of(CLEARTEXT), cleartextRules())
+                .chain(NftChain.of(UDP_CHAIN), udp)
+                .chain(NftChain.of(ICMP_CHAIN), icmp)
+                .chain(
+                        OUTPUT,
+                        List.of(
+                                protocol(UDP).goTo(UDP_CHAIN),
+                                protocol(version.icmp()).goTo(ICMP_CHAIN)));
+    }
+
+    private static NftRule.Builder protocol(int number) {
+        return NftRule.builder().equal(PacketField.PROTOCOL, u8(number), true);
+    }
+
+    /** Destination unreachable, time exceeded, parameter problem, and redirect or packet too big (RFC 792, 4443). */
+    private List<Integer> errorTypes() {
+        return version == IpVersion.IPV4 ? List.of(3, 5, 11, 12) : List.of(1, 2, 3, 4);
+    }
+
+    /** If this host rejects a decrypted packet, its ICMP error carries the start of the frame back in cleartext. */
+    private NftRule quotingVxlan(int icmpType, int port) {
+        return NftRule.builder()
+                .equal(ICMP_TYPE, u8(icmpType), true)
+                .equal(PacketField.transport(ICMP_HEADER + version.protocolOffset(), 1), u8(UDP), true)
+                .equal(PacketField.transport(ICMP_HEADER + version.headerLength() + Short.BYTES, 2), be16(port), true)
+                .goTo(CLEARTEXT);
+    }
+
+    private List<NftRule> cleartextRules() {
+        List<NftRule> rules = new ArrayList<>();
+        rules.add(NftRule.builder().outgoing("lo", true).accept());
+        rules.add(NftRule.builder().outgoing(DeviceNames.WIREGUARD, true).accept());
+        for (Network trusted : plan.trusted()) {
+            if (IpVersion.of(trusted.first()) == version) {
+                IpPrefix prefix = new IpPrefix(trusted.first(), trusted.prefixLength());
+                rules.add(NftRule.builder().destination(prefix, true).accept());
+            }
+        }
+        rules.add(NftRule.builder().count(REFUSED).drop());
+        return rules;
+    }
+
+    private List<NftRule> natRules(NftHook hook) {
+        boolean outbound = hook == NftHook.OUTPUT || hook == NftHook.POSTROUTING;
+        boolean ofSource = hook == NftHook.POSTROUTING || hook == NftHook.INPUT;
+        List<NftRule> rules = new ArrayList<>();
+        for (int port : plan.udpPorts()) {
+            Supplier<NftRule.Builder> vxlan = () -> NftRule.builder().destinationPort(UDP, port);
+            for (NftRule.Builder rule : outbound
+                    ? List.of(
+                            vxlan.get().equal(PacketField.IPSEC_ROUTE, YES, true),
+                            vxlan.get().outgoing(DeviceNames.WIREGUARD, true))
+                    : List.of(
+                            vxlan.get().equal(PacketField.DECRYPTED, YES, true),
+                            vxlan.get().incoming(DeviceNames.WIREGUARD, true))) {
+                rules.add(ofSource ? rule.keepSource(version == IpVersion.IPV6) : rule.keepDestination(version));
+            }
+        }
+        NftRule.Builder esp = protocol(EspTranslations.ESP);
+        rules.add(
+                ofSource ? esp.sourceFrom(sources.name(), version) : esp.destinationFrom(destinations.name(), version));
+        return rules;
+    }
+}
