@@ -50,6 +50,11 @@ class FaultInvariantsIT {
             run.assertPasses();
             run.checker().limitTo(Duration.ZERO);
 
+            // Without a password, the payload is readable.
+            cluster.wire().attach(cluster.host(1));
+            expect(run, () -> cluster.wire().check(cluster.violations()), Kind.CLEARTEXT);
+            cluster.wire().detach(cluster.host(1));
+
             breakContainers(run);
             breakRecords(run);
             breakHosts(run);

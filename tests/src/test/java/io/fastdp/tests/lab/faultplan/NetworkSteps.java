@@ -7,6 +7,7 @@ import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
 import io.fastdp.tests.lab.faultplan.cluster.Host;
 import io.fastdp.tests.lab.faultplan.cluster.Underlay.Packets;
 import io.fastdp.tests.lab.faults.CrowdedBridge;
+import io.fastdp.tests.lab.faults.HostChange;
 
 /** The steps that break the switch, or a host's devices and rules. Only the named hosts may lose datagrams. */
 record NetworkSteps(FaultCluster cluster) {
@@ -37,9 +38,23 @@ record NetworkSteps(FaultCluster cluster) {
                 .orFail();
     }
 
+    /** Changes a host's NAT rules, addresses or routes. Only what the security page promises to withstand is done. */
+    void changeHost(Host host, HostChange change) {
+        require(host.isOn() && host.isCurrent(), "a host that is on, with the current release");
+        require(cluster.kernel().nftables() || !change.needsNftables(), "nftables");
+        require(change != HostChange.LEGACY_SOURCE_NAT || !cluster.kernel().nftables(), "a kernel without nftables");
+        require(change.isCoveredByPolicies() || cluster.wire().isGuarded(host), "the agent's nftables table");
+        if (change == HostChange.FLUSH_POLICIES) {
+            require(host.agent().answers(), "an agent that restores the policies before the ruleset is flushed, too");
+        }
+        host.change(change);
+    }
+
     void flushRules(Host host) {
         require(cluster.kernel().nftables(), "nftables");
         cluster.traffic().beforeFlush();
+        cluster.wire().onUnguarded(host);
+        host.undoChange(change -> !change.isCoveredByPolicies());
         interfere(host, "nft flush ruleset").orFail();
     }
 

@@ -14,6 +14,7 @@ enum Parameter {
     SIGNAL,
     FEATURE,
     PACKETS,
+    HOST_CHANGE,
     OUTAGE,
     MTU,
     /** The start of the name of a device that the agent can create again. */

@@ -4,6 +4,7 @@ import io.fastdp.tests.lab.faultplan.cluster.Attachment;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
 import io.fastdp.tests.lab.faultplan.cluster.Feature;
 import io.fastdp.tests.lab.faultplan.cluster.Underlay;
+import io.fastdp.tests.lab.faults.HostChange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -96,6 +97,7 @@ final class PlanGenerator {
             case SIGNAL -> Words.all(AgentSteps.Signal.values());
             case FEATURE -> profile.toggled().stream().map(Words::of).toList();
             case PACKETS -> Words.all(Underlay.Packets.values());
+            case HOST_CHANGE -> Words.all(HostChange.values());
             case OUTAGE -> Words.all(Outage.values());
             case MTU -> List.of("1400", "1450", "9000");
             case DEVICE -> profile.devices();

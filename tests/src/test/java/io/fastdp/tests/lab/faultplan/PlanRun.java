@@ -67,6 +67,7 @@ public final class PlanRun implements AutoCloseable {
         } catch (NotApplicableException e) {
             cluster.journal().note("  skipped, because " + e.getMessage());
         }
+        cluster.wire().check(cluster.violations());
     }
 
     private AssertionError failure(int steps, @Nullable Throwable cause) {

@@ -8,6 +8,7 @@ import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.faultplan.invariants.FullMesh;
 import io.fastdp.tests.lab.faultplan.invariants.NoGrowth;
 import io.fastdp.tests.lab.faultplan.invariants.WholeRange;
+import io.fastdp.tests.lab.faults.HostChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +33,7 @@ final class RecoverySteps {
     /** Repairs the switch and the cards, starts all agents, and waits for the mesh. The agents must repair the rest. */
     void heal() {
         cluster.underlay().restore();
+        cluster.hosts().forEach(host -> host.undoChange(change -> !withstands(host, change)));
         cluster.hosts().forEach(host -> host.agent().launch());
         for (Host host : cluster.hosts()) {
             if (host.mtu("eth0") != FaultCluster.MTU) {
@@ -56,6 +58,13 @@ final class RecoverySteps {
         healedAt = System.nanoTime();
     }
 
+    /** Whether all invariants must hold while the change lasts. */
+    private boolean withstands(Host host, HostChange change) {
+        return change.isHarmless()
+                && host.has(Feature.PASSWORD)
+                && cluster.kernel().nftables();
+    }
+
     /** Whether all agents can talk to each other at this moment. */
     boolean isMeshed() {
         return cluster.underlay().isIntact()
@@ -66,6 +75,9 @@ final class RecoverySteps {
     void check() {
         heal();
         run.checker().checkAll();
+        if (cluster.kernel().nftables()) {
+            cluster.hosts().stream().filter(Host::isCurrent).forEach(cluster.wire()::onGuarded);
+        }
         healedAt = System.nanoTime();
         if (sizesAtFirstCheck.isEmpty()) {
             sizesAtFirstCheck = cluster.hosts().stream().map(NoGrowth::of).toList();
@@ -91,6 +103,7 @@ final class RecoverySteps {
     }
 
     private void restoreSettings(Host host) {
+        host.undoChange(any -> true);
         if (!host.isCurrent()) {
             host.agent().terminate();
             host.install(Environment.program());

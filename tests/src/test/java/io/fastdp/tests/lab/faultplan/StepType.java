@@ -4,6 +4,7 @@ import static io.fastdp.tests.lab.faultplan.Parameter.ATTACHMENT;
 import static io.fastdp.tests.lab.faultplan.Parameter.ATTACH_DELAY;
 import static io.fastdp.tests.lab.faultplan.Parameter.DEVICE;
 import static io.fastdp.tests.lab.faultplan.Parameter.FEATURE;
+import static io.fastdp.tests.lab.faultplan.Parameter.HOST_CHANGE;
 import static io.fastdp.tests.lab.faultplan.Parameter.MTU;
 import static io.fastdp.tests.lab.faultplan.Parameter.NODE;
 import static io.fastdp.tests.lab.faultplan.Parameter.PACKETS;
@@ -20,6 +21,7 @@ import io.fastdp.tests.lab.faultplan.AgentSteps.Signal;
 import io.fastdp.tests.lab.faultplan.cluster.Attachment;
 import io.fastdp.tests.lab.faultplan.cluster.Feature;
 import io.fastdp.tests.lab.faultplan.cluster.Underlay.Packets;
+import io.fastdp.tests.lab.faults.HostChange;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -82,6 +84,8 @@ public enum StepType {
     ISOLATE(harsh(2), (run, in) -> run.network().isolate(in.host()), NODE),
     SET_MTU(harsh(1), (run, in) -> run.network().setMtu(in.host(), in.number()), NODE, MTU),
     FLAP(harsh(2), (run, in) -> run.network().flap(in.host()), NODE),
+    CHANGE_HOST(
+            harsh(9), (run, in) -> run.network().changeHost(in.host(), in.oneOf(HostChange.class)), NODE, HOST_CHANGE),
     FLUSH_RULES(harsh(2), (run, in) -> run.network().flushRules(in.host()), NODE),
     DELETE_DEVICE(harsh(3), (run, in) -> run.network().deleteDevice(in.host(), in.word()), NODE, DEVICE),
     SET_DOWN(harsh(2), (run, in) -> run.network().setDown(in.host(), in.word()), NODE, PORT),

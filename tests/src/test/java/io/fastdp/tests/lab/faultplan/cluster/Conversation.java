@@ -75,7 +75,7 @@ final class Conversation {
             to.expected.put(ticks, Instant.now().truncatedTo(ChronoUnit.MILLIS));
         }
         try {
-            from.udp.send(buffer.clear().putLong(ticks).flip(), to.udp.getLocalAddress());
+            from.udp.send(buffer.clear().putLong(ticks).put(WireTap.MARK).flip(), to.udp.getLocalAddress());
             for (long latest = 0; latest < ticks && to.udp.receive(buffer.clear()) != null; ) {
                 latest = buffer.getLong(0);
                 to.expected.remove(latest);
@@ -90,7 +90,7 @@ final class Conversation {
             if (end.tcp.read(buffer.clear()) > 0) {
                 end.lastBlock = ticks;
             }
-            end.tcp.write(buffer.clear().limit(BLOCK));
+            end.tcp.write(buffer.clear().put(0, WireTap.MARK).limit(BLOCK));
         } catch (IOException e) {
             end.tcpError = ": " + e.getMessage();
         }

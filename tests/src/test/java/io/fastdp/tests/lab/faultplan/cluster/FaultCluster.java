@@ -41,6 +41,7 @@ public final class FaultCluster implements AutoCloseable {
     private final KernelSupport kernel = KernelSupport.probe();
     private final Underlay underlay = new Underlay();
     private final Violations violations = new Violations();
+    private final WireTap wire = new WireTap();
     private final List<Host> hosts = new ArrayList<>();
     private final Containers containers = new Containers(this);
     private final BackgroundTraffic traffic = new BackgroundTraffic(this);
@@ -107,6 +108,10 @@ public final class FaultCluster implements AutoCloseable {
         return underlay;
     }
 
+    public WireTap wire() {
+        return wire;
+    }
+
     public Containers containers() {
         return containers;
     }
@@ -127,6 +132,7 @@ public final class FaultCluster implements AutoCloseable {
     public void close() {
         try (lab) {
             traffic.close();
+            wire.close();
             containers.all().forEach(Container::destroy);
             underlay.close();
         }

@@ -5,13 +5,16 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.PasswordFiles;
+import io.fastdp.tests.lab.faults.HostChange;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** A machine that can be switched off. Its disk and settings last, and each boot gives it a new {@link Node}. */
 public final class Host {
@@ -22,6 +25,8 @@ public final class Host {
     private final Set<Feature> features = EnumSet.noneOf(Feature.class);
     private Path program = Environment.program();
     private Node node;
+    private Optional<HostChange> change = Optional.empty();
+    private boolean hasSecondAddress;
     private boolean on;
     private int boots;
     private int disks;
@@ -68,6 +73,12 @@ public final class Host {
                 .orFail();
         node.enableForwarding();
         cluster.underlay().plugIn(this);
+        if (has(Feature.PASSWORD)) {
+            cluster.wire().attach(this);
+        }
+        if (!cluster.kernel().nftables()) {
+            cluster.wire().onUnguarded(this);
+        }
     }
 
     /** Cuts the power, so that no peer sees a connection close. The host's containers die. */
@@ -77,10 +88,35 @@ public final class Host {
             Lab.ip("link set %s nomaster", node.underlayPort());
             agent.kill();
             cluster.containers().on(this).forEach(cluster.containers()::kill);
+            cluster.wire().detach(this);
+            change = Optional.empty();
+            hasSecondAddress = false;
             cluster.lab().unplug(node);
             cluster.lab().remove(node);
             on = false;
         }
+    }
+
+    /** Replaces the host's change of its NAT rules, addresses or routes. A reboot ends it. */
+    public void change(HostChange next) {
+        undoChange(any -> true);
+        cluster.traffic().allowLoss(this);
+        next.make(node);
+        change = Optional.of(next);
+        hasSecondAddress = true;
+    }
+
+    /** Undoes the host's change if it is of such a kind. */
+    public void undoChange(Predicate<HostChange> kind) {
+        if (change.filter(kind).isPresent()) {
+            cluster.traffic().allowLoss(this);
+            change.get().undo(node);
+            change = Optional.empty();
+        }
+    }
+
+    boolean hasSecondAddress() {
+        return hasSecondAddress;
     }
 
     /** Returns the directory that stands for {@code /run/fastdp}, which a reboot empties. */
@@ -124,6 +160,8 @@ public final class Host {
     /** Chooses the program of the next agent. */
     public void install(Path next) {
         cluster.traffic().allowLoss(this);
+        undoChange(any -> true); // The previous release would send cleartext.
+        cluster.wire().onUnguarded(this);
         program = next;
     }
 

@@ -13,6 +13,7 @@ public record Violation(Kind kind, String detail) {
         STALLED_CONNECTION,
         LOSS,
         ISOLATION,
+        CLEARTEXT,
         NAME,
         ATTACH_REFUSED,
         LEAKED_ADDRESS,

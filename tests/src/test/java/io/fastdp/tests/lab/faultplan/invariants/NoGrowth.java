@@ -6,6 +6,7 @@ import io.fastdp.tests.lab.faultplan.cluster.KernelTables;
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.faultplan.cluster.Violations;
 import io.fastdp.tests.lab.faults.CrowdedBridge;
+import io.fastdp.tests.lab.faults.HostChange;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -45,6 +46,7 @@ public record NoGrowth(Host host, Map<String, Integer> before) implements Invari
                 // on the peers' short ids.
                 sizes.put(name, (int) lines.stream()
                         .filter(line -> !VARYING_DEVICE.matcher(line).find())
+                        .filter(line -> !line.startsWith("local " + HostChange.secondAddress(host.node()) + " "))
                         .count());
             }
         });
