@@ -55,10 +55,15 @@ public final class TcpPath {
 
     /** Sends TCP over each of them by turns: on a shared machine the speed changes several times within seconds. */
     public static void measure(TcpPath... paths) throws IOException {
+        measure(ROUNDS, paths);
+    }
+
+    /** The same with more rounds, for a small difference. */
+    public static void measure(int rounds, TcpPath... paths) throws IOException {
         for (TcpPath path : paths) {
             serveIperf(path.to);
         }
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < rounds; round++) {
             for (TcpPath path : paths) {
                 path.addRound();
             }
@@ -92,10 +97,10 @@ public final class TcpPath {
 
     /** The median of the rounds' ratios, each with the other path's round beside it. */
     double against(TcpPath other) {
-        return IntStream.range(0, ROUNDS)
+        return IntStream.range(0, bitsPerSecond.size())
                 .mapToDouble(round -> bitsPerSecond.get(round) / other.bitsPerSecond.get(round))
                 .sorted()
-                .toArray()[ROUNDS / 2];
+                .toArray()[bitsPerSecond.size() / 2];
     }
 
     public void record() {

@@ -37,6 +37,11 @@ public final class Releases {
         return builtFile("FASTDP_EARLIER_BUILD", "bin/fastdp");
     }
 
+    /** Returns {@code bin/fastdp} of the release 19bd310c, which only {@code scripts/bench} builds. */
+    public static Path unguardedProgram() {
+        return builtFile("FASTDP_UNGUARDED_BUILD", "bin/fastdp");
+    }
+
     private static Path builtFile(String variable, String name) {
         String directory = System.getenv(variable);
         assertThat(directory)
