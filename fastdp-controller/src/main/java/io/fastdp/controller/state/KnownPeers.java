@@ -94,7 +94,9 @@ public final class KnownPeers {
     /** Returns the entries to save, sorted by name. */
     synchronized Map<PeerName, Entry> entries() {
         Map<PeerName, InetAddress> addresses = addresses();
-        return new TreeMap<>(Maps.transformEntries(
-                byName, (peer, entry) -> new Entry(entry.nickName(), Optional.ofNullable(addresses.get(peer)))));
+        Map<PeerName, Entry> entries = new TreeMap<>();
+        byName.forEach((peer, entry) ->
+                entries.put(peer, new Entry(entry.nickName(), Optional.ofNullable(addresses.get(peer)))));
+        return entries;
     }
 }

@@ -84,7 +84,7 @@ final class TunnelPlanner {
                     return;
                 }
                 planRelayed(source, destination);
-                planSender(destination, source);
+                planSender(/* source= */ destination, /* destination= */ source);
             }
         }
     }
