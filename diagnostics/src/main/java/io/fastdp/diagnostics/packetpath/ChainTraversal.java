@@ -78,6 +78,11 @@ final class ChainTraversal<C, R> {
         return traversal.outcomes;
     }
 
+    /** Returns the outcome in a base chain if none of the uncertain rules decides. */
+    static <C, R> Optional<Outcome<C, R>> lastOutcome(Matcher<C, R> matcher, C baseChain) {
+        return outcomes(matcher, baseChain).stream().reduce((earlier, later) -> later);
+    }
+
     /** Returns whether the packet may reach the end of the chain, or return from it. */
     private boolean walk(C chain, int depth) {
         if (depth > matcher.maxDepth()) {

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.packetpath;
 
-import com.google.common.collect.Iterables;
 import io.fastdp.diagnostics.packetpath.ChainTraversal.Outcome;
 import io.fastdp.diagnostics.packetpath.NftRegisters.Value;
 import io.fastdp.diagnostics.packetpath.NftablesMatcher.SetContent;
@@ -219,9 +218,11 @@ public final class FirewallSimulator {
         for (Hook hook : List.of(Hook.OUTPUT, Hook.POSTROUTING)) {
             for (Chain chain : chains(hook, packet)) {
                 NftablesMatcher matcher = matcher(chain, new NftPacketFields(packet, devices), NftPacketFields.host(0));
-                Outcome<Chain, Rule> end = Iterables.getLast(ChainTraversal.outcomes(matcher, chain));
-                if (end.rule().filter(rule -> NatTargets.changes(rule, packet)).isPresent()) {
-                    return Optional.of(FirewallRuleDescription.of(end.chain(), end.rule()));
+                Optional<FirewallRuleDescription> found = ChainTraversal.lastOutcome(matcher, chain)
+                        .filter(end -> end.rule().stream().anyMatch(rule -> NatTargets.changes(rule, packet)))
+                        .map(end -> FirewallRuleDescription.of(end.chain(), end.rule()));
+                if (found.isPresent()) {
+                    return found;
                 }
             }
             Optional<String> ofLegacy = legacy.natRule(hook.name(), packet);

@@ -1,6 +1,5 @@
 package io.fastdp.diagnostics.packetpath;
 
-import com.google.common.collect.Iterables;
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
 import io.fastdp.diagnostics.packetpath.ChainTraversal.Outcome;
@@ -84,8 +83,8 @@ public final class IptablesEvaluator {
     /** Returns the rule in a chain of the nat table that translates a packet, unless an uncertain one takes it first. */
     Optional<String> natRule(String chain, SyntheticPacket packet) {
         return flavours.stream()
-                .map(tables ->
-                        Iterables.getLast(ChainTraversal.outcomes(new IptablesMatcher(tables, "nat", packet), chain)))
+                .flatMap(tables ->
+                        ChainTraversal.lastOutcome(new IptablesMatcher(tables, "nat", packet), chain).stream())
                 .flatMap(end -> end
                         .rule()
                         .filter(rule -> NatTargets.changes(rule, packet))
