@@ -313,8 +313,9 @@ public final class ForwardingStateMachine {
                 .filter(entry -> entry.nextHop().equals(peer))
                 .filter(entry -> !state.endpoints().departed().contains(entry.name()))
                 .toList();
+        HeldPeers before = closed ? state.held() : state.held().afterTimeout(peer, now);
         return state.withLinks(rest.keeping(new NeighbourPaths.Kept(neighbour.link(), neighbour.encryptsVxlan())))
-                .withHeld(state.held().hold(effective, state.mesh().settled(now), behind, now, closed));
+                .withHeld(before.hold(effective, state.mesh().settled(now), behind, now, closed));
     }
 
     private Transition onPathsRevoked(AgentEvent.PathsRevoked event) {

@@ -100,7 +100,10 @@ public record HeldPeer(
 
     /** Prefers the old path anew, because a returning agent opens its connections one by one. */
     HeldPeer returned(Duration now) {
-        Duration until = now.plus(closed ? HeldPeers.PREFER : HeldPeers.CONVERGENCE);
+        return preferredUntil(now.plus(closed ? HeldPeers.PREFER : HeldPeers.CONVERGENCE));
+    }
+
+    HeldPeer preferredUntil(Duration until) {
         return new HeldPeer(entry, inOwnBroadcast, broadcastSources, relays, closed, until, forgetAt);
     }
 

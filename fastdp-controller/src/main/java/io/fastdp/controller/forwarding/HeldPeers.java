@@ -3,6 +3,7 @@ package io.fastdp.controller.forwarding;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.fastdp.controller.forwarding.path.NeighbourConnection;
 import io.fastdp.controller.forwarding.path.NeighbourConnection.Carrier;
@@ -61,6 +62,16 @@ public record HeldPeers(ImmutableMap<PeerName, HeldPeer> byName) {
             all.merge(entry.name(), HeldPeer.of(context, entry, closed, now), HeldPeer::heldAgain);
         }
         return new HeldPeers(ImmutableMap.copyOf(all));
+    }
+
+    /**
+     * Ends the brief preference for the paths through a neighbour whose connection has timed out. They have it if the
+     * other end has timed out first, because that looks like a connection that is being replaced.
+     */
+    HeldPeers afterTimeout(PeerName neighbour, Duration now) {
+        return new HeldPeers(ImmutableMap.copyOf(Maps.transformValues(
+                byName,
+                held -> !held.closed() && held.entry().nextHop().equals(neighbour) ? held.preferredUntil(now) : held)));
     }
 
     /** Holds the peers that a new view of the mesh has lost or made suspect, and notes those that have returned. */

@@ -154,6 +154,19 @@ class HeldPeersSimulationTest {
         });
     }
 
+    /** The later end has already heard of the other's timeout when its own comes. */
+    @InKernel
+    void theDetourIsTakenAtOnceWhenBothEndsTimeOutTogether(Kind kind) {
+        simulate(kind, true, (cluster, size, random) -> {
+            cluster.cut(1, 2);
+            cluster.disconnect(1, 2, CloseReason.TIMEOUT, 2 * GOSSIP);
+
+            cluster.run(3 * GOSSIP, cluster::assertNoLoop);
+
+            cluster.assertDelivery();
+        });
+    }
+
     /** Node 1 depends on node 2, which reaches node 3 only through node 4 for a while. */
     @InKernel
     void theDetourOfARestartedRelayCarriesTheFramesOfAnAbsentNode(Kind kind) {
