@@ -82,7 +82,7 @@ class FaultInvariantsIT {
         drop(
                 pod(run, "b").toString(),
                 "ip daddr 224.0.0.0/4",
-                "udp length 16",
+                "udp length 40",
                 "ip protocol udp ip length > 1400",
                 "ip6 nexthdr tcp");
         pod(run, "c").run("ip", "-6", "address", "flush", "eth0").orFail();

@@ -19,6 +19,7 @@ final class Conversation {
     private static final int TICKS_IN_FLIGHT = 20;
 
     private static final int TICKS_PER_BLOCK = 4;
+    private static final int DATAGRAM = 32;
     private static final int BLOCK = 2000;
 
     private final Family family;
@@ -75,7 +76,9 @@ final class Conversation {
             to.expected.put(ticks, Instant.now().truncatedTo(ChronoUnit.MILLIS));
         }
         try {
-            from.udp.send(buffer.clear().putLong(ticks).put(WireTap.MARK).flip(), to.udp.getLocalAddress());
+            from.udp.send(
+                    WireTap.mark(buffer.clear().putLong(0, ticks), Long.BYTES).limit(DATAGRAM),
+                    to.udp.getLocalAddress());
             for (long latest = 0; latest < ticks && to.udp.receive(buffer.clear()) != null; ) {
                 latest = buffer.getLong(0);
                 to.expected.remove(latest);
@@ -90,7 +93,7 @@ final class Conversation {
             if (end.tcp.read(buffer.clear()) > 0) {
                 end.lastBlock = ticks;
             }
-            end.tcp.write(buffer.clear().put(0, WireTap.MARK).limit(BLOCK));
+            end.tcp.write(WireTap.mark(buffer.clear(), 0).limit(BLOCK));
         } catch (IOException e) {
             end.tcpError = ": " + e.getMessage();
         }

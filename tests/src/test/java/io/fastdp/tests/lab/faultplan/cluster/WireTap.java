@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.traffic.PayloadWatch;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -11,12 +12,16 @@ import java.util.Set;
 
 /** Looks for the containers' payload in what hosts with a password send to the switch. Thread-safe. */
 public final class WireTap {
-    /** Each datagram and each block of a {@link Conversation} has these octets. */
-    static final byte[] MARK = "a container's secret".getBytes(US_ASCII);
+    private static final byte[] MARK = "a container's secret".getBytes(US_ASCII);
 
     private final Map<Host, PayloadWatch> watches = new HashMap<>();
     private final Set<Host> unguarded = new HashSet<>();
     private final Violations seen = new Violations();
+
+    /** Writes the mark that the tap looks for into a payload, without moving its position. */
+    public static ByteBuffer mark(ByteBuffer payload, int offset) {
+        return payload.put(offset, MARK);
+    }
 
     /** Watches a host until it is switched off. */
     public synchronized void attach(Host host) {

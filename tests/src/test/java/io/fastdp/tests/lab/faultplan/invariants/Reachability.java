@@ -6,6 +6,7 @@ import io.fastdp.tests.lab.faultplan.cluster.Family;
 import io.fastdp.tests.lab.faultplan.cluster.TcpConnection;
 import io.fastdp.tests.lab.faultplan.cluster.Violation.Kind;
 import io.fastdp.tests.lab.faultplan.cluster.Violations;
+import io.fastdp.tests.lab.faultplan.cluster.WireTap;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.nio.ByteBuffer;
@@ -103,9 +104,10 @@ record Reachability(Container from, Container to, Family family) implements Inva
         return System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
     }
 
+    /** Unlike the background traffic, these packets begin new flows, which a new NAT rule translates. */
     private static ByteBuffer randomBytes(int size) {
         byte[] bytes = new byte[size];
         new SplittableRandom().nextBytes(bytes);
-        return ByteBuffer.wrap(bytes);
+        return WireTap.mark(ByteBuffer.wrap(bytes), 0);
     }
 }
