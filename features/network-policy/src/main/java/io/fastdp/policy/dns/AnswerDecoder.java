@@ -46,7 +46,7 @@ final class AnswerDecoder {
     private final Consumer<Connection> onUnreadable;
     private long now;
 
-    /** @param onUnreadable is told of each segment with data that cannot be read, unless it ends its connection */
+    /** @param onUnreadable is called for each segment with data that cannot be read, unless it ends its connection */
     AnswerDecoder(Consumer<Connection> onUnreadable) {
         this.onUnreadable = onUnreadable;
     }
