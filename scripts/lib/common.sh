@@ -52,6 +52,9 @@ want() {
 # Root in a container may lack the capabilities, so the kernel is asked.
 may_create_namespaces() { unshare --mount --net sh -c 'mount -t tmpfs tmpfs /mnt' 2>/dev/null; }
 
+# Opening for writing would create a missing file.
+kvm_opens() { [ -c /dev/kvm ] && (: <>/dev/kvm) 2>/dev/null; }
+
 # Prints those of the packages that apt can install. Ubuntu has no user-mode-linux, for example.
 available() { env LC_ALL=C apt-cache policy "$@" | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) } /Candidate: [0-9]/ { print name }'; }
 
@@ -117,6 +120,16 @@ maven() {
 # Compiles the program and all tests without static checks. It reuses what scripts/build has compiled.
 build_tests() { maven package -Punchecked -T 2 -DskipTests; }
 
+# exec_test_program CLASS ARGUMENT...: replaces this shell with a main class below io.fastdp.tests.
+exec_test_program() {
+    java_home=${FASTDP_JAVA_HOME:-${JAVA_HOME:-}} main=io.fastdp.tests.$1 built=$root/tests/target/unchecked
+    shift
+    exec "${java_home:+$java_home/bin/}java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Xmx${FASTDP_E2E_HEAP:-256m}" -XX:-UsePerfData \
+        -Djdk.lang.Process.launchMechanism=VFORK -cp "$built/test-classes:$built/lib/*" "$main" "$@"
+}
+
+test_program() (exec_test_program "$@")
+
 # source_of CLASS: the file of a test class or benchmark in a package below $sources.
 source_of() {
     set -- "$sources"/*/"$1.java"
@@ -126,9 +139,10 @@ source_of() {
 # name_failures DIRECTORY...: prints each failed test in their XML reports, with the first and the last lines of its
 # message, which often ends with a log.
 name_failures() {
-    find "$@" -name 'TEST-*.xml' -exec cat {} + 2>/dev/null | awk '
+    find "$@" -name 'TEST-*.xml' -print0 2>/dev/null | xargs -0r awk '
         function attribute(name) { return match($0, " " name "=\"[^\"]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : "" }
-        /<testcase / { test = attribute("classname") " " attribute("name") }
+        FNR == 1 { depth = split(FILENAME, path, "/"); setting = path[depth - 2] ~ /-on-/ ? " [" path[depth - 2] "]" : "" }
+        /<testcase / { test = attribute("classname") " " attribute("name") setting }
         /<(failure|error)[ >]/ {
             count = split(attribute("message"), lines, "&#10;")
             print "failed: " test

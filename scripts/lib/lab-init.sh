@@ -42,7 +42,7 @@ outside() {
     mount -t tmpfs -o mode=755 tmpfs /mnt
     mkdir /mnt/upper /mnt/work /mnt/root /mnt/modules
     if [ "$lab_kernel" = uml ]; then
-        mount_hostfs /usr/lib/uml/modules /mnt/modules
+        mount_hostfs "$lab_modules" /mnt/modules
         insmod "/mnt/modules/$(uname -r)/kernel/fs/overlayfs/overlay.ko"
     fi
     mount -t overlay overlay -o lowerdir=/,upperdir=/mnt/upper,workdir=/mnt/work /mnt/root || fail "no overlay"
@@ -73,8 +73,8 @@ mount_file_systems() {
         ln -sfn fd/2 /dev/stderr
     fi
     case $lab_kernel in
-        uml) mount_hostfs /usr/lib/uml/modules /lib/modules ;;
-        qemu) mount --bind "$lab_cache/kernel/lib/modules" /lib/modules ;;
+        uml) mount_hostfs "$lab_modules" /lib/modules ;;
+        qemu) mount --bind "$lab_modules" /lib/modules ;;
     esac
     mount -t tmpfs -o mode=1777 tmpfs /dev/shm
     mount -t tmpfs -o mode=755 tmpfs /run
@@ -95,8 +95,8 @@ load_modules() {
     for module in openvswitch vxlan vport-vxlan veth bridge dummy tun; do
         modprobe -q "$module" || :
     done
-    # As on a node of Kubernetes. In user-mode Linux it would only slow all frames down.
-    [ "$lab_kernel" != qemu ] || modprobe br_netfilter
+    # As on a node of Kubernetes. Without nftables it would only slow all frames down.
+    case $FASTDP_LAB_KERNEL in host | uml) ;; *) modprobe br_netfilter ;; esac
 }
 
 inside() {
@@ -109,8 +109,9 @@ inside() {
     # As an agent with a password sets it on a host; the namespaces of the lab's nodes do not have it.
     echo 10000 >/proc/sys/net/core/netdev_max_backlog 2>/dev/null || :
     if [ "$lab_kernel" = uml ]; then
-        cp /mnt/quick.so /run/ # where everybody may read it
-        export LD_PRELOAD=/run/quick.so
+        # LD_PRELOAD would be inherited by containers, which lack the file.
+        install -m 644 /mnt/quick.so /usr/lib/lab-quick.so
+        echo /usr/lib/lab-quick.so >>/etc/ld.so.preload
     fi
     export HOME=/root
     cd "$lab_directory" 2>/dev/null || cd /

@@ -1,9 +1,10 @@
-// An LD_PRELOAD library that speeds up programs in user-mode Linux. There a page fault costs 170 us and reading the clock 45 us,
+// A preloaded library that speeds up programs in user-mode Linux. There a page fault costs 170 us and reading the clock 45 us,
 // a hundred times as much as on hardware. That is half of an agent's start time and most of its idle CPU time. This library
-// prefaults memory when it is mapped, and interpolates the clock from the CPU's time stamp counter.
+// prefaults a JVM's memory when it is mapped, and interpolates the clock from the CPU's time stamp counter.
 // FASTDP_LAB_NO_PREFAULT turns the prefaulting off, for programs whose resident memory is measured.
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <errno.h>
 #include <link.h>
 #include <pthread.h>
 #include <stdarg.h>
@@ -66,7 +67,8 @@ static __thread long thread_number;
 static void forget_number(void) { thread_number = 0; }
 
 __attribute__((constructor)) static void start(void) {
-    no_prefault = getenv("FASTDP_LAB_NO_PREFAULT") != NULL;
+    // Other programs, above all those written in Go, map much memory that they never touch.
+    no_prefault = getenv("FASTDP_LAB_NO_PREFAULT") != NULL || strcmp(program_invocation_short_name, "java") != 0;
     pthread_atfork(NULL, NULL, forget_number);
 }
 
