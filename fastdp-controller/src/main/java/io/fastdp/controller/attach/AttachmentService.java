@@ -167,6 +167,11 @@ public final class AttachmentService {
         return fixedAddresses.filter(source -> source.covers(address)).isPresent();
     }
 
+    /** Whether an interface with this address would join an isolated network. */
+    public boolean isIsolated(Cidr address) {
+        return isolation.networkOf(address).isPresent();
+    }
+
     /** Sets the admission check that new containers wait for. */
     public void admitBy(Admission next) {
         admission = next;

@@ -211,6 +211,13 @@ final class ContainerOperation {
                 throw new CniException(
                         Code.OTHER, "Received no usable result from IPAM plugin", "a pod needs an IPv4 address");
             }
+            if (config.ipam().needsInterface() && ipamResult.ipv4().stream().anyMatch(attachments::isIsolated)) {
+                throw new CniException(
+                        Code.INVALID_CONFIGURATION,
+                        "cannot assign " + ipamResult.ipv4() + " from the IPAM plugin " + ipamPlugin
+                                + ": with --isolate-subnets, an address in a subnet of the agent's range must be known"
+                                + " before the interface exists; give the plugin addresses outside that range, or use host-local");
+            }
             mac = config.ipam().needsInterface() ? Optional.of(lastingMac()) : mac();
         } catch (CniException e) {
             detach();
