@@ -8,6 +8,10 @@ on:
         description: The command to run in the root of the clone.
         required: true
         type: string
+      reports:
+        description: The name under which the logs of a failed run are saved. It must be unique in a workflow.
+        default: reports
+        type: string
       timeout-minutes:
         description: The time after which the job is cancelled.
         required: true
@@ -49,7 +53,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports
+          name: ${{ inputs.reports }}
           path: |
             target/*.log
             target/e2e*/

@@ -10,7 +10,12 @@ permissions:
 
 jobs:
   all:
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
     uses: ./.github/workflows/test.yml
     with:
-      command: scripts/test --all
+      command: scripts/test --all --shard ${{ matrix.shard }}/4
+      reports: reports-${{ matrix.shard }}
       timeout-minutes: 360

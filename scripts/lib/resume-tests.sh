@@ -9,10 +9,13 @@ digest_sources() {
         xargs -0 sha256sum | sha256sum
 }
 
-# forget_outdated_results CLASS...: removes everything from the reports but the results of classes that passed with today's inputs.
+# forget_outdated_results: removes everything from the reports but the results of classes that passed with today's inputs.
 # Those are the program, the scripts and fixtures, the variables, the class's source, and the classes and pages that it names.
 forget_outdated_results() {
-    build=$(digest_sources ! -name '*IT.java' ! -name '*Test.java' ! -name '*.md' ! -path './docs/*' ! -path '*/tests/bench/*')
+    # shellcheck disable=SC2046
+    set -- $(find "$sources" -name '*IT.java' | sed 's|.*/||; s|\.java$||')
+    build=$(digest_sources ! -name '*IT.java' ! -name '*Test.java' ! -name '*.md' ! -path './docs/*' ! -path '*/tests/bench/*' \
+        ! -name durations.txt ! -name expected-skips.txt)
     variables=$(env | grep -E '^(FASTDP_(E2E_|CNI_PLUGINS|JAVA_HOME)|JAVA_HOME)' | sort)
     mkdir -p "$reports/inputs"
     for class; do
@@ -26,24 +29,13 @@ forget_outdated_results() {
         if [ ! -e "$result/passed" ] || ! cmp -s "$inputs" "$inputs.new"; then rm -rf "$result"; fi
     done
     for class; do mv "$reports/inputs/$class.new" "$reports/inputs/$class"; done
-    # The labs coordinate through these files.
-    find "$reports" \( -name 'begun-*' -o -name 'ended-*' -o -name broken -o -name host-may-start \) -prune -exec rm -rf {} +
+    rm -rf "$reports/broken" "$reports/skipped" "$reports/provided"
     kept=$(find "$reports" -name passed | wc -l)
-    [ "$kept" -eq 0 ] || echo "keeping the results of $kept classes that have passed on this build; delete ${reports#"$root"/} to repeat them"
-}
-
-# not_passed KERNEL CLASS...: those classes that have no kept result from a lab with this kernel.
-not_passed() {
-    kernel=$1
-    shift
-    for class; do
-        set -- "$reports/$kernel"-*/"$class/passed"
-        [ -e "$1" ] || echo "$class"
-    done
+    [ "$kept" -eq 0 ] || echo "keeping the results of $kept units that have passed on this build; delete ${reports#"$root"/} to repeat them"
 }
 
 # The unit tests read nearly every file, so their results are kept only while no file changes.
-unit_reports=$root/target/unit-all
+unit_reports=target/unit-all
 unit_results_are_kept() {
     unit_inputs="$(digest_sources) ${JAVA_HOME-}"
     [ "$(cat "$unit_reports/inputs" 2>/dev/null)" != "$unit_inputs" ] || return 0

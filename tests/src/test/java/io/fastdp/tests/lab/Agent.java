@@ -31,6 +31,7 @@ public final class Agent {
     private Agent(Node node, RunningCommand process) {
         this.node = node;
         this.process = process;
+        node.lab().addAgent(process);
     }
 
     /** How an agent is stopped, and which build starts next. */
@@ -60,13 +61,9 @@ public final class Agent {
 
     /** Starts the given build of the program. */
     public static Agent launch(Path program, Node node, List<Node> peers, String... more) {
-        List<String> command = new ArrayList<>(List.of(program.toString(), "launch"));
-        command.addAll(flags(node));
+        List<String> command = launchCommand(program.toString(), node, List.of(more));
         // Running iptables would take CPU time from the test. HostFirewallIT covers the host rules.
         command.add("--host-rules=off");
-        if (Environment.avoidsOpenvswitch()) {
-            command.add("--no-openvswitch");
-        }
         if (Environment.routesDirectly()) {
             command.add("--direct-routing");
         }
@@ -77,6 +74,19 @@ public final class Agent {
         command.addAll(List.of(more));
         peers.forEach(peer -> command.add(peer.address()));
         return new Agent(node, node.lab().start(node.name(), "agent", command));
+    }
+
+    /** Returns a command with the default flags in the run's configuration, to which the caller appends {@code own}. */
+    public static List<String> launchCommand(String program, Node node, List<String> own) {
+        List<String> command = new ArrayList<>(
+                Environment.configuration().hostVariables(node.lab().directory("secret"), own));
+        if (!command.isEmpty()) {
+            command.add(0, "env");
+        }
+        command.addAll(List.of(program, "launch"));
+        command.addAll(flags(node));
+        command.addAll(Environment.configuration().flags());
+        return command;
     }
 
     /** Returns the default flags, which Weave Net's router accepts too. */
@@ -126,12 +136,14 @@ public final class Agent {
                 "HOSTNAME=" + node.name(),
                 "FASTDP_KUBE_API=" + apiServer,
                 "DB_PREFIX=" + node.lab().directory(node.name()).resolve("weave")));
+        command.addAll(Environment.configuration().podVariables(node.lab().directory("secret"), List.of(variables)));
         command.addAll(List.of(variables));
         command.addAll(List.of(
                 program.toString(),
                 "kube-launch",
                 "--name=" + node.peerName(),
                 "--cni-socket=" + node.lab().directory(node.name()).resolve("cni.sock")));
+        command.addAll(Environment.configuration().flags());
         return new Agent(node, node.start("agent", command.toArray(String[]::new)));
     }
 

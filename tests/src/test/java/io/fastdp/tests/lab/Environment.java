@@ -3,11 +3,12 @@ package io.fastdp.tests.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.KernelAccess;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -44,9 +45,20 @@ public final class Environment {
         return Files.isDirectory(Path.of("/sys/module/openvswitch"));
     }
 
-    /** Whether agents must use VXLAN devices even if openvswitch is available. */
-    static boolean avoidsOpenvswitch() {
-        return "yes".equals(variable("FASTDP_E2E_NO_OPENVSWITCH", "no"));
+    /** Returns the configuration of this lab's agents. */
+    public static Configuration configuration() {
+        String usual = "yes".equals(variable("FASTDP_E2E_NO_OPENVSWITCH", "no")) ? "vxlan" : "openvswitch";
+        return Configuration.valueOf(variable("FASTDP_E2E_CONFIGURATION", usual).toUpperCase(Locale.ROOT));
+    }
+
+    /** Whether the agents that the fixtures start use openvswitch, unless a test gives them other flags. */
+    public static boolean usesOpenvswitch() {
+        return hasOpenvswitch() && configuration() != Configuration.VXLAN;
+    }
+
+    /** Whether those agents have a password. */
+    public static boolean encrypts() {
+        return configuration() == Configuration.MAIN;
     }
 
     /** Whether all agents get {@code --direct-routing}, and all nodes forward packets. */
@@ -66,7 +78,7 @@ public final class Environment {
 
     /** Requires a kernel that only this lab uses, so that a test may unload modules. */
     public static void requireOwnKernel() {
-        boolean isOwn = kernel().equals("uml") || isEmulated();
+        boolean isOwn = !List.of("", "host").contains(kernel());
         Assumptions.assumeTrue(isOwn, "needs a kernel of its own");
     }
 
@@ -77,7 +89,7 @@ public final class Environment {
 
     /** Whether programs take five to ten times as long as on the machine's own kernel. */
     public static boolean isEmulated() {
-        return List.of("qemu", "newest").contains(kernel());
+        return "yes".equals(variable("FASTDP_LAB_EMULATED", "no"));
     }
 
     /** The program under test, as scripts/build leaves it. */
@@ -92,22 +104,6 @@ public final class Environment {
         return Path.of(variable("FASTDP_DIST", "../dist")).toAbsolutePath().normalize();
     }
 
-    /** Returns the directory of the Kubernetes binaries, or skips the test if they are unavailable. */
-    public static Path kubernetes() {
-        Assumptions.assumeFalse("uml".equals(kernel()), "no real Kubernetes in user-mode Linux");
-        String folder = variable("FASTDP_KUBERNETES", "");
-        String missing = variable("FASTDP_KUBERNETES_MISSING", "FASTDP_KUBERNETES names no folder with kube-apiserver");
-        Assumptions.assumeFalse(folder.isEmpty(), "no real Kubernetes: " + missing);
-        return Path.of(folder);
-    }
-
-    /** Returns the folder that {@code scripts/lib/runtime-programs} has downloaded for a runtime. */
-    public static Path runtime(String name) {
-        String folder = variable("FASTDP_" + name.toUpperCase(Locale.ROOT), "");
-        Assumptions.assumeFalse(folder.isEmpty(), "needs " + name + ", which scripts/test downloads");
-        return Path.of(folder);
-    }
-
     /** Returns the name prefix of the cgroups that are removed with the lab. */
     public static String controlGroup() {
         return variable("FASTDP_LAB_GROUP", "fastdp-lab");
@@ -115,27 +111,17 @@ public final class Environment {
 
     /** Returns this lab's directory for reports and benchmark results. */
     public static Path results() {
-        return shared().resolve(part());
-    }
-
-    /** Returns the results directory that all concurrent labs share. */
-    public static Path shared() {
         return Path.of(variable("FASTDP_LAB_RESULTS", "target"));
     }
 
-    /** Returns the name of this lab among the concurrent ones, or an empty string if there is only one. */
-    public static String part() {
-        return variable("FASTDP_LAB_PART", "");
-    }
-
-    /** Whether tests marked {@link Thorough} run, too. */
+    /** Whether tests try as many cases as they offer. */
     public static boolean thorough() {
-        return "yes".equals(variable("FASTDP_E2E_THOROUGH", "yes"));
+        return "thorough".equals(variable("FASTDP_E2E_SCOPE", "thorough"));
     }
 
-    /** A JUnit tag expression that selects the tests to run, such as {@code !smoke}. */
-    public static Optional<String> tags() {
-        return Optional.of(variable("FASTDP_E2E_TAGS", "")).filter(expression -> !expression.isEmpty());
+    /** Returns the seed of a class that is marked with {@link Seeds}. */
+    public static int seed() {
+        return number("FASTDP_E2E_SEED", 1);
     }
 
     /** Returns the value of a numeric environment variable, or the default. */

@@ -6,6 +6,7 @@ import io.fastdp.netlink.route.IpPrefix;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.netlink.route.RouteNetlink;
 import io.fastdp.tests.lab.policy.ProbeRunner;
+import io.fastdp.tests.lab.run.AgentCensus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
@@ -19,8 +20,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -50,6 +53,7 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
     private final Map<Integer, Node> nodes = new LinkedHashMap<>();
     private final List<String> namespaces = new ArrayList<>();
     private final List<RunningCommand> started = new ArrayList<>();
+    private final Set<RunningCommand> agents = ConcurrentHashMap.newKeySet();
 
     /** The address families of the underlay. A dual-stack node is known by its IPv4 address. */
     public enum Underlay {
@@ -248,6 +252,11 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
         return running;
     }
 
+    /** Has the {@link AgentCensus} count this process when the lab closes. */
+    void addAgent(RunningCommand agent) {
+        agents.add(agent);
+    }
+
     /** Returns the number of packets dropped from the per-CPU backlog queues, across all namespaces. */
     public static long backlogDrops() {
         try (Stream<String> processors = Files.lines(Path.of("/proc/net/softnet_stat"))) {
@@ -314,6 +323,7 @@ public final class Lab implements ProbeRunner.Ends, AutoCloseable {
     @Override
     public void close() {
         started.forEach(RunningCommand::close);
+        agents.forEach(agent -> AgentCensus.count(agent.errors()));
         List<String> lines = new ArrayList<>();
         // Links are deleted explicitly, because the kernel destroys a namespace asynchronously.
         nodes.values().forEach(node -> lines.add("link del " + node.underlayPort()));

@@ -1,7 +1,6 @@
 package io.fastdp.tests.lab;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,44 +13,19 @@ public final class Releases {
 
     private Releases() {}
 
-    /** Returns a file of the release 88542840, from {@code scripts/lib/released-build}. */
+    /** Returns a file of {@link Need#EARLIER_ARTIFACTS}. */
     public static Path earlier(String name) {
-        return builtFile("FASTDP_RELEASED_BUILD", name);
+        return Need.EARLIER_ARTIFACTS.location().resolve(name);
     }
 
-    /**
-     * Returns {@code bin/fastdp} of the release 290da586. Call it from the test class itself, because {@code
-     * scripts/test} builds that release only if the source of a selected class has this method's name.
-     */
-    public static Path previousProgram() {
-        return builtFile("FASTDP_PREVIOUS_BUILD", "bin/fastdp");
-    }
-
-    /** Like {@link #previousProgram}, for the latest release, which {@code scripts/lib/schedule-labs.sh} names. */
-    public static Path latestProgram() {
-        return builtFile("FASTDP_LATEST_BUILD", "bin/fastdp");
-    }
-
-    /** Returns {@code bin/fastdp} of the release 88542840, which only {@code scripts/bench} builds. */
-    public static Path earlierProgram() {
-        return builtFile("FASTDP_EARLIER_BUILD", "bin/fastdp");
-    }
-
-    /** Returns {@code bin/fastdp} of the release 19bd310c, which only {@code scripts/bench} builds. */
-    public static Path unguardedProgram() {
-        return builtFile("FASTDP_UNGUARDED_BUILD", "bin/fastdp");
-    }
-
-    private static Path builtFile(String variable, String name) {
-        String directory = System.getenv(variable);
-        assertThat(directory)
-                .as("%s, which scripts/lib/released-build prints", variable)
-                .isNotEmpty();
-        return Path.of(directory, name);
+    /** Returns the launcher of a release, such as {@link Need#LATEST_RELEASE}. */
+    public static Path program(Need release) {
+        return release.location().resolve("bin/fastdp");
     }
 
     /** Returns the clone in which {@code scripts/lib/trial-release} has released the working tree. */
     public static Path trialClone() {
+        Need.TRIAL_RELEASE.assertDeclared();
         return Environment.installation().resolveSibling("target/trial-release");
     }
 

@@ -38,12 +38,12 @@ public @interface SharedPair {
         private static Class<?> lastUser = Object.class;
 
         /** Whether the running pair has the flags that this class needs. */
-        public static boolean suits(Class<?> test) {
+        private static boolean suits(Class<?> test) {
             return running.isPresent() && wanted(test).equals(Optional.of(flags));
         }
 
         /** The flags for this class, if it shares its nodes. */
-        static Optional<List<String>> wanted(Class<?> test) {
+        private static Optional<List<String>> wanted(Class<?> test) {
             return Optional.ofNullable(test.getAnnotation(SharedPair.class)).map(shared -> List.of(shared.value()));
         }
 

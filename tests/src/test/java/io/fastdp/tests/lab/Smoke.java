@@ -7,8 +7,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks the end-to-end test that represents its subject in {@code scripts/test}. {@code .ci/run} then runs the others. If a class
- * has no other test outside {@link Thorough}, mark the class instead of the method.
+ * Marks the end-to-end test that represents its subject in {@code scripts/test}. {@code .ci/run} then runs the others.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})

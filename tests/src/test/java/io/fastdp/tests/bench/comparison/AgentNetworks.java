@@ -8,6 +8,7 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.Need;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,11 @@ final class AgentNetworks {
     /** The same for direct routing. */
     static Ends releasedDirect(Node one, Node two) {
         return awaitDirect(
-                launch(Releases.previousProgram(), List.of(one, two), "--no-openvswitch", "--direct-routing"),
+                launch(
+                        Releases.program(Need.PREVIOUS_RELEASE),
+                        List.of(one, two),
+                        "--no-openvswitch",
+                        "--direct-routing"),
                 one,
                 two);
     }

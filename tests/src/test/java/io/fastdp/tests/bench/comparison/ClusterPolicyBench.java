@@ -5,7 +5,6 @@ import static io.fastdp.tests.lab.kubernetes.KubernetesNode.object;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.MeasuresMemory;
@@ -13,6 +12,8 @@ import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.OutsideServers;
 import io.fastdp.tests.lab.policy.PodSockets;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -26,7 +27,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Measures what cluster policies add to NetworkPolicy, and what a new address of a domain name adds to a connection. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 @MeasuresMemory
 class ClusterPolicyBench {
     private static final int PODS = 10_000;

@@ -4,9 +4,10 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.bench.comparison.BarChart.Bar;
 import io.fastdp.tests.bench.comparison.BarChart.Panel;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Compares fastdp's data paths with hand-built equivalents of flannel's, and saves a chart and a table. */
 // To add a data path, add constants to Network and Candidate. To add a kind of measurement, add one to Measure.
 // Ratio lists the rows of the table and their goals.
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class ComparisonBench {
 
     /** In these rounds, the JIT compilers of the benchmark and of sleeve's agents are still at work. */

@@ -4,11 +4,12 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.bench.TcpPath;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.PingReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Measures two single-CPU nodes on which a pod uses all CPU time beyond the agent's CPU request in the manifest. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class BusyNodeBench {
     private static final int WHOLE_PROCESSOR = 1000;
 

@@ -8,12 +8,15 @@ import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.e2e.docker.DockerRestartIT;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -26,7 +29,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Measures DNS among ten agents, and the delay that the plugin adds to Docker. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
+@Needs(Need.DOCKER)
 class DockerBench {
     private static final int PEERS = 10;
     private static final int CONTAINERS = 1000;

@@ -7,12 +7,15 @@ import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.deploy.Manifest;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.kubernetes.OciImage;
 import io.fastdp.tests.lab.kubernetes.RuncContainer;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -22,7 +25,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Measures the size of the container image, and its start time and memory under runc with the manifest's settings. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
+@Needs(Need.IMAGE)
 class ImageBench {
 
     private static final String CONFIG = "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"type\":\"weave-net\"}";

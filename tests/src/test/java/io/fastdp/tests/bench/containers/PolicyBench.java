@@ -12,9 +12,10 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Measures network policies of large clusters: time until enforcement, cost per new connection, and memory. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class PolicyBench {
     private static final int LOCAL = 110;
     private static final LargeCluster THOUSAND = new LargeCluster(1000, 20, LOCAL);

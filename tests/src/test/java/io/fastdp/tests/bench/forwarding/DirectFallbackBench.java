@@ -7,18 +7,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.direct.SwitchFilter;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.PingReport;
 import io.fastdp.tests.lab.traffic.TcpStream;
 import org.junit.jupiter.api.Test;
 
 /** Measures the outage when the switch begins to drop pod addresses, and the time until direct routing resumes. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class DirectFallbackBench {
     private static final int ROUNDS = 3;
     private static final double PING_INTERVAL = 0.02;

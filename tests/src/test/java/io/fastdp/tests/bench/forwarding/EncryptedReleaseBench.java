@@ -4,12 +4,15 @@ import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.TcpPath;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Environment;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures encrypted TCP beside the release 19bd310c, which has no nftables table for it. */
-@FullKernel
+@OnKernel(LabKernel.QEMU)
+@Needs(Need.UNGUARDED_RELEASE)
 class EncryptedReleaseBench {
     private static final int ROUNDS = 40;
 
@@ -28,7 +32,8 @@ class EncryptedReleaseBench {
             String name = vxlanDevices ? "encrypted VXLAN devices" : "encrypted openvswitch";
             String[] flags = {SharedPair.PASSWORD, "--host-rules=nftables", "--no-openvswitch=" + vxlanDevices};
             TcpPath current = connect(name, Environment.program(), lab.node(1), lab.node(2), flags);
-            TcpPath release = connect("release 19bd310c", Releases.unguardedProgram(), lab.node(3), lab.node(4), flags);
+            TcpPath release = connect(
+                    "release 19bd310c", Releases.program(Need.UNGUARDED_RELEASE), lab.node(3), lab.node(4), flags);
 
             TcpPath.measure(ROUNDS, current, release);
 

@@ -2,16 +2,17 @@ package io.fastdp.tests.bench.forwarding;
 
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.TcpPath;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.faults.FloodScenario;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /** Measures two nodes that forward over encrypted sleeve. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class EncryptedSleeveBench extends PairMeasurements {
 
     EncryptedSleeveBench() {

@@ -3,13 +3,14 @@ package io.fastdp.tests.bench.forwarding;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures how soon multicast snooping follows a container that joins a group, leaves it, or is removed. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class GroupJoinBench {
     private static final int ROUNDS = 5;
     private static final String GROUP = "239.1.2.3";

@@ -1,12 +1,13 @@
 package io.fastdp.tests.bench.forwarding;
 
-import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The cases of {@link Ipv6Bench} that need neither openvswitch nor ESP. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class Ipv6HostBench {
 
     @ParameterizedTest

@@ -5,12 +5,13 @@ import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardProtocolFamily;
@@ -19,7 +20,7 @@ import java.nio.channels.DatagramChannel;
 import org.junit.jupiter.api.Test;
 
 /** Measures a sender's CPU time per multicast and unicast datagram among ten nodes, with and without snooping. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class MulticastBench {
     private static final String GROUP = "239.1.1.1";
     private static final int NODES = 10;

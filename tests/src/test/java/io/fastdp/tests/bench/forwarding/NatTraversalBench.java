@@ -12,7 +12,6 @@ import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.bench.TcpPath;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
@@ -20,6 +19,8 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.nat.NatCluster;
 import io.fastdp.tests.lab.nat.Sites;
 import io.fastdp.tests.lab.nat.Sites.Router;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.PingReport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -32,7 +33,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Measures how fast two homes behind NAT connect and recover, and their throughput beside a hand-built tunnel. */
-@FullKernel
+@OnKernel(LabKernel.QEMU)
 class NatTraversalBench {
     private static final Goal QUICK = Goal.atMost(10);
     private static final double PING_INTERVAL = 0.1;

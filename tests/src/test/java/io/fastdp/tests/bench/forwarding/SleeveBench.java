@@ -4,10 +4,11 @@ import io.fastdp.tests.bench.AttachRate;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.TcpPath;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.faults.FloodScenario;
 import io.fastdp.tests.lab.faults.RestartUnderTraffic;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Order;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Measures two nodes that forward over unencrypted sleeve. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class SleeveBench extends PairMeasurements {
 
     static final int SLEEVE = 6783;

@@ -4,15 +4,16 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.bench.TcpPath;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.SleeveAndDatapathNodes;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.IperfReport;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Measures three nodes in a line without a fast datapath, where the middle agent relays over sleeve. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class SleeveRelayBench {
 
     @Test

@@ -5,11 +5,12 @@ import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.bench.TcpPath;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.faults.RestartUnderTraffic;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Measures two nodes that forward over VXLAN devices. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class VxlanDevicesBench extends PairMeasurements {
     private static final List<String> TYPES = List.of("--no-openvswitch", "--no-fastdp");
     private static final int STARTS = 7;

@@ -12,6 +12,8 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.PingReport;
 import io.fastdp.tests.lab.weave.WeaveRouter;
 import java.nio.file.Path;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Measures the outage when one of three nodes migrates from Weave Net ({@code FASTDP_E2E_ORIGINAL}) and back. */
+@Needs(Need.PREVIOUS_RELEASE)
 class WeaveMigrationBench {
     private static final int ROUNDS = 3;
     private static final double PING_INTERVAL = 0.05;
@@ -46,8 +49,8 @@ class WeaveMigrationBench {
             pods.get(0).awaitPing(pods.get(1), agents.get(0)::log);
 
             Map<String, List<Double>> silences = new TreeMap<>();
-            Map<String, Path> programs =
-                    ImmutableMap.of("fastdp", Environment.program(), "release 290da586", Releases.previousProgram());
+            Map<String, Path> programs = ImmutableMap.of(
+                    "fastdp", Environment.program(), "release 290da586", Releases.program(Need.PREVIOUS_RELEASE));
             Node node = nodes.get(0);
             Agent agent = agents.get(0);
             for (int round = 0; round < ROUNDS; round++) {

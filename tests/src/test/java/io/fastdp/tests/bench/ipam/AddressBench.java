@@ -6,12 +6,13 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.LeanAddressClient;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /** Measures the rate and latency of address allocation over the HTTP API, with one client and with sixteen. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class AddressBench {
 
     private static final int ROUNDS = 5;

@@ -12,7 +12,8 @@ import io.fastdp.mesh.peer.PeerUid;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
-import io.fastdp.tests.lab.AnyKernel;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Measures heap use per allocated address, with 100 000 addresses whose owners have typical container IDs. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class AddressMemoryBench {
     private static final PeerId SELF = new PeerId(PeerName.of(1), "node");
     private static final Cidr RANGE = Cidr.parse("10.32.0.0/12");

@@ -6,18 +6,19 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RingReport;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Measures how soon the IPAM ring recovers after the loss of nodes or a split brain. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class RingBench {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -6,16 +6,17 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Measures the run time of {@code fastdp doctor} on a healthy node, alone and with nine peers to query. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class DoctorBench {
     private static final int NODES = 10;
     private static final int RUNS = 3;

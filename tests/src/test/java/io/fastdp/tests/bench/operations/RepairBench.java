@@ -4,12 +4,13 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.faults.HostInterference;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -17,7 +18,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Measures how soon the agent repairs devices, addresses, routes, sysctls and rules that another program changed. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class RepairBench {
     private static final String[] FLAGS = {"--no-fastdp", "--mtu=1400"};
     private static final Duration LIMIT = Duration.ofMinutes(6);

@@ -4,12 +4,13 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.MeasuresMemory;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.page.Browser;
 import io.fastdp.tests.page.ClusterOnPage;
 import io.fastdp.tests.page.DiagnosticsMemory;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Measures the load time of the web page, and what the page and the flight recorder cost an agent. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 @MeasuresMemory
 class WebPageBench {
     private static final int NODES = 100;

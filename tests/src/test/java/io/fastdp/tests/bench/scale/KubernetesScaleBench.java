@@ -8,11 +8,12 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.MeasuresMemory;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.scale.LargeMesh;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Measures one real agent on Kubernetes among 1,000 simulated nodes, with 100,000 pods and 1,000 network policies. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 @MeasuresMemory
 class KubernetesScaleBench {
     private static final int NODES = AgentAmongPeers.LARGE;

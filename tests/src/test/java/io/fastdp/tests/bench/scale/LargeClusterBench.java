@@ -17,9 +17,10 @@ import io.fastdp.netlink.MacAddress;
 import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Measures the operations of an agent whose cost grows with the size of the cluster. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 class LargeClusterBench {
 
     private static final int PEERS = 100;

@@ -6,20 +6,24 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.MeasuresMemory;
 import io.fastdp.tests.lab.kubernetes.PauseImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Measures the memory of the container image's agent on two real Kubernetes nodes, with a password and a policy. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 @MeasuresMemory
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesBench {
     private static final Duration SETTLING = Duration.ofMinutes(2);
     private static final int PODS_PER_NODE = 5;

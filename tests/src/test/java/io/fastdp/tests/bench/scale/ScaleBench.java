@@ -6,7 +6,6 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -14,6 +13,10 @@ import io.fastdp.tests.lab.MeasuresMemory;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,8 +35,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Measures clusters of hundreds of nodes: simulated gossip and planning, one real agent among simulated peers, and
  * dozens of real agents.
  */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 @MeasuresMemory
+@Needs(Need.UNTUNED_RELEASE)
 class ScaleBench {
     private static final Duration PATIENCE = Duration.ofMinutes(15);
 
@@ -88,7 +92,7 @@ class ScaleBench {
     @DisabledIfEnvironmentVariable(named = AgentAmongPeers.SELECTION, matches = "(?!sleeve:1000(,|$)).+")
     void connectingBesideAnEarlierRelease() {
         new AgentAmongPeers(AgentAmongPeers.Variant.SLEEVE, AgentAmongPeers.LARGE, 100)
-                .compareConnecting("6ae3d3f6", Releases.latestProgram());
+                .compareConnecting("6ae3d3f6", Releases.program(Need.UNTUNED_RELEASE));
     }
 
     @Test

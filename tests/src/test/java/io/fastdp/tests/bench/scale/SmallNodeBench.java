@@ -4,7 +4,6 @@ import io.fastdp.tests.bench.Figures;
 import io.fastdp.tests.bench.Goal;
 import io.fastdp.tests.bench.Subject;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -12,6 +11,10 @@ import io.fastdp.tests.lab.MeasuresMemory;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.SharedPair;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +24,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Measures the memory and the wake-ups of an idle agent with one peer, beside the release 6ae3d3f6. */
-@AnyKernel
+@OnKernel(LabKernel.ANY)
 @MeasuresMemory
+@Needs(Need.UNTUNED_RELEASE)
 class SmallNodeBench {
     private static final Duration SETTLING = Duration.ofSeconds(70);
     private static final Duration SCRAPE_INTERVAL = Duration.ofSeconds(10);
@@ -70,7 +74,8 @@ class SmallNodeBench {
             List<Measured> all = new ArrayList<>();
             for (Setup setup : Setup.values()) {
                 all.add(new Measured(setup, false, startPair(lab, all.size(), Environment.program(), setup)));
-                all.add(new Measured(setup, true, startPair(lab, all.size(), Releases.latestProgram(), setup)));
+                all.add(new Measured(
+                        setup, true, startPair(lab, all.size(), Releases.program(Need.UNTUNED_RELEASE), setup)));
             }
             Await.pause(SETTLING);
 

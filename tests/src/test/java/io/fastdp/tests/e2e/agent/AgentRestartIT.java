@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
-import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.NextVersion;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * An agent restarts without interrupting its pods' traffic. {@code EspEncryptionIT} covers ESP, and {@code
  * SleeveOnlyIT} covers sleeve.
  */
-@EachKernel
+@RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
 @SharedPair
 class AgentRestartIT {
 

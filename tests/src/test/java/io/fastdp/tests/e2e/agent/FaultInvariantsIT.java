@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -21,6 +20,8 @@ import io.fastdp.tests.lab.faultplan.invariants.NoGrowth;
 import io.fastdp.tests.lab.faultplan.invariants.NothingLeft;
 import io.fastdp.tests.lab.faultplan.invariants.RangeReclaimed;
 import io.fastdp.tests.lab.faultplan.invariants.WholeRange;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Shows that the random fault test can fail: it breaks a healthy cluster in ways that no agent repairs. */
 @Thorough
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class FaultInvariantsIT {
     private static final String PLAN =
             "nodes 2 no-openvswitch direct-routing ebpf; add a 1 cni; add b 2 cni; add c 1 cni; check";

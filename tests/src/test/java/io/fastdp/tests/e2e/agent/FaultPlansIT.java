@@ -1,13 +1,14 @@
 package io.fastdp.tests.e2e.agent;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.faultplan.Plan;
 import io.fastdp.tests.lab.faultplan.PlanRun;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import org.junit.jupiter.api.Test;
 
 /** Fixed plans of the random fault test, for combinations of faults that are known to be difficult. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class FaultPlansIT {
     @Test
     void slowRestartLosesNothing() {

@@ -3,12 +3,12 @@ package io.fastdp.tests.e2e.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.CommandTable;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.nio.file.Path;
 import org.assertj.core.api.SoftAssertions;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Invalid commands get a helpful error and do not disturb the node's traffic. Starts 60 processes, in half a minute.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 class InvalidCommandLineIT {
     private static final String WITHOUT_RIGHTS = "setpriv --reuid=65534 --regid=65534 --clear-groups";
 

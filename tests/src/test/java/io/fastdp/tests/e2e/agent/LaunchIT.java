@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
@@ -11,6 +10,7 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Start and shutdown of an agent as scripts see them: exit statuses, one-line errors, and which devices remain. */
-@AnyKernel
+@AnyConfiguration
 class LaunchIT {
 
     private Lab lab;
@@ -99,7 +99,7 @@ class LaunchIT {
 
         assertThat(outcome.status()).as(outcome.toString()).isZero();
         assertThat(node.links())
-                .contains("weave", "vethwe-bridge", Environment.hasOpenvswitch() ? "vethwe-pcap" : "vethwe-tunnels");
+                .contains("weave", "vethwe-bridge", Environment.usesOpenvswitch() ? "vethwe-pcap" : "vethwe-tunnels");
         one.awaitPing(two, agent::log);
     }
 

@@ -2,13 +2,15 @@ package io.fastdp.tests.e2e.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands accept and display Docker container names, DNS names and pod names. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.DOCKER)
 class NameArgumentsIT {
     @Test
     void containersOfDockerAreKnownByNameAndId() throws IOException {

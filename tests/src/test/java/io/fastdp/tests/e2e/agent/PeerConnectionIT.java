@@ -3,15 +3,16 @@ package io.fastdp.tests.e2e.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** When agents dial their peers, and how they report failed connection attempts. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class PeerConnectionIT {
     private static final String PUBLIC = "198.51.100.1";
 

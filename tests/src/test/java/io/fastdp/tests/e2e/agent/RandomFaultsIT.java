@@ -1,20 +1,23 @@
 package io.fastdp.tests.e2e.agent;
 
-import io.fastdp.tests.lab.AnyKernel;
-import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faultplan.Profile;
 import io.fastdp.tests.lab.faultplan.RandomPlans;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.RunsIn;
+import io.fastdp.tests.lab.run.Seeds;
+import org.junit.jupiter.api.Test;
 
-/** Random plans with VXLAN devices. With those of {@link RandomFaultsOpenvswitchIT}, they cover every timeout. */
+/** Random plans with VXLAN devices. */
 @Thorough
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
+@Needs(Need.PREVIOUS_RELEASE)
+@Seeds({7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
 class RandomFaultsIT {
-    @TestFactory
-    Stream<DynamicTest> invariantsHoldUnderRandomFaults() {
-        return RandomPlans.tests(Profile.VXLAN_DEVICES, 7, 14, Releases.previousProgram());
+    @Test
+    void invariantsHoldUnderRandomFaults() {
+        RandomPlans.assertPasses(Profile.VXLAN_DEVICES);
     }
 }

@@ -1,20 +1,25 @@
 package io.fastdp.tests.e2e.agent;
 
 import io.fastdp.tests.lab.Environment;
-import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faultplan.Profile;
 import io.fastdp.tests.lab.faultplan.RandomPlans;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.TestFactory;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
+import io.fastdp.tests.lab.run.Seeds;
+import org.junit.jupiter.api.Test;
 
-/** Random plans with openvswitch, most of them with a password. */
+/** Random plans with openvswitch on a kernel without nftables, most of them with a password. */
 @Thorough
+@OnKernel(LabKernel.UML)
+@Needs(Need.PREVIOUS_RELEASE)
+@Seeds({1, 2, 3, 4, 5, 6})
 class RandomFaultsOpenvswitchIT {
-    @TestFactory
-    Stream<DynamicTest> invariantsHoldUnderRandomFaults() {
+    @Test
+    void invariantsHoldUnderRandomFaults() {
         Environment.requireKernel();
-        return RandomPlans.tests(Profile.OPENVSWITCH, 1, 6, Releases.previousProgram());
+        RandomPlans.assertPasses(Profile.OPENVSWITCH);
     }
 }

@@ -1,16 +1,17 @@
 package io.fastdp.tests.e2e.agent;
 
+import io.fastdp.tests.lab.run.NotInMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The control API tells root from the node's other users, and from callers on other hosts. */
-@AnyKernel
+@AnyConfiguration
 class RestrictedApiIT {
     private static final String NOBODY = "setpriv --reuid=65534 --regid=65534 --clear-groups";
     private static final String ALONE = "--ipalloc-init=consensus=1";
@@ -38,6 +39,7 @@ class RestrictedApiIT {
     }
 
     @Test
+    @NotInMain("The API must not be restricted.")
     void withoutTheFlagOnlyCapturesNeedRoot() {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.CommandResult;
-import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.UnloadedKernelModule;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.TokenBucket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,8 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Chains the standard plugin {@code bandwidth} behind fastdp's CNI plugin, with each data path in the kernel. */
-@EachKernel
+@RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
 @Thorough
+@Needs(Need.POD_RUNTIME)
+@OnKernel(LabKernel.FULL_GUEST)
 class BandwidthPluginIT {
     private static final String OURS = "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"type\":\"weave-net\"%s}";
     private static final String LIMITS = """

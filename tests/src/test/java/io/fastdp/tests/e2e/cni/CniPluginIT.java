@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -14,6 +13,10 @@ import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.CniLoad;
 import io.fastdp.tests.lab.kubernetes.NodeResources;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.MainSmoke;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Attaches and detaches pods through the CNI plugin that {@code fastdp setup-cni} installs. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.POD_RUNTIME)
 public class CniPluginIT {
 
     private static final String CONFIG = "{\"cniVersion\":\"1.0.0\",\"name\":\"weave\",\"type\":\"weave-net\"}";
@@ -46,6 +50,7 @@ public class CniPluginIT {
     private static final Path STANDARD_PLUGINS = Path.of("/usr/lib/cni");
 
     @Smoke
+    @MainSmoke
     @Test
     void podsOfTwoNodesTalkAndNothingIsLeftOfThem() throws Exception {
         try (Lab lab = Lab.open()) {
@@ -323,7 +328,7 @@ public class CniPluginIT {
     void anIpamPluginCanUseTheInterface() throws Exception {
         try (Lab lab = Lab.open()) {
             Node node = lab.node(1);
-            Agent agent = launch(node, List.of(node));
+            Agent agent = launch(node, List.of(node), "--isolate-subnets=false");
             agent.awaitReady();
             lab.addNamespace("pod");
             TestPod pod = TestPod.existing(lab, "pod", "10.40.0.3/24");
@@ -355,6 +360,30 @@ public class CniPluginIT {
             assertThat(folder.resolve("lease.DEL")).content().contains(mac, "mtu 1300");
             assertThat(pod.run("ip", "-o", "link").orFail().output().lines()).hasSize(1);
             assertThat(agent.log()).containsOnlyOnce("did you mean \"hairpinMode\"?");
+        }
+    }
+
+    @Test
+    void anIpamPluginThatUsesTheInterfaceCannotFillAnIsolatedNetwork() throws Exception {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            launch(node, List.of(node), "--isolate-subnets").awaitReady();
+            lab.addNamespace("pod");
+            TestPod pod = TestPod.existing(lab, "pod", "10.40.0.3/24");
+            Path script = Files.writeString(lab.directory("ipam").resolve("lease"), """
+                    #!/bin/sh
+                    echo '{"ips":[{"address":"10.40.0.3/24"}]}'
+                    """);
+            assertThat(script.toFile().setExecutable(true)).isTrue();
+            Plugin plugin = of(pod, install(node).with("CNI_CONTAINERID", "pod"))
+                    .with("CNI_PATH", lab.directory("ipam").toString())
+                    .with("CNI_COMMAND", "ADD");
+
+            String refusal = plugin.call(CONFIG.replace("}", ",\"ipam\":{\"type\":\"lease\"}}"))
+                    .output();
+
+            assertThat(refusal).contains("from the IPAM plugin lease", "addresses outside that range");
+            assertThat(pod.run("ip", "-o", "link").orFail().output().lines()).hasSize(1);
         }
     }
 

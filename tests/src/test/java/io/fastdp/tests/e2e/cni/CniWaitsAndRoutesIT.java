@@ -1,14 +1,15 @@
 package io.fastdp.tests.e2e.cni;
 
+import io.fastdp.tests.lab.run.NotInMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What an ADD says when it times out, and which routes it gives a pod. */
-@AnyKernel
+@AnyConfiguration
 class CniWaitsAndRoutesIT {
     private static final String ROUTES = """
             "ipam": {"routes": [
@@ -74,6 +75,7 @@ class CniWaitsAndRoutesIT {
     /** The subnet has an address for the pod, but none for its gateway. */
     @Test
     @Thorough
+    @NotInMain("The host is the gateway of a subnet, which isolation forbids.")
     void timeoutsNameWhatIsMissingAndTheDoctorNamesThePod() throws Exception {
         Node node = lab.node(1);
         String subnet = "10.40.0.0/30";

@@ -9,6 +9,8 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.Containerd;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.PingReport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs containers under a real containerd, which calls the CNI plugin through libcni. */
 @Thorough
+@Needs(Need.POD_RUNTIME)
 class ContainerdIT {
     private static final Pattern ADDRESS = Pattern.compile("inet ([0-9.]+)/12");
 

@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.cni;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -10,6 +9,9 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.manual.Page;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +23,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Follows the guide with a real Nomad and its Docker driver. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.NOMAD, Need.DOCKER, Need.POD_RUNTIME})
 class NomadIT {
     /** Nomad gets no cloud detection, no update check and no Consul. */
     private static final String SETTINGS = """
@@ -59,8 +62,7 @@ class NomadIT {
 
     private final Path folder = lab.directory("nomad");
     private final Node node = lab.node(1);
-    private final String nomad =
-            "NOMAD_ADDR=http://" + node.address() + ":4646 " + Environment.runtime("nomad") + "/nomad ";
+    private final String nomad = "NOMAD_ADDR=http://" + node.address() + ":4646 " + Need.NOMAD.location() + "/nomad ";
 
     @Test
     void allocationSurvivesRestartsAndItsAddressIsReleased() throws IOException {
@@ -99,7 +101,7 @@ class NomadIT {
     }
 
     private void startNomad(DockerNode host) {
-        host.shell(START.formatted(Environment.runtime("nomad"), folder)).orFail();
+        host.shell(START.formatted(Need.NOMAD.location(), folder)).orFail();
         host.await(nomad + "node status", "ready");
     }
 

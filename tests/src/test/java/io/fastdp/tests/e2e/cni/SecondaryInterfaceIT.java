@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.SocatListener;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Calls the CNI plugin of a secondary network as Multus does, for pods that have an {@code eth0} of another network. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class SecondaryInterfaceIT {
     private static final String MAC = "c2:b0:57:49:47:f1";

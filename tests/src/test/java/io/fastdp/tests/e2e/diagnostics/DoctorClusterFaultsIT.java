@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
@@ -13,6 +12,8 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.HostInterference;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * {@code fastdp doctor} reports the root cause first for faults that involve two nodes, a disk or a flood. Takes
  * minutes.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class DoctorClusterFaultsIT {
     private static final String ALONE = "--ipalloc-init=consensus=1";

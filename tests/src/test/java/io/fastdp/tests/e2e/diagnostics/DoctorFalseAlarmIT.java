@@ -1,18 +1,19 @@
 package io.fastdp.tests.e2e.diagnostics;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
  * {@code fastdp doctor} raises no false alarm for agents that are starved of CPU or have just started. Takes minutes.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class DoctorFalseAlarmIT {
     private static final int RUNS = 20;

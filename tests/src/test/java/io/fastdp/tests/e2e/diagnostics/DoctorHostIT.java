@@ -5,12 +5,15 @@ import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.UnloadedKernelModule;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +27,9 @@ import org.junit.jupiter.api.Test;
  * {@code fastdp doctor} diagnoses interference by real network daemons and faults in kernel-wide tables and modules,
  * and its advice fixes them. Takes a quarter of an hour.
  */
-@FullKernel
 @Thorough
+@Needs(Need.HOST_DAEMONS)
+@OnKernel(LabKernel.FULL_GUEST)
 class DoctorHostIT {
     /** Else VXLAN devices would forward, and a missing module be no fault. */
     private static final String NO_TUNNELS = "--expect-npc";

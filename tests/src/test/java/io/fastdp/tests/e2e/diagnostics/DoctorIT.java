@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
@@ -14,6 +13,8 @@ import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /**
  * {@code fastdp doctor} reports each injected fault first, and reports nothing on a healthy node.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class DoctorIT {
     private static final String[] FLAGS = {"--host-rules=auto", "--no-fastdp"};
     private static final String DROP =

@@ -3,16 +3,17 @@ package io.fastdp.tests.e2e.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** {@code fastdp doctor} notes a mesh without a password on a public address, and does not count it as a fault. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class DoctorOpenMeshIT {
     /** It is only assigned to a loopback device in the lab; nothing is sent to it. */
     private static final String PUBLIC = "11.0.0.1";

@@ -195,9 +195,7 @@ record RandomTraceScenarios(
 
     /** The programs for the rules that this kernel has. */
     private static String iptables(String rule, boolean ipv6) {
-        return (ipv6 ? "ip6tables" : "iptables")
-                + (Environment.hasOpenvswitch() && !Environment.isEmulated() ? "-legacy " : " ")
-                + rule;
+        return (ipv6 ? "ip6tables" : "iptables") + (Environment.kernel().equals("uml") ? "-legacy " : " ") + rule;
     }
 
     private static String ip(boolean ipv6) {

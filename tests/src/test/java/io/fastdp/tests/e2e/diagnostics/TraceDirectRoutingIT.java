@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.diagnostics;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
@@ -16,6 +15,8 @@ import io.fastdp.tests.lab.direct.SwitchFilter;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** {@code fastdp trace}, {@code verify} and {@code capture} follow packets that are routed directly. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class TraceDirectRoutingIT {
     private static final String DIRECT = "routed directly to node02";

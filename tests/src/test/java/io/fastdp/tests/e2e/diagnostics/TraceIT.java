@@ -11,7 +11,6 @@ import io.fastdp.diagnostics.trace.TraceFormatter;
 import io.fastdp.diagnostics.trace.Tracer;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.ProbePacket;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
@@ -22,6 +21,9 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,7 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The predictions of {@code fastdp trace} match real packets, for random policies, services and faults on two nodes.
  * {@code FASTDP_E2E_TRACES} is the number of scenarios, each of which takes one or two seconds.
  */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.IPVSADM)
 class TraceIT {
     private static final int FEW = 4;
     private static final int COLUMNS = 100;

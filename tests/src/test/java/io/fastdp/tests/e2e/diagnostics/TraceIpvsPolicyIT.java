@@ -1,14 +1,15 @@
 package io.fastdp.tests.e2e.diagnostics;
 
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** {@code fastdp trace} with network policies, IPVS services and the fast datapath combined. Takes minutes. */
-@FullKernel
 @Thorough
+@Needs(Need.IPVSADM)
 class TraceIpvsPolicyIT {
     private static final int SITUATIONS = 5;
 

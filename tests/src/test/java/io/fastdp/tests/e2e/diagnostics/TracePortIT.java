@@ -2,14 +2,15 @@ package io.fastdp.tests.e2e.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import org.junit.jupiter.api.Test;
 
 /** A trace over sleeve in a mesh that does not use the default port. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class TracePortIT {
     @Test
     void encryptedSleeveIsSeenOnTheConfiguredPort() {

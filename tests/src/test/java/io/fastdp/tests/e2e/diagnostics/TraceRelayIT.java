@@ -3,18 +3,18 @@ package io.fastdp.tests.e2e.diagnostics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** {@code fastdp trace} follows a packet through a relay, and to and from nodes behind NAT. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class TraceRelayIT {
     @Test

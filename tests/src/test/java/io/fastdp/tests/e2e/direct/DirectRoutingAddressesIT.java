@@ -4,13 +4,14 @@ import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.direct.RoundTrip;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.PacketCapture;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Direct paths follow the containers' addresses. Hosts, gateways and masqueraded connections keep the tunnel. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class DirectRoutingAddressesIT {
     private static DirectCluster cluster;

@@ -5,7 +5,6 @@ import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Environment;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
@@ -16,7 +15,6 @@ import io.fastdp.tests.lab.traffic.TcpStream;
 import org.junit.jupiter.api.Test;
 
 /** Direct routing works on the bridge in front of an openvswitch datapath, the bridge type {@code bridged_fastdp}. */
-@FullKernel
 @Thorough
 class DirectRoutingDatapathIT {
     @Test

@@ -4,7 +4,6 @@ import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -12,6 +11,8 @@ import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.direct.RoundTrip;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.TcpStream;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which packets travel between two nodes without the tunnel, as seen on the switch between them. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class DirectRoutingIT {
     private static DirectCluster cluster;
     private static Lab lab;

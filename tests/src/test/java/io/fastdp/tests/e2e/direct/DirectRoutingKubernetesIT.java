@@ -4,7 +4,6 @@ import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
@@ -16,6 +15,8 @@ import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.TcpStream;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Network policies and Services work between Kubernetes nodes that route directly. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class DirectRoutingKubernetesIT {
     private static final int PORT = 5000;

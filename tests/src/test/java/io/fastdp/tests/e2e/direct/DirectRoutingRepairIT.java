@@ -2,12 +2,13 @@ package io.fastdp.tests.e2e.direct;
 
 import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.TcpStream;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The agent restores direct routing after another program has changed the node. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class DirectRoutingRepairIT {
     private static DirectCluster cluster;

@@ -5,12 +5,13 @@ import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.TcpStream;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * No packet is lost while agents restart, die, or gain and lose the flag. The nodes have a strict reverse path filter and
  * drop forwarded packets by default, so a direct packet is lost as soon as its receiver no longer expects it.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class DirectRoutingRestartIT {
     /** Longer than the 30 s for which a node accepts the direct packets of a silent peer, at 20 pings per second. */

@@ -5,21 +5,25 @@ import static io.fastdp.tests.lab.direct.RoundTrip.TUNNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Upgrades from the release 290da586, which routes direct packets through the host, and rolls back to it. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
+@Needs(Need.PREVIOUS_RELEASE)
 class DirectRoutingUpgradeIT {
     /** What only that release adds to a node. */
     private static final String FORMER =
@@ -37,10 +41,10 @@ class DirectRoutingUpgradeIT {
             cluster.await(DIRECT);
             ContinuousPing ping = ContinuousPing.start(cluster.pod(1), cluster.pod(2));
 
-            replace(cluster, 1, end, () -> cluster.relaunch(1, Releases.previousProgram()));
+            replace(cluster, 1, end, () -> cluster.relaunch(1, Releases.program(Need.PREVIOUS_RELEASE)));
             cluster.await(TUNNEL);
             cluster.assertStaysInTunnel(cluster.pod(1), cluster.pod(2));
-            replace(cluster, 2, end, () -> cluster.relaunch(2, Releases.previousProgram()));
+            replace(cluster, 2, end, () -> cluster.relaunch(2, Releases.program(Need.PREVIOUS_RELEASE)));
             awaitRoutedByTheHosts(cluster);
             assertThat(DirectRoutingState.of(cluster.node(1))).anyMatch(line -> line.matches(FORMER));
 

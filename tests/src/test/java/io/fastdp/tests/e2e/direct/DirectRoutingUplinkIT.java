@@ -2,18 +2,19 @@ package io.fastdp.tests.e2e.direct;
 
 import static io.fastdp.tests.lab.direct.RoundTrip.DIRECT;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.TcpStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Direct routing works on nodes that have their address on a bridge or a macvlan. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class DirectRoutingUplinkIT {
     /** A host that passes bridged packets to netfilter, and forwards the ports of its uplink to an unused address. */

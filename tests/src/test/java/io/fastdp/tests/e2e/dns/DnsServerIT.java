@@ -3,11 +3,14 @@ package io.fastdp.tests.e2e.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.MainSmoke;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
@@ -22,12 +25,14 @@ import org.junit.jupiter.api.Test;
  * Queries the agent's DNS server with {@code dig}. The first node's upstream server is the second node's, which has
  * another domain.
  */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.DOCKER)
 public class DnsServerIT {
     private static final String LISTEN = "--dns-listen-address=0.0.0.0:53";
     private static final String ON = "--no-dns=false";
 
     @Smoke
+    @MainSmoke
     @Test
     void namesAreAnsweredAndOthersForwardedUnchanged() throws IOException {
         try (Lab lab = Lab.open()) {

@@ -3,10 +3,12 @@ package io.fastdp.tests.e2e.dns;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -23,7 +25,8 @@ import org.junit.jupiter.api.Test;
  * Containers whose only DNS server is the agent resolve external names while it is down. The upstream server is an
  * agent with another domain.
  */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.DOCKER)
 class StandbyDnsForwarderIT {
     private static final String OUTSIDE = "192.0.2.80";
     private static final String INSIDE = "192.0.2.7";

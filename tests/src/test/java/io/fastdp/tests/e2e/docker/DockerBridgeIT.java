@@ -2,17 +2,20 @@ package io.fastdp.tests.e2e.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import org.junit.jupiter.api.Test;
 
 /** Containers on Docker's own bridge, when that bridge shares the overlay's subnet and is connected to it. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs(Need.DOCKER)
 class DockerBridgeIT {
     private static final String MASQUERADE = "-t nat -A POSTROUTING -s 10.32.0.0/12 ! -o docker0 -j MASQUERADE";
 

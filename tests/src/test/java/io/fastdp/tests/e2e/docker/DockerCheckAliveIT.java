@@ -2,19 +2,22 @@ package io.fastdp.tests.e2e.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Addresses that were requested with {@code check-alive=true} follow their containers. Waits for the grace period. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
+@Needs(Need.DOCKER)
 class DockerCheckAliveIT {
     @Test
     void onlyTrackedContainersThatStayStoppedLoseTheirAddresses() throws IOException {

@@ -2,16 +2,19 @@ package io.fastdp.tests.e2e.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Containers of real Docker daemons get IPv6 addresses that Docker did not request. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.DOCKER)
 class DockerIpv6IT {
 
     @Test

@@ -2,11 +2,13 @@ package io.fastdp.tests.e2e.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -14,8 +16,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code --isolate-subnets} on two hosts with real Docker daemons. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
+@Needs(Need.DOCKER)
 class DockerIsolationIT {
     @AutoClose
     private final Lab lab = Lab.open();

@@ -2,12 +2,16 @@ package io.fastdp.tests.e2e.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.MainSmoke;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.NotInMain;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -16,8 +20,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Tests the network and IPAM plugin on two hosts with real Docker daemons, which all tests share. */
-@AnyKernel
+@AnyConfiguration
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Needs(Need.DOCKER)
 class DockerPluginIT {
 
     private Lab lab;
@@ -43,6 +48,7 @@ class DockerPluginIT {
     }
 
     @Test
+    @NotInMain("It expects the warning about a missing password.")
     void optionsTakeEffectAndMulticastFollowsAContainerToAnotherNetwork() {
         one.docker(DockerNode.CREATE_NETWORK
                 + "--subnet 10.45.1.0/24 --opt works.weave.multicast=false --opt encrypted quiet");
@@ -63,6 +69,7 @@ class DockerPluginIT {
     }
 
     @Smoke
+    @MainSmoke
     @Test
     void containersFindEachOtherByNameAndGetGroupFrames() {
         two.run("web", "--network lab --network-alias shop --hostname front -p 8080:80");
@@ -183,7 +190,8 @@ class DockerPluginIT {
         try {
             one.await(query, one.address("client"));
             one.shell("iptables -I INPUT -i docker_gwbridge -j DROP").orFail();
-            assertThat(one.shell("fastdp doctor").output()).contains("firewall", "docker_gwbridge");
+            // The doctor reports Docker as not seen if that takes more than two seconds to answer.
+            one.await("fastdp doctor | grep firewall", "docker_gwbridge");
         } finally {
             one.shell("iptables -P INPUT ACCEPT; iptables -D INPUT -i docker_gwbridge -j DROP");
         }
@@ -197,6 +205,7 @@ class DockerPluginIT {
     }
 
     @Test
+    @NotInMain("The host has an address in a subnet, which isolation forbids.")
     void anyHostMayExposeTheGateway() {
         for (DockerNode gateway : List.of(one, two)) {
             one.docker(DockerNode.CREATE_NETWORK + "--subnet 10.37.0.0/24 --gateway 10.37.0.1 routed");
@@ -244,6 +253,7 @@ class DockerPluginIT {
     }
 
     @Test
+    @NotInMain("It chooses a MAC address in a subnet, which isolation forbids.")
     void addressesFollowTheOptionsOfNetworksAndContainers() {
         for (DockerNode host : List.of(one, two)) {
             host.docker(
@@ -274,6 +284,7 @@ class DockerPluginIT {
     }
 
     @Test
+    @NotInMain("The host has an address in a subnet, which isolation forbids.")
     void whatCannotWorkSaysWhatToType() {
         one.shell("fastdp expose net:10.47.0.0/24").orFail();
 

@@ -2,17 +2,20 @@ package io.fastdp.tests.e2e.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Containers come back after a reboot, whether Docker or the agent starts first. Takes a minute. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.DOCKER)
 public class DockerRestartIT {
     private static final String FIXED = "10.32.9.9";
 

@@ -3,11 +3,13 @@ package io.fastdp.tests.e2e.docker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -26,7 +28,8 @@ import org.junit.jupiter.api.Timeout;
  * How long {@code fastdp-docker} blocks Docker while the agent is unavailable. The test simulates both Docker and the
  * agent.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs(Need.DOCKER)
 class PluginOutageIT {
     private static final String ADDRESS = "{\"Address\":\"10.32.0.1/12\"}";
 

@@ -2,19 +2,22 @@ package io.fastdp.tests.e2e.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.host.SystemdHost;
 import io.fastdp.tests.lab.manual.Page;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Sets up two hosts with a real systemd and Podman 5 as the manual says, and follows a container through its life. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs(Need.SYSTEMD_ROOT)
 class PodmanIT {
     private static final String RUN =
             "podman run -d --stop-timeout 0 --dns 10.88.0.1 --dns-search weave.local -e WEAVE_CIDR=net:default ";

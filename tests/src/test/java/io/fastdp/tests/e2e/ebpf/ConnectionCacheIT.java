@@ -11,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.netlink.bpf.BpfProgram;
 import io.fastdp.netlink.bpf.Tcx;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
@@ -23,6 +22,8 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.direct.SwitchFilter;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.TcpStream;
@@ -32,7 +33,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** With {@code --ebpf}, established connections take the cache, and survive all that happens to it. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Smoke
 class ConnectionCacheIT {
     /** The host drops invalid packets, as kube-proxy makes it do. */

@@ -8,7 +8,6 @@ import io.fastdp.netlink.conntrack.ConnectionFilter;
 import io.fastdp.netlink.conntrack.ConntrackNetlink;
 import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.netlink.conntrack.TuplePattern;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
@@ -16,6 +15,8 @@ import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.TcpStream;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The connection cache beside network policies and Services. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class ConnectionCacheKubernetesIT {
     private KubernetesNode here;

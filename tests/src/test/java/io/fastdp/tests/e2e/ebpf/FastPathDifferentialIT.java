@@ -2,12 +2,13 @@ package io.fastdp.tests.e2e.ebpf;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.differential.FastPaths;
 import io.fastdp.tests.lab.differential.TrafficRecording;
 import io.fastdp.tests.lab.differential.Uplink;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * The eBPF cache and direct routing change nothing but speed. The same seeded traffic runs with and without them, and
  * the applications and conntrack must see the same, apart from what {@code docs/guides/ebpf.md} lists.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class FastPathDifferentialIT {
     private static final int SEED = Environment.number("FASTDP_E2E_SEED", 1);
 

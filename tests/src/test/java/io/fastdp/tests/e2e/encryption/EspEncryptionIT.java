@@ -11,12 +11,15 @@ import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** All traffic between nodes with a password is ESP, even while their agents restart. */
 @SharedPair({SharedPair.PASSWORD, SharedPair.TRUSTED})
+@AlsoOnKernel(LabKernel.UML)
 class EspEncryptionIT {
 
     /** The whole claim is made with 100. */

@@ -13,6 +13,8 @@ import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.ForgedVxlan;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.LabKernel;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node with a password rejects cleartext VXLAN from non-members, even with a valid tunnel ID. */
 @SharedPair({SharedPair.PASSWORD, SharedPair.TRUSTED})
+@AlsoOnKernel(LabKernel.UML)
 class ForgedVxlanIT {
     private static final int FASTDP = 6784;
     private static final int FRAME = 60;

@@ -9,7 +9,6 @@ import io.fastdp.netlink.conntrack.TrackedConnection;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
@@ -18,6 +17,8 @@ import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.HostChange;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.MarkedDatagrams;
 import io.fastdp.tests.lab.traffic.PayloadWatch;
 import java.io.IOException;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With a password, no change of a host's NAT rules, addresses or routes makes a frame readable on the wire. */
 @Thorough
-@FullKernel
+@Needs(Need.PREVIOUS_RELEASE)
 class HostChangesIT {
     private static final String PATTERN = "5ec2e75ec2e75ec2e7";
     private static final List<HostChange> NAT_RULES = List.of(
@@ -193,7 +194,7 @@ class HostChangesIT {
             long policies = cluster.node(1).countXfrm("policy");
             cluster.agent(1).stop();
 
-            cluster.relaunch(1, Releases.previousProgram()).awaitEstablished("fastdp", 1);
+            cluster.relaunch(1, Releases.program(Need.PREVIOUS_RELEASE)).awaitEstablished("fastdp", 1);
 
             datagrams.awaitArrival();
             Await.until(
@@ -216,7 +217,7 @@ class HostChangesIT {
             node.run("nft", "delete table ip fastdp-ipsec").orFail();
             node.run("nft", "table ip tracking { chain c { type filter hook output priority 0; ct state new; }; }")
                     .orFail();
-            cluster.relaunch(1, Releases.previousProgram()).awaitEstablished("fastdp", 1);
+            cluster.relaunch(1, Releases.program(Need.PREVIOUS_RELEASE)).awaitEstablished("fastdp", 1);
             HostChange.SOURCE_NAT.make(node);
             RunningCommand ping = pair.left()
                     .start(

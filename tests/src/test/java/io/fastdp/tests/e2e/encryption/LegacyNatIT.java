@@ -5,6 +5,8 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.faults.HostChange;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.MarkedDatagrams;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * A source NAT rule of iptables-legacy neither exposes nor stops encrypted traffic. On a kernel without nftables, the
  * heartbeats must notice the rule, and the traffic moves to sleeve.
  */
+@OnKernel(LabKernel.UML)
 class LegacyNatIT {
     @Test
     void framesStayEncryptedAndArrive() throws IOException {

@@ -11,6 +11,8 @@ import io.fastdp.tests.lab.PasswordFiles;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.weave.WeaveRouter;
 import java.util.HashMap;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The password changes on nodes with ESP, of which the third is lost. Its held path alone would last five minutes. */
+@Needs(Need.PREVIOUS_RELEASE)
 class PasswordChangeIT {
     @AutoClose
     private final Lab lab = Lab.open();
@@ -117,7 +120,10 @@ class PasswordChangeIT {
     @ParameterizedTest
     @CsvSource({"old, true", "old, false", "new, true", "new, false"})
     void releaseWithOnePasswordConnectsWithEither(String password, boolean dials) {
-        connect(password, dials, (peers, flag) -> Agent.launch(Releases.previousProgram(), lab.node(2), peers, flag));
+        connect(
+                password,
+                dials,
+                (peers, flag) -> Agent.launch(Releases.program(Need.PREVIOUS_RELEASE), lab.node(2), peers, flag));
     }
 
     @Thorough

@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.forwarding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Environment;
@@ -11,6 +10,7 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Assumptions;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A floating address moves between pods on different nodes, by gratuitous ARP and its IPv6 equivalents. */
-@AnyKernel
+@AnyConfiguration
 class GratuitousArpIT {
     private static final String FLOATING = "10.45.0.100";
     private static final String FLOATING6 = "fd00::100";

@@ -6,7 +6,6 @@ import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
-import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -14,6 +13,8 @@ import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * The pod MTU is detected if it is not configured, follows changes of the path MTU, and is reported to pods that exceed
  * it.
  */
-@EachKernel
+@RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
 @SharedPair
 class PathMtuIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
-import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.NodePair;
@@ -13,13 +12,15 @@ import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Traffic follows pods that move and survives link flaps, without leaking state. */
-@EachKernel
+@RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
 @SharedPair
 @Smoke
 class PodMoveAndLinkFlapIT {

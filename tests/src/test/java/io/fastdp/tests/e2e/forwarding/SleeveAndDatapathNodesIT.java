@@ -8,6 +8,8 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.SleeveAndDatapathNodes;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.UnloadedKernelModule;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clusters in which some nodes have no datapath, by configuration or because the kernel module is not loaded yet. */
+@OnKernel(LabKernel.FULL_GUEST)
 class SleeveAndDatapathNodesIT {
 
     private SleeveAndDatapathNodes nodes;

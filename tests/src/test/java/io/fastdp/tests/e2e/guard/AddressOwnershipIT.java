@@ -4,16 +4,16 @@ import static io.fastdp.tests.e2e.guard.GuardedCluster.addAddress;
 import static io.fastdp.tests.e2e.guard.GuardedCluster.setMac;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Only an attachment makes a container the owner of an IP address. */
-@AnyKernel
+@AnyConfiguration
 class AddressOwnershipIT {
     private static final String FLOATING = "10.32.9.9";
     private static final String TUNED = "02:42:ac:11:00:99";

@@ -1,10 +1,10 @@
 package io.fastdp.tests.e2e.guard;
 
+import io.fastdp.tests.lab.run.NotInMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
@@ -13,6 +13,7 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.RoundTrip;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.FrameCensus;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code --isolate-subnets}, all frames arrive within a network, and none outside it. */
-@AnyKernel
+@AnyConfiguration
 class IsolatedSubnetsIT {
     private static final String FLAG = "--isolate-subnets";
     private static final String IPV6 = "--ipalloc-range6=" + Lab.IPV6_RANGE;
@@ -78,6 +79,7 @@ class IsolatedSubnetsIT {
     }
 
     @Test
+    @NotInMain("The fast paths do not serve encrypted traffic.")
     void networksStayApartOnTheFastPathsAfterAFlushAndWithoutAgents() {
         cluster = Cluster.start(2, FLAG, IPV6, "--direct-routing", "--ebpf", "--multicast-snooping");
         populate(2);
@@ -111,7 +113,7 @@ class IsolatedSubnetsIT {
     @Thorough
     @Test
     void containersOlderThanTheFlagKeepWorkingAndAreNamed() {
-        cluster = Cluster.start(2, IPV6);
+        cluster = Cluster.start(2, FLAG + "=false", IPV6);
         populate(2);
         census.send();
         assertThat(census.across()).isNotEmpty();

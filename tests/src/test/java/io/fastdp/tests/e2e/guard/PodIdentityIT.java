@@ -3,17 +3,17 @@ package io.fastdp.tests.e2e.guard;
 import static io.fastdp.tests.e2e.guard.GuardedCluster.addAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.EchoCounters;
 import org.junit.jupiter.api.Test;
 
 /** Network policies count an address that a pod adds as that pod's, unless it belongs to another. */
-@AnyKernel
+@AnyConfiguration
 class PodIdentityIT {
     private static final String FLOATING = "10.32.99.99";
 

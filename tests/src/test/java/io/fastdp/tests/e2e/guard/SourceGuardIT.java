@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
-import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.GuardHooks;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Containers cannot take the traffic of other containers or of a bridge, on any data path. */
-@EachKernel
+@RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
+@AlsoOnKernel(LabKernel.UML)
 class SourceGuardIT {
     @Test
     void claimsAreRefusedCountedAndReportedAlsoWhileTheAgentsAreDown() {

@@ -11,7 +11,6 @@ import io.fastdp.netlink.nft.NftNetlink;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.GuardHooks;
@@ -19,13 +18,17 @@ import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The guard's table is installed, repaired, inherited and removed. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.PREVIOUS_RELEASE)
 class SourceGuardLifecycleIT {
     /** This also proves that the forgeries of the other tests work. */
     @Test
@@ -130,7 +133,7 @@ class SourceGuardLifecycleIT {
             net.awaitOwned(net.victim.address(), true);
             GuardHooks.awaitIngress(node);
             net.cluster.agent(1).kill();
-            net.cluster.relaunch(1, Releases.previousProgram()).awaitEstablished("fastdp", 1);
+            net.cluster.relaunch(1, Releases.program(Need.PREVIOUS_RELEASE)).awaitEstablished("fastdp", 1);
             node.detach(net.victim);
 
             TestPod reused = node.pod("reused", net.victim.cidr());

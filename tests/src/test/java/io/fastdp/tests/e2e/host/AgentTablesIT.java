@@ -19,7 +19,6 @@ import io.fastdp.netlink.nft.RefusedChangeException;
 import io.fastdp.netlink.nft.TableChanges;
 import io.fastdp.netlink.nft.TableName;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.GuardHooks;
@@ -29,6 +28,8 @@ import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.direct.DirectCluster;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.Test;
  * Damages each registered nftables table in turn. The kernel must refuse the change or the agent must undo it, and
  * {@code fastdp reset} must leave no table. The repair times are printed, but not judged.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class AgentTablesIT {
     /** Longer than any audit interval, so that the tables have their final content when it passes without a change. */

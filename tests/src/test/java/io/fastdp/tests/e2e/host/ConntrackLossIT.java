@@ -3,12 +3,12 @@ package io.fastdp.tests.e2e.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.EchoConnection;
 import io.fastdp.tests.lab.policy.EchoConnection.Outcome;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Network policies still hold for connections whose conntrack entries are lost, and TCP resets have valid sequence
  * numbers.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 class ConntrackLossIT {
     private static final int PORT = 80;
     private static final Duration SHORT = Duration.ofSeconds(2);

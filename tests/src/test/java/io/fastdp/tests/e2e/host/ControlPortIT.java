@@ -3,11 +3,12 @@ package io.fastdp.tests.e2e.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Another host cannot reach the control API at 127.0.0.1, although the node accepts packets for that address from the
  * link, as it does under kube-proxy. The status port has no such protection, and shows that the packets arrive.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class ControlPortIT {
     private static final int STATUS = 6782;
     private static final int CONTROL = 6784;

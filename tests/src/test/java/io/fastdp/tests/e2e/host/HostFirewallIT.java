@@ -10,6 +10,8 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.LabKernel;
 import io.fastdp.tests.lab.weave.WeaveLeftovers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The agent maintains its rules on a host whose firewall drops forwarded packets by default. */
+@AlsoOnKernel(LabKernel.UML)
 class HostFirewallIT {
 
     private static final String[] FLAGS = {"--host-rules=auto", "--no-masq-local", "--ipalloc-init=consensus=1"};

@@ -2,22 +2,22 @@ package io.fastdp.tests.e2e.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import org.junit.jupiter.api.Test;
 
 /** After {@code expose --host-only}, the host reaches a subnet, but routes nobody else into it. */
 @Thorough
-@AnyKernel
+@AnyConfiguration
 class HostOnlyAddressIT {
     private static final String ADDRESS = "10.32.2.254/24";
 
     @Test
     void gatewayOfTheWholeRangeDoesNotOpenTheSubnet() {
-        try (Cluster cluster = Cluster.start(2, "--host-rules=auto")) {
+        try (Cluster cluster = Cluster.start(2, "--host-rules=auto", "--isolate-subnets=false")) {
             Node host = cluster.node(1);
             Node outsider = cluster.lab().node(3);
             TestPod inside = host.pod("db", "10.32.2.1/24");
@@ -39,7 +39,7 @@ class HostOnlyAddressIT {
 
     @Test
     void hostRoutesOnlyAfterAPlainExpose() {
-        try (Cluster cluster = Cluster.start(2)) {
+        try (Cluster cluster = Cluster.start(2, "--isolate-subnets=false")) {
             Node host = cluster.node(1);
             Node outsider = cluster.lab().node(3);
             TestPod remote = cluster.node(2).pod("db", "10.32.2.1/24");

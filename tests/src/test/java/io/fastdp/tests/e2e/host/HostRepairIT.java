@@ -3,13 +3,14 @@ package io.fastdp.tests.e2e.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.faults.HostInterference;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The agent repairs what other programs or operators change on the host, and pod traffic resumes. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class HostRepairIT {
     /** It looks every few seconds. */
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -1,7 +1,6 @@
 package io.fastdp.tests.e2e.host;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
@@ -9,6 +8,7 @@ import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AutoClose;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exceptions from masquerading, with iptables and with nftables. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class MasqueradingIT {
     @AutoClose
@@ -26,7 +26,7 @@ class MasqueradingIT {
     @ValueSource(strings = {"legacy", "nftables"})
     void bridgedPacketsCrossTheEdgeOfAnExposedSubnetUnchanged(String backend) {
         Node node = gateway(1);
-        Agent agent = node.launch(List.of(), "--host-rules=" + backend, "--ipalloc-init=consensus=1");
+        Agent agent = node.launch(List.of(), "--host-rules=" + backend, "--ipalloc-init=consensus=1", "--isolate-subnets=false");
         agent.awaitReady();
         node.fastdp("expose", "10.32.1.1/24", "10.32.2.1/24").orFail();
         TestPod inside = node.pod("inside", "10.32.1.2/12");

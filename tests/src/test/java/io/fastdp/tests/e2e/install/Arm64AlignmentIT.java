@@ -2,10 +2,12 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -22,8 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks that every program and library that we ship for arm64 can be loaded by a kernel with pages of 64 kB, and so
  * with any smaller ones. The offsets are those of {@code Elf64_Ehdr} and {@code Elf64_Phdr} in {@code elf.h}.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs(Need.ARM64_ARTIFACTS)
 class Arm64AlignmentIT {
     private static final long LARGEST_PAGE = 64 * 1024;
     private static final int ELF_MAGIC = 0x464c457f;

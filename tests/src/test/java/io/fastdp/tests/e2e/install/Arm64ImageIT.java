@@ -2,15 +2,18 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.Arm64Host;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Runs the files of the arm64 image on Debian's arm64 kernel with pages of 16 kB, under emulation. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.ARM64_ARTIFACTS, Need.ARM64_ROOT})
 class Arm64ImageIT {
     /** Copies the image, and adds a script that mounts what a container runtime would and runs a command inside. */
     private static final String UNPACK = """

@@ -2,15 +2,18 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.Arm64Host;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Installs the arm64 package on Debian's arm64 kernel, under emulation. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.ARM64_ARTIFACTS, Need.ARM64_ROOT})
 class Arm64PackageIT {
     @Test
     void podsTalkThroughTheKernelPlainAndEncrypted() throws IOException {

@@ -3,13 +3,15 @@ package io.fastdp.tests.e2e.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.host.FakeSystemd;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs, upgrades and purges the Debian package on a host. Only systemd is faked. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs(Need.PACKAGE)
 class DebianPackageIT {
     private static final Path PROGRAM = Path.of("/opt/fastdp");
     private static final Path MANUAL = Path.of("/usr/share/doc/fastdp");

@@ -3,12 +3,14 @@ package io.fastdp.tests.e2e.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.host.FakeSystemd;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +20,8 @@ import org.junit.jupiter.api.Test;
  * Runs the manual's commands on a host with a real Docker. Systemd is faked, but the service's flags and capabilities
  * are real.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs(Need.DOCKER)
 class DockerBootstrapIT {
     @Test
     void containersFindEachOtherByNameAfterThreeCommands() throws IOException {

@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
@@ -11,6 +10,9 @@ import io.fastdp.tests.lab.host.SystemdHost;
 import io.fastdp.tests.lab.manual.EncryptedPing;
 import io.fastdp.tests.lab.manual.Page;
 import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,8 +27,9 @@ import org.junit.jupiter.api.Test;
  * <p>The lab has no Internet access and no SSH server, so four things differ from a reader's hosts: the package is
  * already built, apt has no sources, the busybox image is already there, and {@code scp} is simulated.
  */
-@AnyKernel
+@AnyConfiguration
 @Thorough
+@Needs({Need.SYSTEMD_ROOT, Need.PACKAGE})
 class DockerQuickStartIT {
     private static final String BUILD = "./scripts/build && ./scripts/package\n";
     private static final String IMAGE = "busybox:1.37";
@@ -86,6 +89,7 @@ class DockerQuickStartIT {
 
     private void assertEncryptedPing(String output) {
         EncryptedPing.assertShownIn(output);
+        assertThat(host1.shell("ip -brief link show type openvswitch").contains("datapath")).isEqualTo(Environment.hasOpenvswitch());
         String web = host1.shell("docker inspect -f {{.NetworkSettings.Networks.demo.IPAddress}} web");
         EncryptedPing.assertUnreadableOn(
                 lab,

@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Releases;
@@ -10,14 +9,18 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.host.SystemdHost;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades two Docker hosts with a real systemd from the release 88542840 by {@code apt install}, during a ping. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.SYSTEMD_ROOT, Need.EARLIER_ARTIFACTS, Need.TRIAL_RELEASE})
 class PackageUpgradeIT {
     @AutoClose
     private final Lab lab = Lab.open();

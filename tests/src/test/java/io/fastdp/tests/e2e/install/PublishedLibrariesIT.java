@@ -2,9 +2,11 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.libraries.ReadmeExample;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,8 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Builds an external Maven project against each published library, following docs/develop/libraries.md. Takes two minutes. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs(Need.PUBLISHING_PLUGINS)
 class PublishedLibrariesIT {
     private static final Path PROJECT = Environment.installation().resolveSibling("");
     private static final int LONGEST_MINUTES = 30;

@@ -6,12 +6,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.marcnuri.helm.Helm;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +28,9 @@ import org.junit.jupiter.api.Test;
  * Checks the files of {@code scripts/release}, and releases the same commit a second time: from a source archive, in
  * another directory, with another umask and time zone, and to a registry on the lab's loopback interface.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.REGISTRY, Need.TRIAL_RELEASE})
 class ReleaseIT {
     private static final Duration LIMIT = Duration.ofMinutes(60);
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -2,13 +2,13 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.host.FakeSystemd;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * {@code bootstrap-node} replaces Weave Net's container and rolls back. Docker and systemd are faked; the data and
  * agents are real.
  */
-@AnyKernel
+@AnyConfiguration
 @Smoke
 class ReplaceWeaveNetIT {
     /** Knows the container {@code weave}, which runs as long as there is the file {@code runs}, and the volume of {@code weavedb}. */

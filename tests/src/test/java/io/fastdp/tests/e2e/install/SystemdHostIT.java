@@ -2,17 +2,20 @@ package io.fastdp.tests.e2e.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
 import io.fastdp.tests.lab.host.SystemdHost;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Installs, upgrades and purges the Debian package on a host with a real systemd and Docker 26. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.SYSTEMD_ROOT, Need.PACKAGE})
 class SystemdHostIT {
     private static final String BOOTSTRAP = "/opt/fastdp/bootstrap-node";
     private static final String PLUGIN = "/opt/fastdp/bin/fastdp-docker";

@@ -3,10 +3,10 @@ package io.fastdp.tests.e2e.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A starting agent reclaims the addresses that attached pods already use. */
-@AnyKernel
+@AnyConfiguration
 class AddressesInUseIT {
 
     private static final String ALONE = "--ipalloc-init=consensus=1";

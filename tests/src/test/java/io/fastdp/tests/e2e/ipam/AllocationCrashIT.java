@@ -3,11 +3,11 @@ package io.fastdp.tests.e2e.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.LeanAddressClient;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.SocketAddress;
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** No address is lost or allocated twice while one of two agents is killed repeatedly under load. */
-@AnyKernel
+@AnyConfiguration
 class AllocationCrashIT {
 
     /** The whole claim is made with 1000; so many take an hour. */

@@ -3,18 +3,21 @@ package io.fastdp.tests.e2e.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.host.DockerNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The fixed range on hosts without Kubernetes. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.DOCKER)
 class FixedRangeIT {
     private static final String FLAG = "--fixed-range=10.32.0.0/24";
     private static final String ALONE = "--ipalloc-init=consensus=1";

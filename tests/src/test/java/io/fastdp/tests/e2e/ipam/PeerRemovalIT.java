@@ -3,12 +3,12 @@ package io.fastdp.tests.e2e.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RingReport;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** The address ranges of dead nodes are reclaimed soon after an operator removes those peers. */
-@AnyKernel
+@AnyConfiguration
 class PeerRemovalIT {
 
     private static final Duration LIMIT = Duration.ofMinutes(3);

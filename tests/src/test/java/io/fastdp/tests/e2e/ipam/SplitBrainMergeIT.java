@@ -3,11 +3,11 @@ package io.fastdp.tests.e2e.ipam;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.RingReport;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Two partitions that each divided the IPAM range merge without a reset or restart of any node. */
-@AnyKernel
+@AnyConfiguration
 class SplitBrainMergeIT {
 
     private static final int SECONDS_APART = Environment.number("FASTDP_E2E_APART", 0);

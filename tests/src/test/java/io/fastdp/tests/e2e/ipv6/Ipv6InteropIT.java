@@ -1,35 +1,31 @@
 package io.fastdp.tests.e2e.ipv6;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Lab.Underlay;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.weave.WeaveFastdpOverlay;
 import io.fastdp.tests.lab.weave.WeaveRouter;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Two agents that use IPv6 share a mesh with real Weave Net and earlier fastdp peers that do not support it. */
 @Thorough
+@Needs(Need.FIRST_RELEASE)
 class Ipv6InteropIT {
-
-    private static final String EARLIER = "FASTDP_E2E_EARLIER";
 
     @Test
     void weaveNetAndAnEarlierAgentGoOnByIpv4() {
-        assumeFalse(
-                Stream.of(WeaveRouter.VARIABLE, EARLIER)
-                        .anyMatch(name -> System.getenv().getOrDefault(name, "").isEmpty()),
-                "needs " + WeaveRouter.VARIABLE + " and " + EARLIER);
+        WeaveRouter.assumeAvailable();
         try (Lab lab = Lab.open(Underlay.BOTH)) {
             String mtu = "--mtu=" + WeaveFastdpOverlay.MTU;
             String range = "--ipalloc-range6=" + Lab.IPV6_RANGE;
@@ -37,7 +33,7 @@ class Ipv6InteropIT {
             Agent second = lab.node(2).launch(List.of(), mtu, range, lab.node(1).ipv6());
             second.awaitEstablished("fastdp", 1);
             List<Node> both = List.of(lab.node(1), lab.node(2));
-            Agent earlier = Agent.launch(Path.of(System.getenv(EARLIER)), lab.node(3), both, mtu);
+            Agent earlier = Agent.launch(Releases.program(Need.FIRST_RELEASE), lab.node(3), both, mtu);
             Agent original = WeaveRouter.launch(lab.node(4), both, List.of(mtu));
             List<Agent> agents = List.of(first, second, earlier, original);
             agents.forEach(agent -> agent.awaitEstablished("fastdp", 3));
@@ -45,7 +41,7 @@ class Ipv6InteropIT {
             TestPod three = TestPod.create(lab, "three", "10.32.3.1/12");
             lab.node(3)
                     .run(
-                            System.getenv(EARLIER),
+                            Releases.program(Need.FIRST_RELEASE).toString(),
                             "attach",
                             three.cidr(),
                             three.namespace().toString())

@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.ipv6;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
@@ -11,6 +10,7 @@ import io.fastdp.tests.lab.Lab.Underlay;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Containers with IPv6 addresses on hosts without Kubernetes. Each test starts two agents, and some restart them. */
-@AnyKernel
+@AnyConfiguration
 class Ipv6PodsIT {
 
     private static final String NEXT = "fd00:33::/96";

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
-import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Lab.Underlay;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Nodes on an IPv6 underlay. Each test starts two or three agents. */
-@EachKernel
+@RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
 class Ipv6UnderlayIT {
 
     private static final String RANGE = "--ipalloc-range6=" + Lab.IPV6_RANGE;

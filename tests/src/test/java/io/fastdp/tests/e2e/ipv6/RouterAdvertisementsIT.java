@@ -9,11 +9,11 @@ import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.netlink.packet.FrameSocket;
 import io.fastdp.netlink.route.Link;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.RawPacketSender;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** A host with IPv6 containers whose default route comes from a router's advertisements. */
-@AnyKernel
+@AnyConfiguration
 class RouterAdvertisementsIT {
     private static final int ICMPV6 = 58;
 

@@ -7,7 +7,6 @@ import io.fastdp.tests.cni.Plugin;
 import io.fastdp.tests.deploy.Manifest;
 import io.fastdp.tests.e2e.cni.CniPluginIT;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -17,6 +16,9 @@ import io.fastdp.tests.lab.kubernetes.OciImage;
 import io.fastdp.tests.lab.kubernetes.RuncContainer;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,7 +31,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Runs the image from {@code scripts/image} under runc, with the settings of the manifest in {@code deploy/}. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.IMAGE)
 class ContainerImageIT {
 
     /** Bits of {@code linux/capability.h}. */

@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.kubernetes;
 import static io.fastdp.tests.e2e.kubernetes.ServiceRangeIT.awaitVerdicts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -13,12 +12,13 @@ import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Two nodes, of which the second owns only addresses of a Service range. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class ExcludedShareIT {
     @Test

@@ -6,10 +6,13 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.UnloadedKernelModule;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@code fastdp kube-init} on a node whose kernel finds its modules, although the pod's modprobe does not. */
 @Thorough
+@OnKernel(LabKernel.FULL_GUEST)
 class KubeInitIT {
     @Test
     void onlyAModuleThatTheKernelCannotLoadIsReported() {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.kubernetes.testing.FakeApiServer.Fault;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -13,6 +12,7 @@ import io.fastdp.tests.lab.RingReport;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Agents in Kubernetes mode with a fake API server: exactly one peer reclaims the addresses of a deleted node. */
-@AnyKernel
+@AnyConfiguration
 class KubernetesPeersIT {
     private static final int NODES = 3;
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Agents in Kubernetes mode whose kubelets report duplicate or changing node addresses. */
-@AnyKernel
+@AnyConfiguration
 class NodeAddressesIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     /** The first device of each virtual machine leads to a network of its own. */

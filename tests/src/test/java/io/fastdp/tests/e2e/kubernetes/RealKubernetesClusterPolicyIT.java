@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -19,6 +18,9 @@ import io.fastdp.tests.lab.manual.Terminal;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.policy.OutsideServers;
 import io.fastdp.tests.lab.policy.PodSockets;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +33,9 @@ import org.junit.jupiter.api.Test;
  * Pastes the guide to cluster policies into a real dual-stack cluster with CoreDNS, whose agents already run. The lab cannot
  * download the resource's definition, so it has one without a schema. {@code FASTDP_E2E_CRD} can name the real file.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.KUBERNETES, Need.IMAGE, Need.COREDNS})
 class RealKubernetesClusterPolicyIT {
     private static final int PORT = 5000;
     private static final String DNS = "10.96.0.10";

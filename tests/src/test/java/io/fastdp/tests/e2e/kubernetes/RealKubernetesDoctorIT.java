@@ -4,13 +4,15 @@ import static io.fastdp.tests.e2e.kubernetes.RealKubernetesIT.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.deploy.Manifest;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.ClusterConditions;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,8 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that {@code fastdp doctor} names the directories of a real containerd that does not find fastdp's files. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.POD_RUNTIME, Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesDoctorIT {
     private static final String PLUGINS = "/var/lib/runtime/bin";
     private static final String CONFIGURATIONS = "/var/lib/runtime/net.d";

@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Stopwatch;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -17,6 +16,9 @@ import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.kubernetes.RedisImage;
 import io.fastdp.tests.lab.manual.Page;
 import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,9 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** Pods keep their fixed addresses on a real cluster of three nodes. The tests share it, and use different addresses. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
 @TestMethodOrder(MethodOrderer.MethodName.class)
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesFixedAddressesIT {
     private static final String POD = """
             apiVersion: v1

@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -14,6 +13,9 @@ import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +25,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests {@code deploy/fastdp.yaml} on a real Kubernetes cluster, from {@code kubectl apply} to {@code kubectl delete}.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesIT {
     private static final String SERVICE = "10.96.0.80";
 

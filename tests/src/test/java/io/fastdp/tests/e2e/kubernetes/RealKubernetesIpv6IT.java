@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.kubernetes;
 import static io.fastdp.tests.e2e.kubernetes.RealKubernetesIT.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Lab.Underlay;
 import io.fastdp.tests.lab.Node;
@@ -13,13 +12,17 @@ import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the unchanged manifest on real dual-stack and IPv6-only Kubernetes clusters, configured as kubeadm would. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesIpv6IT {
 
     private static final String PREFIX = "fd00:32::/56";

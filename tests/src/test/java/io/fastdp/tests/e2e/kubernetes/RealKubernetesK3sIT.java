@@ -5,7 +5,6 @@ import static io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.PORT;
 import static io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.TARGET;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
@@ -15,6 +14,9 @@ import io.fastdp.tests.lab.kubernetes.PauseImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.TokenBucket;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
@@ -25,8 +27,9 @@ import org.junit.jupiter.api.Test;
  * Tests the unchanged {@code deploy/fastdp.yaml} under the conditions of k3s and RKE2: the Service range lies inside
  * fastdp's default range, and the nodes have no standard CNI plugins.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesK3sIT {
     private static final String MANIFEST = "deploy/fastdp.yaml";
     private static final String CONFIG = "/etc/cni/net.d/10-weave.conflist";

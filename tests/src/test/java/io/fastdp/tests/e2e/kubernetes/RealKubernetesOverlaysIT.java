@@ -8,10 +8,11 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fastdp.tests.deploy.Manifest;
-import io.fastdp.tests.lab.AnyKernel;
-import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that Kustomize renders the same objects from each overlay as Helm does from the chart. It starts no cluster. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs(Need.KUBERNETES)
 class RealKubernetesOverlaysIT {
     private static final Path OVERLAYS = Path.of("overlays").toAbsolutePath();
 
@@ -57,7 +59,7 @@ class RealKubernetesOverlaysIT {
     }
 
     private static void assertSame(Path overlay, String... values) throws IOException {
-        String kubectl = Environment.kubernetes().resolve("kubectl").toString();
+        String kubectl = Need.KUBERNETES.location().resolve("kubectl").toString();
         String rendered = RunningCommand.run(Lab.COMMAND_LIMIT, kubectl, "kustomize", overlay.toString())
                 .orFail()
                 .output();

@@ -2,15 +2,16 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.ClusterConditions;
 import io.fastdp.tests.lab.kubernetes.PauseImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs {@code kubectl fastdp} with the rights that the manual lists, on a real cluster whose runtime is containerd 2. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.CONTAINERD_2, Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesPluginIT {
     private static final String SETUP = """
             kubectl apply -f deploy/fastdp.yaml
@@ -61,7 +63,7 @@ class RealKubernetesPluginIT {
     @BeforeAll
     static void start() throws IOException {
         lab = Lab.open();
-        String launcher = "PATH=" + Environment.runtime("containerd") + ":$PATH; exec containerd \"$@\"";
+        String launcher = "PATH=" + Need.CONTAINERD_2.location() + ":$PATH; exec containerd \"$@\"";
         RealKubernetes kubernetes =
                 RealKubernetes.start(lab, 2, new ClusterConditions().runtimeLauncher("sh", "-c", launcher));
         terminal = kubernetes.workstation();

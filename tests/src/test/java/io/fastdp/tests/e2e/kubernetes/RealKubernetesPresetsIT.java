@@ -4,7 +4,6 @@ import static io.fastdp.tests.e2e.kubernetes.RealKubernetesIT.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.deploy.Manifest;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -15,6 +14,9 @@ import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -25,8 +27,9 @@ import org.junit.jupiter.api.Test;
  * Tests the presets on a real Kubernetes cluster that has a distribution's ranges, directories and restrictions. The
  * distributions themselves are not installed.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.KUBERNETES, Need.POD_RUNTIME, Need.IMAGE})
 class RealKubernetesPresetsIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -86,7 +89,7 @@ class RealKubernetesPresetsIT {
     @Test
     void talosPresetWorksWithoutSysModuleOnAReadOnlyRoot() throws IOException {
         // A node cannot do without /home if the programs of this test are there.
-        boolean needsHome = Stream.of(Environment.installation(), Environment.kubernetes())
+        boolean needsHome = Stream.of(Environment.installation(), Need.KUBERNETES.location())
                 .anyMatch(path -> path.startsWith("/home"));
         start(conditions("10.244.0.0/16", "10.96.0.0/12")
                 .nodeScript(READ_ONLY_ROOT.formatted(needsHome ? "" : "/home"))

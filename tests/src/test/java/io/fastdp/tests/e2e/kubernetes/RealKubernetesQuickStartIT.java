@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -12,6 +11,9 @@ import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.manual.EncryptedPing;
 import io.fastdp.tests.lab.manual.Page;
 import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -24,7 +26,8 @@ import org.junit.jupiter.api.Test;
  * <p>The lab has no Internet access and no SSH server, so four things differ from a reader's cluster: the nodes'
  * addresses, the image is already built, the busybox image is already on the nodes, and {@code ssh} is simulated.
  */
-@AnyKernel
+@AnyConfiguration
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesQuickStartIT {
     @AutoClose
     private final Lab lab = Lab.open();
@@ -38,6 +41,7 @@ class RealKubernetesQuickStartIT {
 
         EncryptedPing.assertShownIn(follow(page().before("Clean up")));
 
+        assertThat(lab.node(1).links().contains("datapath")).isEqualTo(Environment.hasOpenvswitch());
         assertThat(workstation.paste("kubectl get pod web client -o jsonpath='{.items[*].spec.nodeName}'"))
                 .isEqualTo("node01 node02");
         String web = kubernetes.kubectl("get", "pod", "web", "--output=jsonpath={.status.podIP}");

@@ -1,6 +1,5 @@
 package io.fastdp.tests.e2e.kubernetes;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
@@ -10,6 +9,9 @@ import io.fastdp.tests.lab.kubernetes.BusyboxImage;
 import io.fastdp.tests.lab.kubernetes.ClusterConditions;
 import io.fastdp.tests.lab.kubernetes.OciImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,8 +20,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Replaces the agents of three Kubernetes nodes as slowly as a busy node or a slow image pull does. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesRollingUpdateIT {
     private static final int NODES = 3;
 

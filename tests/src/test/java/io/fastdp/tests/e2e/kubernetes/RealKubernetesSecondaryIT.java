@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
@@ -14,6 +13,9 @@ import io.fastdp.tests.lab.kubernetes.ClusterConditions;
 import io.fastdp.tests.lab.kubernetes.OciImage;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.multicast.SocatListener;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.util.List;
@@ -24,8 +26,9 @@ import org.junit.jupiter.api.Test;
  * Tests {@code deploy/secondary.yaml} on a real Kubernetes cluster whose primary network is the standard plugin
  * {@code bridge} with routes between the nodes. The test calls fastdp's plugin in the place of Multus.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesSecondaryIT {
     private static final List<Integer> NODES = List.of(1, 2);
 

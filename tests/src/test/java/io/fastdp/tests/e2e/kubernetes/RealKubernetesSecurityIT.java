@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -12,6 +11,9 @@ import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
 import io.fastdp.tests.lab.manual.Page;
 import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +27,8 @@ import org.junit.jupiter.api.Test;
 
 /** Follows the manual's procedure for a lost node on a real cluster, and checks what an agent's token may write. */
 @Thorough
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
+@Needs({Need.KUBERNETES, Need.IMAGE})
 class RealKubernetesSecurityIT {
     private static final String AS_AGENT = " --dry-run=server --token $(kubectl -n kube-system create token weave-net"
             + " --bound-object-kind=Pod --bound-object-name=agent) 2>&1 || true";

@@ -3,13 +3,15 @@ package io.fastdp.tests.e2e.kubernetes;
 import static io.fastdp.tests.e2e.kubernetes.RealKubernetesIT.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.ClusterConditions;
 import io.fastdp.tests.lab.kubernetes.RealKubernetes;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,8 +19,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades a real Kubernetes cluster from the release 88542840 by {@code kubectl apply}, during a ping. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Needs({Need.KUBERNETES, Need.IMAGE, Need.EARLIER_ARTIFACTS, Need.TRIAL_RELEASE})
 class RealKubernetesUpgradeIT {
     @AutoClose
     private final Lab lab = Lab.open();

@@ -8,7 +8,6 @@ import io.fastdp.netlink.packet.InternetChecksum;
 import io.fastdp.netlink.packet.MembershipSocket;
 import io.fastdp.netlink.route.LinkIndex;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
@@ -17,6 +16,7 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.io.IOException;
 import java.net.NetworkInterface;
@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * How the agent of node 2 learns its containers' memberships, judged by the copies that leave the sender on node 1. The
  * agent of node 3 runs without snooping, so it always gets one copy.
  */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class MembershipIT {
     private static final String GROUP = "239.1.2.3";

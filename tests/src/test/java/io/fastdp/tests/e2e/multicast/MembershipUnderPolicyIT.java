@@ -1,20 +1,20 @@
 package io.fastdp.tests.e2e.multicast;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.multicast.GroupMember;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** The agent hears the reports of a pod that may send nothing, since that pod may still receive multicast. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class MembershipUnderPolicyIT {
     private static final List<String> GROUPS = List.of("239.1.2.3", "ff15::1:203");

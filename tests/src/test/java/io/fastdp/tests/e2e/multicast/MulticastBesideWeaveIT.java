@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Nodes 1 and 3 snoop, and node 2 runs a real Weave Net router ({@code FASTDP_E2E_ORIGINAL}). */
@@ -33,8 +33,8 @@ class MulticastBesideWeaveIT {
     private TestPod onWeave;
     private TestPod third;
 
-    @BeforeAll
-    static void needsTheRouter() {
+    @BeforeEach
+    void needsTheRouter() {
         WeaveRouter.assumeAvailable();
     }
 

@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.multicast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Cluster;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
@@ -13,7 +12,6 @@ import io.fastdp.tests.lab.multicast.GroupSender;
 import org.junit.jupiter.api.Test;
 
 /** Counts the copies of a group's datagrams with openvswitch. The emulated CPU is too slow for more than three nodes. */
-@FullKernel
 @Thorough
 class MulticastCopiesDatapathIT {
     private static final String GROUP = "239.1.2.3";

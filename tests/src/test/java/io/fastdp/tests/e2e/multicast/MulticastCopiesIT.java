@@ -1,14 +1,15 @@
 package io.fastdp.tests.e2e.multicast;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.CopyScenarios;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import org.junit.jupiter.api.Test;
 
 /** Counts the copies of a group's datagrams with VXLAN devices and with sleeve. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class MulticastCopiesIT {
     private static final String SNOOPING = "--multicast-snooping";

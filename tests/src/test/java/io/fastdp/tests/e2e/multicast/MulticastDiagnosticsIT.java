@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.multicast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
@@ -13,13 +12,14 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.multicast.GroupMember;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** {@code fastdp trace} for a multicast group and the multicast test of {@code fastdp verify}, with real faults. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 @SuppressWarnings("try") // A membership lasts as long as its block.
 class MulticastDiagnosticsIT {

@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.multicast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
@@ -11,6 +10,10 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.CapturedPacket;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import java.util.ArrayList;
@@ -22,8 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs Debian's Cyclone DDS and Avahi with their default settings, in one pod on each of three nodes. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
+@Needs(Need.MULTICAST_PROGRAMS)
 class MulticastProgramsIT {
     /** DDS announces its participants to this group. Cyclone DDS also sends it the samples for several readers. */
     private static final String DDS_GROUP = "239.255.0.1";

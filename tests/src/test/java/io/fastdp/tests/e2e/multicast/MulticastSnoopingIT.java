@@ -1,15 +1,15 @@
 package io.fastdp.tests.e2e.multicast;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import org.junit.jupiter.api.Test;
 
 /** With {@code --multicast-snooping}, a group's datagrams leave a node only towards subscribers. */
-@AnyKernel
+@AnyConfiguration
 @Smoke
 class MulticastSnoopingIT {
     private static final String GROUP = "239.1.1.1";

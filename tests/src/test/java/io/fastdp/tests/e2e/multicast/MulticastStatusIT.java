@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.multicast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.CommandResult;
@@ -12,6 +11,7 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** What {@code fastdp status}, the metrics and the doctor say about multicast on real nodes. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class MulticastStatusIT {
     private static final String FLAG = "--multicast-snooping";

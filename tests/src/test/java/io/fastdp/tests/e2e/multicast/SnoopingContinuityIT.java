@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.multicast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
@@ -12,6 +11,8 @@ import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
 import io.fastdp.tests.lab.multicast.GroupStream;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.util.List;
 import java.util.function.Supplier;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * Snooping costs a subscriber no datagram while agents end or hang, paths change, and others join and leave. The sender
  * is on node 1 and the subscriber on node 2.
  */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class SnoopingContinuityIT {
     private static final String GROUP = "239.1.2.3";

@@ -2,7 +2,6 @@ package io.fastdp.tests.e2e.nat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
@@ -12,13 +11,15 @@ import io.fastdp.tests.lab.nat.NatCluster;
 import io.fastdp.tests.lab.nat.RouterCapture;
 import io.fastdp.tests.lab.nat.Sites;
 import io.fastdp.tests.lab.nat.Sites.Router;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What agents behind NAT do without WireGuard. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Smoke
 class BehindNatIT {
     @BeforeAll

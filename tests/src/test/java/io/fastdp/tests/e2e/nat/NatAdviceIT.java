@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.nat.tunnel.Obstacle;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.nat.NatCluster;
 import io.fastdp.tests.lab.nat.Sites;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 
 /** Follows each piece of advice that the doctor gives about NAT, and sees the tunnel come up. */
 @Thorough
-@FullKernel
 class NatAdviceIT {
     private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(6);
 

@@ -8,12 +8,13 @@ import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.DoctorRuns;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.nat.NatCluster;
 import io.fastdp.tests.lab.nat.Sites;
 import io.fastdp.tests.lab.nat.Sites.Router;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.weave.WeaveRouter;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,8 +26,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** NAT traversal on Kubernetes, beside agents that lack it, and through a change of the password. */
-@FullKernel
 @Thorough
+@Needs(Need.PREVIOUS_RELEASE)
 class NatDeploymentsIT {
     private NatCluster cluster;
 
@@ -81,7 +82,12 @@ class NatDeploymentsIT {
         cluster.launch(2, FLAG, PASSWORD);
         cluster.add(
                 3,
-                Agent.launch(Releases.previousProgram(), cluster.node(3), List.of(), PASSWORD, Sites.publicAddress(1)));
+                Agent.launch(
+                        Releases.program(Need.PREVIOUS_RELEASE),
+                        cluster.node(3),
+                        List.of(),
+                        PASSWORD,
+                        Sites.publicAddress(1)));
 
         cluster.awaitTunnel(1, 2);
         cluster.awaitLine(2, 3, "relayed .* via node01 reason=the other node does not answer");

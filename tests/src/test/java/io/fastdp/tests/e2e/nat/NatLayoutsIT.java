@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.DoctorRuns;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.nat.NatCluster;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Kernels carry the traffic in each layout of NAT, beside that of {@link TwoHomesIT}. */
-@FullKernel
 class NatLayoutsIT {
     private NatCluster cluster;
 

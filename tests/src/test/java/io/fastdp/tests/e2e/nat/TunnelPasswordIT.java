@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.PasswordFiles;
 import io.fastdp.tests.lab.Thorough;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.Test;
 
 /** The password changes on three nodes that WireGuard connects, and then again without the third. */
 @Thorough
-@FullKernel
 class TunnelPasswordIT {
     @Test
     void changeLosesNoPingAndRemovesTheKeyOfALostHost() {

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.DoctorRuns;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.TestMethodOrder;
  * packet. Node 2 has openvswitch and a strict router. Node 3 has VXLAN devices, and two routers that accept unsolicited
  * packets. The tests share the cluster, so those that change it for good come last.
  */
-@FullKernel
 @Thorough
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TwoHomesIT {

@@ -44,6 +44,8 @@ import io.fastdp.odp.VportType;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.UnloadedKernelModule;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.ServerSocket;
@@ -64,6 +66,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Creation, adoption and removal of a node's network devices, on a kernel with openvswitch. */
+@OnKernel(LabKernel.FULL_GUEST)
 class BridgeSetupIT {
     private static final MacAddress MAC = MacAddress.parse("00:00:00:00:00:01");
     private static final List<String> LINKS = List.of(

@@ -14,6 +14,8 @@ import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.WithoutVxlanVportType;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.PingReport;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * openvswitch. The test prints the pause of each change, which the manual quotes.
  */
 @WithoutVxlanVportType
+@Needs(Need.PREVIOUS_RELEASE)
 class NetdevVportUpgradeIT {
 
     @Test
@@ -48,7 +51,7 @@ class NetdevVportUpgradeIT {
             Node node = pair.cluster().node(1);
             RunningCommand plain = node.capture("udp port 6784");
 
-            replaceAgent(pair, end, Releases.previousProgram(), "vxlan");
+            replaceAgent(pair, end, Releases.program(Need.PREVIOUS_RELEASE), "vxlan");
             assertThat(node.links()).doesNotContain("datapath", "vxlan-6784");
 
             replaceAgent(pair, end, Environment.program(), type);

@@ -8,11 +8,11 @@ import io.fastdp.policy.PolicyState.Kind;
 import io.fastdp.policy.model.NamespacedName;
 import io.fastdp.policy.table.Ranges.Range;
 import io.fastdp.policy.testing.SimulatedCluster;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.VerdictFlood;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A packet that is inside the tables while NetworkPolicy changes gets the old verdict or the new one (ADR 40). */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 class AtomicPolicyUpdateIT {
     private static final int CHANGES = Environment.number("FASTDP_E2E_FLOODED_CHANGES", 500);
     private static final int MANY = 60;

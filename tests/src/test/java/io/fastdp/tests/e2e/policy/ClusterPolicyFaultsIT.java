@@ -5,7 +5,6 @@ import static io.fastdp.tests.lab.policy.BuildJobNetwork.resolve;
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -17,22 +16,23 @@ import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.ForbiddenConnections;
 import io.fastdp.tests.lab.policy.LabDnsServer;
 import io.fastdp.tests.lab.policy.RandomApiFaults;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Seeds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * Random faults of two nodes with cluster policies, and of their API server. No forbidden connection passes at any time.
  * During and after each fault, DNS and every known address work. After each, a new name works at the first attempt.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
+@Seeds({1, 2})
 class ClusterPolicyFaultsIT {
     private static final int STEPS = 25;
 
@@ -60,14 +60,9 @@ class ClusterPolicyFaultsIT {
     private int names;
     private int checks;
 
-    static IntStream seeds() {
-        int first = Environment.number("FASTDP_E2E_SEED", 1);
-        return IntStream.range(first, first + Environment.number("FASTDP_E2E_PLANS", 2));
-    }
-
-    @ParameterizedTest(name = "seed {0}")
-    @MethodSource("seeds")
-    void rulesHoldThroughFaults(int seed) throws IOException, InterruptedException {
+    @Test
+    void rulesHoldThroughFaults() throws IOException, InterruptedException {
+        int seed = Environment.seed();
         random.setSeed(seed);
         String ebpf = "EBPF=" + (seed % 2 == 0);
         variables = new String[] {ebpf, "IPALLOC_RANGE6=" + Lab.IPV6_RANGE};

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.nft.NftEvents;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -13,6 +12,7 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.VerdictFlood;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Floods a server while an agent applies changes of cluster policies, NetworkPolicy, labels and pods, none of which alters
  * the verdicts. The rules are ordered so that a packet which sees half of a change gets the wrong one (ADR 67).
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 @Thorough
 class ClusterPolicyFloodIT {
     private static final int CHANGES = Environment.number("FASTDP_E2E_FLOODED_CHANGES", 4000);

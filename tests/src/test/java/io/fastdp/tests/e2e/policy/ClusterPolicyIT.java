@@ -4,7 +4,6 @@ import static io.fastdp.tests.lab.kubernetes.KubernetesNode.clusterPods;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.kubernetes.testing.FakeApiServer.Fault;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Lab;
@@ -14,6 +13,8 @@ import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.MainSmoke;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /** Two agents enforce Deny rules without the gaps that NetworkPolicy may leave, and their tools name those rules. */
-@AnyKernel
+@AnyConfiguration
+@MainSmoke
 class ClusterPolicyIT {
     private static final int PORT = 5000;
 

@@ -12,7 +12,6 @@ import io.fastdp.policy.testing.SimulatedCluster;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
@@ -22,6 +21,8 @@ import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
 import io.fastdp.tests.lab.policy.ProbeRunner;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import io.fastdp.tests.lab.traffic.RawPacketSender;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,8 +39,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Cluster policies hold between agents that use openvswitch, on a kernel with IPVS and nftables' own {@code queue}. */
-@FullKernel
 @Thorough
+@Needs(Need.IPVSADM)
 class DatapathClusterPolicyIT {
     private static final int SETS = 8;
     private static final String EXPLAIN = """

@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
@@ -13,6 +12,8 @@ import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy.Service;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.LabKernel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramPacket;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * Network policies hold on the fast datapath, within a node and between nodes. Takes a minute, mostly to start the
  * agents.
  */
-@FullKernel
+@AlsoOnKernel(LabKernel.QEMU)
 class DatapathPolicyIT {
     private static final int PORT = 5000;
     private static final InetSocketAddress GROUP = new InetSocketAddress("239.1.2.3", 5001);

@@ -1,5 +1,6 @@
 package io.fastdp.tests.e2e.policy;
 
+import io.fastdp.tests.lab.run.NotInMain;
 import static io.fastdp.tests.lab.policy.BuildJobNetwork.CACHE;
 import static io.fastdp.tests.lab.policy.BuildJobNetwork.SERVICE;
 import static io.fastdp.tests.lab.policy.BuildJobNetwork.SERVICE6;
@@ -10,7 +11,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.queue.PacketQueue;
 import io.fastdp.policy.table.RuleAction;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -21,6 +21,9 @@ import io.fastdp.tests.lab.policy.BuildJobNetwork;
 import io.fastdp.tests.lab.policy.LabDnsServer;
 import io.fastdp.tests.lab.policy.OutsideServers;
 import io.fastdp.tests.lab.policy.PodSockets;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -32,7 +35,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A pod reaches the addresses of the names that a cluster policy lists, at its first attempt, and no others. */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.PREVIOUS_RELEASE)
 class DomainNamePolicyIT {
     private static final int NAMES = Environment.thorough() ? 1000 : 100;
     private static final String KNOWN = addressOf("1.ok.test");
@@ -52,6 +56,7 @@ class DomainNamePolicyIT {
 
     @Thorough
     @Test
+    @NotInMain("The fast paths do not serve encrypted traffic.")
     void fastPathsHideNoAnswer() throws IOException {
         try (BuildJobNetwork network = new BuildJobNetwork("EBPF=1", "DIRECT_ROUTING=1")) {
             network.start(true);
@@ -154,7 +159,7 @@ class DomainNamePolicyIT {
             network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("1.ok.test")));
 
             network.agent().stop();
-            kubernetes.launch(Releases.previousProgram(), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
+            kubernetes.launch(Releases.program(Need.PREVIOUS_RELEASE), "IPALLOC_RANGE6=" + Lab.IPV6_RANGE);
             kubernetes.awaitEnforced();
 
             network.inPod(() -> network.outside().assertOnlyLastIsReached(resolve("2.no.test")));

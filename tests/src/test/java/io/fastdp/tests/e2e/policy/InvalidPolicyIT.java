@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.kubernetes.testing.JsonTrees;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Malformed, contradictory or oversized network policies affect only their own rules. */
-@AnyKernel
+@AnyConfiguration
 class InvalidPolicyIT {
     private static final String FROM_WEB = from("web", "");
     /** Of which the agent takes the first 1000. */

@@ -1,8 +1,9 @@
 package io.fastdp.tests.e2e.policy;
 
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.SimulatedKubeProxy;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -10,8 +11,8 @@ import org.junit.jupiter.api.Test;
  * Runs the checks of {@link ServicePolicyIT} with kube-proxy in IPVS mode, where the node sends service traffic as its
  * own.
  */
-@FullKernel
 @Thorough
+@Needs(Need.IPVSADM)
 class IpvsPolicyIT {
     @Test
     void policiesSeeThePodBehindAServiceByIpvs() throws IOException {

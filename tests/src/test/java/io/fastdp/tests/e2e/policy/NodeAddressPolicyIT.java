@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.kubernetes.testing.FakeApiServer;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.direct.RoundTrip;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * Policies that name a node's address also match its traffic to remote pods, which has the bridge's address as its
  * source.
  */
-@AnyKernel
+@AnyConfiguration
 class NodeAddressPolicyIT {
     private static final int PORT = 8443;
     private static final int NODE_PORT = 30443;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.kubernetes.testing.FakeApiServer.Fault;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -13,6 +12,9 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.NewConnectionStream;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +32,8 @@ import org.junit.jupiter.api.Test;
  * Allowed connections always succeed and denied ones never do, while policies change, while the API server is down, and
  * while the agent is replaced by another release.
  */
-@AnyKernel
+@AnyConfiguration
+@Needs(Need.LATEST_RELEASE)
 class PolicyChangesIT {
     private static final int CHANGES = Environment.number("FASTDP_E2E_POLICY_CHANGES", 50);
     private static final int SEED = Environment.number("FASTDP_E2E_SEED", 1);
@@ -240,7 +243,7 @@ class PolicyChangesIT {
             put(kubernetes, "in", true, true, random);
             put(kubernetes, "out", false, true, random);
             silenceDb(kubernetes);
-            kubernetes.launch(Releases.latestProgram());
+            kubernetes.launch(Releases.program(Need.LATEST_RELEASE));
             kubernetes.awaitEnforced();
             try (Traffic traffic = Traffic.start(kubernetes)) {
                 upgradeAndRollBack(kubernetes, traffic::goOn);
@@ -255,7 +258,7 @@ class PolicyChangesIT {
     void nodeWithoutIsolatedPodsLosesNothingInAnUpgradeAndARollback() throws Exception {
         try (KubernetesNode kubernetes = new KubernetesNode()) {
             silenceDb(kubernetes);
-            kubernetes.launch(Releases.latestProgram());
+            kubernetes.launch(Releases.program(Need.LATEST_RELEASE));
             kubernetes.awaitEnforced();
             TestPod web = kubernetes.run("web-0");
             TestPod open = kubernetes.run("open-0");
@@ -269,7 +272,7 @@ class PolicyChangesIT {
     }
 
     private static void upgradeAndRollBack(KubernetesNode kubernetes, Runnable awaitTraffic) {
-        for (Path program : List.of(Environment.program(), Releases.latestProgram())) {
+        for (Path program : List.of(Environment.program(), Releases.program(Need.LATEST_RELEASE))) {
             kubernetes.agent().stop();
             kubernetes.launch(program);
             kubernetes.awaitEnforced();

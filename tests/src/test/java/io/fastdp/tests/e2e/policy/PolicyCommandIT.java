@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.NetworkNamespace;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,7 +23,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
 /** The verdicts of {@code fastdp policy} match what the kernel does with real connections. */
-@AnyKernel
+@AnyConfiguration
 class PolicyCommandIT {
     private static final int SQL = 5432;
     private static final int HTTP = 80;

@@ -6,7 +6,6 @@ import io.fastdp.kubernetes.testing.FakeApiServer.Fault;
 import io.fastdp.tests.cni.Plugin.Answer;
 import io.fastdp.tests.deploy.Monitoring;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
@@ -15,6 +14,7 @@ import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
 import io.fastdp.tests.lab.policy.NewConnectionStream;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * Network policies stay enforced through failures of the agent and the API server, and through changes to the host's
  * firewall.
  */
-@AnyKernel
+@AnyConfiguration
 class PolicyEnforcementIT {
     private static final int ENOUGH = 100;
 
@@ -230,7 +230,7 @@ class PolicyEnforcementIT {
 
     /** A node without openvswitch has VXLAN devices only while {@code weave-npc} is not in charge. */
     private static void awaitBridgeType(Agent agent, String type) {
-        String line = Environment.hasOpenvswitch() ? "Service: network-policy" : "BridgeType: " + type;
+        String line = Environment.usesOpenvswitch() ? "Service: network-policy" : "BridgeType: " + type;
         Await.until(
                 line,
                 Lab.COMMAND_LIMIT,

@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.testing.SimulatedCluster;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.RawPacketSender;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks all cases of the policy truth tables with real packets through nftables, bridges and conntrack, between two
  * nodes, their pods and external hosts. Takes two minutes.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 class PolicyTruthTableIT {
     private static final JsonNode VECTORS = read();
 

@@ -8,10 +8,10 @@ import io.fastdp.policy.model.AddressParser;
 import io.fastdp.policy.testing.PolicyModel;
 import io.fastdp.policy.testing.RandomObjects;
 import io.fastdp.policy.testing.SimulatedCluster;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.policy.AgentlessPolicyCluster;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.RawPacketSender;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares the kernel's verdicts with the policy evaluator and with {@link PolicyModel}, for random policies of both kinds, labels and ports on random clusters.
  * Takes 20 seconds; {@code FASTDP_E2E_POLICY_SETS} is the number of policy sets.
  */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 class RandomPoliciesIT {
     private static final int SETS = Environment.number("FASTDP_E2E_POLICY_SETS", 50);
     private static final int FIRST_SEED = Environment.number("FASTDP_E2E_SEED", 1);

@@ -3,7 +3,6 @@ package io.fastdp.tests.e2e.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.NetworkNamespace;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
@@ -15,6 +14,8 @@ import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
 import io.fastdp.tests.lab.policy.EchoConnection;
 import io.fastdp.tests.lab.policy.EchoConnection.Outcome;
+import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.MainSmoke;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -22,8 +23,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Policies apply to a service's backend pod and its target port, except for hairpin traffic. */
-@AnyKernel
+@AnyConfiguration
 @Smoke
+@MainSmoke
 class ServicePolicyIT {
     @Test
     void policiesSeeThePodBehindAServiceByIptables() throws IOException {

@@ -5,10 +5,13 @@ import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** On a kernel without nftables for {@code inet}, running pods stay unprotected, and the agent warns the operator. */
+@OnKernel(LabKernel.UML)
 class UnenforcedPolicyIT {
     private static final String REASON = "this kernel has no nftables for IPv4 and IPv6";
 

@@ -2,20 +2,20 @@ package io.fastdp.tests.e2e.policy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** An agent takes over from weave-npc, whose leftover chains and ipsets block all pods that it did not know. */
-@AnyKernel
+@AnyConfiguration
 class WeaveNpcTakeoverIT {
     private static final int STARTS = Environment.number("FASTDP_E2E_TAKEOVERS", 2);
 

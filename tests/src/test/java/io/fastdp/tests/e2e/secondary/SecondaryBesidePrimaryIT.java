@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.netlink.MacAddress;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.DoctorRuns;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import io.fastdp.tests.lab.traffic.PacketCapture;
 import io.fastdp.tests.lab.traffic.UdpFrame;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A secondary network works beside a primary network's VXLAN and firewall rules, and leaves them as they are. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class SecondaryBesidePrimaryIT {
     /** Like Docker's policy, kube-proxy's and flannel's rules, and a rule of Calico with Weave Net's mark. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
@@ -14,7 +13,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A secondary network shares neither a node nor a mesh with a real Weave Net router ({@code FASTDP_E2E_ORIGINAL}). */
-@FullKernel
 @Thorough
 class SecondaryBesideWeaveIT {
     @Test

@@ -3,19 +3,19 @@ package io.fastdp.tests.e2e.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The containers of a secondary network reach each other although the host's firewall sees their packets. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class SecondaryFirewallIT {
     private final Lab lab = Lab.open();

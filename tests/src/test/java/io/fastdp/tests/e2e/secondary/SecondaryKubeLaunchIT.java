@@ -3,17 +3,17 @@ package io.fastdp.tests.e2e.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.kubernetes.KubernetesNode;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** {@code kube-launch} runs a secondary network, and leaves the cluster's objects to the primary one. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class SecondaryKubeLaunchIT {
     private static final String[] VARIABLES = {"SECONDARY_NETWORK=1", "DIRECT_ROUTING=0"};

@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.e2e.secondary.Bypasses.Way;
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Smoke;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** An agent with {@code --secondary} keeps its host out of the network. */
-@AnyKernel
+@AnyConfiguration
 @Smoke
 class SecondaryNetworkIT {
     @Test

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.e2e.secondary.Bypasses.Way;
 import io.fastdp.tests.lab.Cluster;
-import io.fastdp.tests.lab.FullKernel;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** The openvswitch datapath, which has a device of its own on the host, opens no way into the host either. */
-@FullKernel
 @Thorough
 class SecondaryOpenvswitchIT {
     @Test

@@ -3,13 +3,13 @@ package io.fastdp.tests.e2e.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Primary and secondary networks share neither a node nor a mesh. */
-@AnyKernel
+@AnyConfiguration
 @Thorough
 class SecondaryRefusalsIT {
     private static final String PRIMARY_HERE = "is the primary network of this node";

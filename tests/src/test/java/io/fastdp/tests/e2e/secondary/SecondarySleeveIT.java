@@ -2,17 +2,18 @@ package io.fastdp.tests.e2e.secondary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.multicast.GroupMember;
 import io.fastdp.tests.lab.multicast.GroupSender;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Sleeve carries a secondary network, and its capture device on the host opens no way into the host. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class SecondarySleeveIT {
     private static final String GROUP = "239.1.2.3";

@@ -1,13 +1,14 @@
 package io.fastdp.tests.e2e.sleeve;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.NodePair;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.FloodScenario;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import org.junit.jupiter.api.Test;
 
 /** An agent survives floods of forged packets on the sleeve port. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 @Thorough
 class SleeveFloodIT {
 

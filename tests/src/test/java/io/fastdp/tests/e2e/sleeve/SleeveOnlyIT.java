@@ -3,13 +3,14 @@ package io.fastdp.tests.e2e.sleeve;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandTable;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.NextVersion;
 import io.fastdp.tests.lab.SharedPair;
 import io.fastdp.tests.lab.SleeveAndDatapathNodes;
 import io.fastdp.tests.lab.Smoke;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Nodes with the fast datapath disabled forward all frames over sleeve. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class SleeveOnlyIT {
 
     private SleeveAndDatapathNodes nodes;

@@ -1,16 +1,17 @@
 package io.fastdp.tests.e2e.vxlan;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Cluster;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.TestPod;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Multicast between two nodes with VXLAN devices, while a container of a third one sends IGMP and MLD queries. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class MulticastQuerierIT {
     /** A Linux bridge in the container is the querier. Its intervals are in hundredths of a second. */
     private static final String QUERIER = """

@@ -3,13 +3,14 @@ package io.fastdp.tests.e2e.vxlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
 import io.fastdp.tests.lab.faults.CrowdedBridge;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Node 1 has a crowded bridge, as in a cluster of a thousand nodes, so it reaches both its peers through shared ports. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class SharedPortsIT {
     private final Lab lab = Lab.open();
     private final Node crowded = lab.node(1);

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Await;
-import io.fastdp.tests.lab.EachKernel;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.EchoCounters;
 import java.nio.file.Path;
@@ -24,8 +29,10 @@ import org.junit.jupiter.api.Test;
  * A node with VXLAN devices refuses packets from hosts that are not its neighbours, whatever happens to its agent. Node 1
  * is under test, node 2 is its neighbour, and node 3 sends with the neighbour's tunnel id.
  */
-@EachKernel
+@RunsIn({Configuration.VXLAN, Configuration.OPENVSWITCH})
 @Thorough
+@Needs(Need.EARLIER_ARTIFACTS)
+@AlsoOnKernel(LabKernel.UML)
 class UnknownSendersIT {
     private static final String TUNNELS = "--no-openvswitch";
     private static final String TABLE = "fastdp-vxlan";

@@ -3,32 +3,31 @@ package io.fastdp.tests.e2e.vxlan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.Releases;
 import io.fastdp.tests.lab.Smoke;
 import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.Thorough;
+import io.fastdp.tests.lab.run.Configuration;
+import io.fastdp.tests.lab.run.Need;
+import io.fastdp.tests.lab.run.Needs;
+import io.fastdp.tests.lab.run.RunsIn;
 import io.fastdp.tests.lab.traffic.ContinuousPing;
 import io.fastdp.tests.lab.traffic.EchoCounters;
 import io.fastdp.tests.lab.traffic.MulticastTraffic;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that forward over VXLAN devices, without openvswitch. Each test starts two or three agents. */
-@AnyKernel
+@RunsIn(Configuration.VXLAN)
 class VxlanDevicesIT {
-    /** Names the variable with the path of a program that knows no VXLAN devices. */
-    private static final String EARLIER = "FASTDP_E2E_EARLIER";
-
     private static final String TUNNELS = "--no-openvswitch";
     private static final String SLEEVE = "--no-fastdp";
 
@@ -240,14 +239,14 @@ class VxlanDevicesIT {
 
     @Thorough
     @Test
+    @Needs(Need.FIRST_RELEASE)
     void earlierReleaseFindsNoTunnelsAfterAKill() {
-        Assumptions.assumeTrue(System.getenv(EARLIER) != null, "needs an earlier release in " + EARLIER);
         start(TUNNELS, TUNNELS);
         awaitEstablished(1, "fastdp", 1);
         awaitTraffic(1, 2);
 
         agents.get(2).kill();
-        agents.put(2, Agent.launch(Path.of(System.getenv(EARLIER)), lab.node(2), List.of(lab.node(1))));
+        agents.put(2, Agent.launch(Releases.program(Need.FIRST_RELEASE), lab.node(2), List.of(lab.node(1))));
 
         awaitEstablished(2, "", 1);
         awaitTraffic(1, 2);

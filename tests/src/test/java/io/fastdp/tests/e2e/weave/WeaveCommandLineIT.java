@@ -1,12 +1,12 @@
 package io.fastdp.tests.e2e.weave;
 
 import io.fastdp.tests.lab.Agent;
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.CommandTable;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 
 /** Scripts written for Weave Net get the expected output and exit statuses. Starts 80 processes, in half a minute. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 class WeaveCommandLineIT {
     private static final Path LOG = Path.of("/var/log/fastdp.log");
 

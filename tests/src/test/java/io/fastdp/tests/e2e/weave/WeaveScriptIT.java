@@ -2,16 +2,16 @@ package io.fastdp.tests.e2e.weave;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fastdp.tests.lab.AnyKernel;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
+import io.fastdp.tests.lab.run.AnyConfiguration;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 /** {@code weave launch} and {@code weave stop} work on a host where the archive is only unpacked. */
-@AnyKernel
+@AnyConfiguration(repeatedInMain = false)
 class WeaveScriptIT {
     private static final Path PROGRAM = Environment.installation().resolve("bin/weave");
 

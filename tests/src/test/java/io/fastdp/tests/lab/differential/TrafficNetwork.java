@@ -87,7 +87,7 @@ final class TrafficNetwork implements AutoCloseable {
             addPod(each, "old-" + each.node());
             addPod(each, "new-" + each.node());
         }
-        if (Environment.hasOpenvswitch()) {
+        if (Environment.usesOpenvswitch()) {
             nodes.forEach(each ->
                     assertThat(each.node().flows()).as("openvswitch flows").isNotEmpty());
         }

@@ -1,7 +1,7 @@
 package io.fastdp.tests.lab.faultplan;
 
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.faultplan.cluster.FaultCluster;
-import io.fastdp.tests.lab.faultplan.cluster.Feature;
 import io.fastdp.tests.lab.faultplan.cluster.Journal;
 import io.fastdp.tests.lab.faultplan.invariants.Checker;
 import java.nio.file.Path;
@@ -72,7 +72,11 @@ public final class PlanRun implements AutoCloseable {
 
     private AssertionError failure(int steps, @Nullable Throwable cause) {
         Plan performed = new Plan(plan.nodes(), plan.features(), plan.steps().subList(0, steps));
-        String test = plan.features().contains(Feature.NO_OPENVSWITCH) ? "RandomFaultsIT" : "RandomFaultsOpenvswitchIT";
+        String test = switch (Environment.configuration()) {
+            case MAIN -> "RandomFaultsMainIT";
+            case OPENVSWITCH -> "RandomFaultsOpenvswitchIT";
+            case VXLAN -> "RandomFaultsIT";
+        };
         String message =
                 "step %d failed: %s%n%s%nThe logs are in %s. To replay the plan, run:%nFASTDP_E2E_PLAN='%s' scripts/test --e2e %s"
                         .formatted(

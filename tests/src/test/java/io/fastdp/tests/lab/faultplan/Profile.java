@@ -41,12 +41,21 @@ public record Profile(
             true,
             List.of("weave", "vethwe-bridge", "vethwe-sleeve", "vxlan-"));
 
+    /** The main configuration, in which the plans also try the features that work with a password. */
+    public static final Profile MAIN = new Profile(
+            List.of(3),
+            Set.of(Feature.PASSWORD, Feature.RESTRICT_API, Feature.ISOLATE_SUBNETS),
+            List.of(Feature.MULTICAST_SNOOPING),
+            List.of(Feature.MULTICAST_SNOOPING, Feature.NO_SOURCE_GUARD, Feature.NO_OPENVSWITCH, Feature.NO_FASTDP),
+            true,
+            OPENVSWITCH.devices());
+
     /** Every sixth seed deviates from the profile's usual choice. */
     boolean hasPassword(int seed) {
-        return mostlyEncrypted != (seed % 6 == 0);
+        return always.contains(Feature.PASSWORD) || mostlyEncrypted != (seed % 6 == 0);
     }
 
-    /** User-mode Linux, which stands in for openvswitch, has no nftables for bridges. */
+    /** Whether the seed adds isolation. The kernel of {@link #OPENVSWITCH} has no nftables for it. */
     boolean isolates(int seed) {
         return always.contains(Feature.NO_OPENVSWITCH) && seed % 3 == 0;
     }

@@ -1,31 +1,19 @@
 package io.fastdp.tests.lab.faultplan;
 
 import io.fastdp.tests.lab.Environment;
-import java.nio.file.Path;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
+import io.fastdp.tests.lab.Releases;
+import io.fastdp.tests.lab.run.Need;
 
-/** Makes the tests of a class that runs random plans. */
+/** Runs the plan of this lab's seed, or the one in {@code FASTDP_E2E_PLAN}. */
 public final class RandomPlans {
     private RandomPlans() {}
 
-    /** Returns a test for each seed, or only one for the plan in {@code FASTDP_E2E_PLAN}. */
-    public static Stream<DynamicTest> tests(Profile profile, int firstSeed, int seeds, Path previousRelease) {
+    public static void assertPasses(Profile profile) {
         String replayed = System.getenv().getOrDefault("FASTDP_E2E_PLAN", "");
-        if (!replayed.isBlank()) {
-            return Stream.of(test("replay", Plan.parse(replayed), previousRelease));
+        String name = replayed.isBlank() ? "seed-" + Environment.seed() : "replay";
+        Plan plan = replayed.isBlank() ? PlanGenerator.generate(Environment.seed(), profile) : Plan.parse(replayed);
+        try (PlanRun run = new PlanRun(name, plan, () -> Releases.program(Need.PREVIOUS_RELEASE))) {
+            run.assertPasses();
         }
-        int first = Environment.number("FASTDP_E2E_SEED", firstSeed);
-        return IntStream.range(first, first + Environment.number("FASTDP_E2E_PLANS", seeds))
-                .mapToObj(seed -> test("seed-" + seed, PlanGenerator.generate(seed, profile), previousRelease));
-    }
-
-    private static DynamicTest test(String name, Plan plan, Path previousRelease) {
-        return DynamicTest.dynamicTest(name, () -> {
-            try (PlanRun run = new PlanRun(name, plan, () -> previousRelease)) {
-                run.assertPasses();
-            }
-        });
     }
 }

@@ -1,6 +1,9 @@
 package io.fastdp.tests.lab.faults;
 
 import io.fastdp.tests.lab.SharedPair;
+import io.fastdp.tests.lab.run.AlsoOnKernel;
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.lab.run.OnKernel;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -15,6 +18,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @ExtendWith(WithoutVxlanVportType.Blocker.class)
+@OnKernel(LabKernel.FULL_GUEST)
+@AlsoOnKernel(LabKernel.NEWEST)
 public @interface WithoutVxlanVportType {
 
     /** Blocks and restores the module. */

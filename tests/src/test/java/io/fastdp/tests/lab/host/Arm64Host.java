@@ -3,6 +3,7 @@ package io.fastdp.tests.lab.host;
 import io.fastdp.tests.lab.Await;
 import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,8 +37,7 @@ public final class Arm64Host implements AutoCloseable {
 
     /** Boots the kernel whose pages have this size, 4 or 16 kB. The console's output is kept in the lab's results. */
     public static Arm64Host boot(int pageKilobytes) throws IOException {
-        Path files = Path.of(Objects.requireNonNull(
-                System.getenv("FASTDP_ARM64_ROOT"), "FASTDP_ARM64_ROOT must be what scripts/lib/arm64-root prints"));
+        Path files = Need.ARM64_ROOT.location();
         Path console = Files.createDirectories(Environment.results()).resolve("arm64-" + pageKilobytes + "k.log");
         // The Cortex-A76 of the Raspberry Pi 5 has both page sizes. Without ASLR, QEMU reuses its translated code.
         Process qemu = new ProcessBuilder(

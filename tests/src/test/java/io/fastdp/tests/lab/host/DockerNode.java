@@ -10,11 +10,11 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -52,6 +52,7 @@ public final class DockerNode {
 
     /** Creates the host; its agent gets {@code flags} in addition to the defaults. */
     public DockerNode(Node node, List<Node> peers, String... flags) throws IOException {
+        Need.DOCKER.assertDeclared();
         this.flags = List.of(flags);
         this.node = node;
         this.peers = peers;
@@ -142,8 +143,7 @@ public final class DockerNode {
     }
 
     public void startAgent() {
-        List<String> command = new ArrayList<>(List.of("fastdp", "launch"));
-        command.addAll(Agent.flags(node));
+        List<String> command = Agent.launchCommand("fastdp", node, flags);
         command.addAll(List.of(
                 "--plugin",
                 "--docker-api=unix:///var/run/docker.sock",

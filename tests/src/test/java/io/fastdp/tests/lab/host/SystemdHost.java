@@ -9,6 +9,7 @@ import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.RunningCommand;
 import io.fastdp.tests.lab.manual.Terminal;
+import io.fastdp.tests.lab.run.Need;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,10 +34,7 @@ public final class SystemdHost implements AutoCloseable {
 
     /** Returns the host with this number, from 1 to 9, after its first boot. */
     public static SystemdHost create(int number) {
-        String root = System.getenv("FASTDP_SYSTEMD_ROOT");
-        assertThat(root)
-                .as("FASTDP_SYSTEMD_ROOT, which scripts/lib/systemd-root prints")
-                .isNotEmpty();
+        String root = Need.SYSTEMD_ROOT.location().toString();
         SystemdHost host = new SystemdHost(number);
         host.script("create", root).orFail();
         host.script("boot").orFail();

@@ -1,6 +1,6 @@
 package io.fastdp.tests.lab.kubernetes;
 
-import io.fastdp.tests.lab.Environment;
+import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ public final class CoreDnsImage {
 
     /** Leaves the image's archive in an empty directory. */
     public static Path create(Path directory, String records) throws IOException {
-        Files.copy(Environment.runtime("coredns").resolve("coredns"), directory.resolve("coredns"));
+        Files.copy(Need.COREDNS.location().resolve("coredns"), directory.resolve("coredns"));
         Files.writeString(directory.resolve("Corefile"), ".:53 {\n  file /zone\n  cache 30\n}\n");
         Files.writeString(directory.resolve("zone"), ". 30 IN SOA ns. admin. 1 60 60 60 30\n" + records);
         return ImageArchive.create(

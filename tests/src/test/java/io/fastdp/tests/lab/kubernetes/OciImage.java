@@ -8,6 +8,7 @@ import io.fastdp.tests.lab.CommandResult;
 import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.RunningCommand;
+import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,6 +46,7 @@ public final class OciImage {
 
     /** What scripts/image left. */
     public static Path archive() {
+        Need.IMAGE.assertDeclared();
         return Environment.installation().resolveSibling("target/image/fastdp.tar");
     }
 

@@ -10,6 +10,7 @@ import io.fastdp.tests.lab.TestPod;
 import io.fastdp.tests.lab.manual.Terminal;
 import io.fastdp.tests.lab.policy.ConnectionAttempts;
 import io.fastdp.tests.lab.policy.ConnectionProbe;
+import io.fastdp.tests.lab.run.Need;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -50,7 +51,7 @@ public final class RealKubernetes {
             }
             """;
 
-    private final Path programs = Environment.kubernetes();
+    private final Path programs = Need.KUBERNETES.location();
     private final Lab lab;
     private final ClusterConditions conditions;
     private final Path home;
@@ -197,6 +198,7 @@ public final class RealKubernetes {
     /** The manifest with further variables, such as {@code {name: A, value: b}}, and with those that the lab asks for. */
     public static String manifest(String... variables) throws IOException {
         List<String> all = new ArrayList<>(List.of(variables));
+        all.addAll(0, Environment.configuration().manifestVariables(List.of(variables)));
         if (Environment.routesDirectly()) {
             all.add("{name: DIRECT_ROUTING, value: '1'}");
         }

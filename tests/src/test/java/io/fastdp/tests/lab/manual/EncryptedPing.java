@@ -3,6 +3,7 @@ package io.fastdp.tests.lab.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Await;
+import io.fastdp.tests.lab.Environment;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.RunningCommand;
 import java.util.function.Consumer;
@@ -18,7 +19,7 @@ public final class EncryptedPing {
     public static void assertShownIn(String output) {
         assertThat(output)
                 .contains("3 packets transmitted, 3 packets received")
-                .containsPattern("established +encrypted ");
+                .containsPattern("established +encrypted +" + Environment.encryptedOverlay());
     }
 
     /**

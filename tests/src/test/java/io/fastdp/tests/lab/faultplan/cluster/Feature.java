@@ -9,6 +9,7 @@ public enum Feature {
     NO_FASTDP("--no-fastdp"),
     NO_OPENVSWITCH("--no-openvswitch"),
     ISOLATE_SUBNETS("--isolate-subnets"),
+    RESTRICT_API("--restrict-api"),
     PASSWORD("--password-file");
 
     private final String flag;
@@ -22,7 +23,7 @@ public enum Feature {
     }
 
     boolean isInPreviousRelease() {
-        return this != EBPF && this != NO_SOURCE_GUARD;
+        return this != EBPF && this != NO_SOURCE_GUARD && this != RESTRICT_API;
     }
 
     /** Whether toggling the flag replaces the node's data path, which pauses its traffic. */

@@ -1,4 +1,4 @@
-package io.fastdp.tests.e2e;
+package io.fastdp.tests.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -15,24 +15,23 @@ class ClassOutcomeTest {
 
     @Test
     void classWithoutItsPrerequisiteIsSkippedWithTheReason() {
-        assertThat(describe("lacksRouter")).isEqualTo("Example skipped on host: needs a router");
-        assertThat(describe("disabled")).isEqualTo("Example skipped on host: switched off");
+        assertThat(describe("lacksRouter")).isEqualTo("skipped: needs a router");
+        assertThat(describe("disabled")).isEqualTo("skipped: switched off");
     }
 
     @Test
     void skippedTestsOfAPassingClassAreMentioned() {
-        assertThat(describe("passes", "lacksRouter"))
-                .isEqualTo("Example passed on host in 2 s (partly skipped: needs a router)");
+        assertThat(describe("passes", "lacksRouter")).isEqualTo("passed in 2 s (partly skipped: needs a router)");
     }
 
     @Test
     void oneFailureFailsTheClass() {
-        assertThat(describe("passes", "fails")).isEqualTo("Example FAILED on host in 2 s");
+        assertThat(describe("passes", "fails")).isEqualTo("FAILED in 2 s");
     }
 
     @Test
     void classWithoutSelectedTestsFails() {
-        assertThat(describe()).startsWith("Example FAILED");
+        assertThat(describe()).startsWith("FAILED");
     }
 
     private static String describe(String... methods) {
@@ -42,7 +41,7 @@ class ClassOutcomeTest {
         }
         ClassOutcome outcome = new ClassOutcome("Example", new PrintWriter(Writer.nullWriter()));
         LauncherFactory.create().execute(request.build(), outcome);
-        return outcome.describe("host", 2);
+        return outcome.result(2).toString();
     }
 
     /** Run only by the tests above: Maven does not select static nested classes. */

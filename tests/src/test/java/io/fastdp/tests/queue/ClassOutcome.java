@@ -1,5 +1,6 @@
-package io.fastdp.tests.e2e;
+package io.fastdp.tests.queue;
 
+import io.fastdp.tests.queue.UnitResult.Status;
 import java.io.PrintWriter;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -49,29 +50,21 @@ final class ClassOutcome implements TestExecutionListener {
             double seconds = (System.nanoTime() - started) / 1e9;
             String status = result.getStatus().toString().toLowerCase(Locale.ROOT);
             output.printf(Locale.ROOT, "%5.0f s  %s: %s %s%n", seconds, status, name, test.getDisplayName());
-            // The full report follows only at the end of the class, which may be hours away or never come.
-            result.getThrowable()
-                    .ifPresent(cause -> cause.toString().lines().limit(5).forEach(output::println));
+        }
+        // The XML report follows only at the end of the class, which may be far away or never come.
+        if (result.getStatus() == TestExecutionResult.Status.FAILED) {
+            result.getThrowable().ifPresent(cause -> cause.printStackTrace(output));
         }
     }
 
-    /** A class in which no test was selected has failed too: otherwise a wrong selection would go unnoticed. */
-    boolean failed() {
-        return anyFailed || (!anyPassed && skipReasons.isEmpty());
-    }
-
-    /** Whether at least one test ran, and none failed. */
-    boolean passed() {
-        return anyPassed && !anyFailed;
-    }
-
-    String describe(String kernel, double seconds) {
+    UnitResult result(double seconds) {
         String reasons = String.join("; ", skipReasons);
-        if (!failed() && !anyPassed) {
-            return "%s skipped on %s: %s".formatted(name, kernel, reasons);
+        if (anyFailed || anyPassed) {
+            return new UnitResult(anyFailed ? Status.FAILED : Status.PASSED, seconds, reasons);
         }
-        String result = String.format(
-                Locale.ROOT, "%s %s on %s in %.0f s", name, failed() ? "FAILED" : "passed", kernel, seconds);
-        return reasons.isEmpty() ? result : result + " (partly skipped: " + reasons + ")";
+        // A wrong selection must not go unnoticed.
+        return reasons.isEmpty()
+                ? new UnitResult(Status.BROKEN, seconds, "no test was selected")
+                : new UnitResult(Status.SKIPPED, seconds, reasons);
     }
 }

@@ -1,0 +1,60 @@
+package io.fastdp.tests.queue;
+
+import io.fastdp.tests.lab.run.LabKernel;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether another lab may start, and on which processor. Tests wait for much of their time, so labs are added
+ * while processor time is spare. Their number is limited, because waiting tests may all resume at once.
+ *
+ * @param mostLabs how many labs the machine's memory allows
+ */
+record Admission(List<Integer> processors, int mostLabs) {
+
+    /** A running lab. One with a kernel of its own is pinned to a processor. */
+    record Place(LabKernel kernel, OptionalInt processor) {}
+
+    /** Whether there is room for another lab, given the spare share of processor time in the last so many seconds. */
+    boolean hasRoom(int running, IntToDoubleFunction spareShare) {
+        return running < mostLabs
+                && switch (running / processors.size()) {
+                    case 0 -> true;
+                    case 1 -> spareShare.applyAsDouble(1) > 0.05;
+                    case 2 -> spareShare.applyAsDouble(8) > 0.25;
+                    case 3 -> spareShare.applyAsDouble(30) > 0.4;
+                    default -> false;
+                };
+    }
+
+    /**
+     * Returns a place for a lab with this kernel.
+     *
+     * @param mayShare whether it may join other guests on their processor; QEMU never shares one with another guest
+     */
+    Optional<Place> place(LabKernel kernel, List<Place> running, boolean mayShare) {
+        if (kernel == LabKernel.HOST) {
+            return Optional.of(new Place(kernel, OptionalInt.empty()));
+        }
+        int mostOthers = mayShare && !isQemu(kernel) ? 1 : 0;
+        return processors.stream()
+                .filter(number -> guests(running, number).count() <= mostOthers
+                        && guests(running, number).noneMatch(Admission::isQemu))
+                .min(Comparator.comparingLong(number -> guests(running, number).count()))
+                .map(number -> new Place(kernel, OptionalInt.of(number)));
+    }
+
+    private static Stream<LabKernel> guests(List<Place> running, int processor) {
+        return running.stream()
+                .filter(place -> place.processor().equals(OptionalInt.of(processor)))
+                .map(Place::kernel);
+    }
+
+    private static boolean isQemu(LabKernel kernel) {
+        return kernel == LabKernel.QEMU || kernel == LabKernel.NEWEST;
+    }
+}

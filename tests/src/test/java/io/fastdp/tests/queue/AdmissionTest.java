@@ -1,0 +1,47 @@
+package io.fastdp.tests.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fastdp.tests.lab.run.LabKernel;
+import io.fastdp.tests.queue.Admission.Place;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+class AdmissionTest {
+    private final Admission admission = new Admission(List.of(4, 5), 12);
+
+    @Test
+    void busyMachineGetsOneLabForEachProcessor() {
+        assertThat(admission.hasRoom(1, seconds -> 0)).isTrue();
+        assertThat(admission.hasRoom(2, seconds -> 0)).isFalse();
+    }
+
+    @Test
+    void idleMachineGetsMoreLabsUpToALimit() {
+        assertThat(admission.hasRoom(7, seconds -> 1)).isTrue();
+        assertThat(admission.hasRoom(8, seconds -> 1)).isFalse();
+        assertThat(new Admission(List.of(4, 5), 3).hasRoom(3, seconds -> 1)).isFalse();
+    }
+
+    @Test
+    void guestTakesAFreeProcessorBeforeItSharesOne() {
+        List<Place> both = List.of(on(4, LabKernel.UML), on(5, LabKernel.UML));
+
+        assertThat(admission.place(LabKernel.UML, both.subList(0, 1), true)).contains(on(5, LabKernel.UML));
+        assertThat(admission.place(LabKernel.UML, both, false)).isEmpty();
+        assertThat(admission.place(LabKernel.UML, both, true)).isPresent();
+    }
+
+    @Test
+    void qemuSharesNoProcessorWithAnotherGuest() {
+        List<Place> running = List.of(on(4, LabKernel.QEMU), on(5, LabKernel.UML));
+
+        assertThat(admission.place(LabKernel.NEWEST, running, true)).isEmpty();
+        assertThat(admission.place(LabKernel.UML, running, true)).contains(on(5, LabKernel.UML));
+    }
+
+    private static Place on(int processor, LabKernel kernel) {
+        return new Place(kernel, OptionalInt.of(processor));
+    }
+}

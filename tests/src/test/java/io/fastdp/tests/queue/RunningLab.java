@@ -1,0 +1,53 @@
+package io.fastdp.tests.queue;
+
+import io.fastdp.tests.lab.run.Need;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A process of {@code scripts/lab} that runs units with one setting.
+ *
+ * @param unfinished the units without a result, in the order in which they run
+ */
+record RunningLab(Process process, Admission.Place place, Deque<Unit> unfinished, Path log) {
+    private static final Duration TIMEOUT = Duration.ofHours(4);
+
+    static RunningLab start(List<Unit> units, Admission.Place place, Provisions provisions, Path reports)
+            throws IOException {
+        Unit.Setting setting = units.get(0).setting();
+        Path directory = Files.createDirectories(setting.directory(reports));
+        Path log = directory.resolve(units.get(0).test().getSimpleName() + ".log");
+        List<String> command = new ArrayList<>();
+        place.processor().ifPresent(number -> command.addAll(List.of("taskset", "-c", String.valueOf(number))));
+        command.addAll(
+                List.of("scripts/lab", "--kernel", place.kernel().toString(), "--results", directory.toString()));
+        // A guest's memory also holds all files that are written, such as the disks of hosts and their images.
+        if (units.stream()
+                .anyMatch(unit -> !Collections.disjoint(unit.needs(), Set.of(Need.IMAGE, Need.SYSTEMD_ROOT)))) {
+            command.addAll(List.of("--mem", "8G"));
+        }
+        command.addAll(List.of("--timeout", String.valueOf(TIMEOUT.toSeconds()), "--", "scripts/lib/run-e2e"));
+        units.forEach(unit -> command.add(unit.test().getName()));
+
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        Map<String, String> variables = builder.environment();
+        units.forEach(unit -> variables.putAll(provisions.variables(unit)));
+        variables.put("FASTDP_E2E_CONFIGURATION", setting.configuration().toString());
+        variables.put(LabRun.SCOPE_VARIABLE, setting.scope().toString());
+        setting.seed().ifPresent(seed -> variables.put("FASTDP_E2E_SEED", String.valueOf(seed)));
+        return new RunningLab(builder.start(), place, new ArrayDeque<>(units), log);
+    }
+}
