@@ -28,7 +28,12 @@ public final class AttachedBridgeCheck implements Check {
     /** The rule sets as the firewall tools print them. */
     record Listings(String nft, String legacy, String iptables) {
         static Listings read() throws IOException {
-            String nft = listing("nft", "list", "ruleset");
+            String nft;
+            try {
+                nft = listing("nft", "list", "ruleset");
+            } catch (IOException e) {
+                nft = ""; // the image's nft can crash on the sets of a newer one
+            }
             String legacy = listing("iptables-legacy-save");
             // If nft is not installed, iptables-save shows the rules of iptables-nft.
             return new Listings(nft, legacy, nft.isEmpty() ? listing("iptables-save") : "");
