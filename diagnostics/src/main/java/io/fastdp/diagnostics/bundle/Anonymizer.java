@@ -30,15 +30,18 @@ final class Anonymizer {
     /** An IPv4 address with an optional prefix length. */
     private static final Pattern IPV4 =
             Pattern.compile("(?<![\\w.])(\\d{1,3}(?:\\.\\d{1,3}){3})(?:/(\\d{1,2}))?(?!\\w|\\.\\d)");
-    /** An IPv6 address, which may directly follow a word and a colon. */
+    /** An IPv6 address, which may directly follow a word and a colon. An embedded IPv4 address is left to {@link #IPV4}. */
     private static final Pattern IPV6 =
             Pattern.compile("(?=[0-9a-fA-F]{0,4}:[0-9a-fA-F:])(?:(?<![\\w:.])|(?<=\\b[A-Za-z]{1,20}:))"
-                    + "[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){2,7}(?!\\w)");
+                    + "[0-9a-fA-F]{0,4}(?::[0-9a-fA-F]{0,4}){2,7}(?!\\w|(?:\\.\\d{1,3}){3})");
 
     /** A peer's nickname after its MAC address, or the value of a field that names a host, pod or namespace. */
     private static final Pattern NAME = Pattern.compile("(?:[0-9a-f]{2}:){5}[0-9a-f]{2}\\((?<nick>[^()\\s]+)\\)"
             + "|(?i:\"?\\b(?:nick_?name|host_?name|node_?name|pod_?name|namespace|pod|node)\\b\"?\\s?[=: ]\\s?\"?)"
             + "(?<named>[\\w][\\w.-]*(?:/[\\w][\\w.-]*)?)");
+
+    /** The registry and the folders of a container image, which often name the company. */
+    private static final Pattern IMAGE_LOCATION = Pattern.compile("\"image(?:ID)?\": \"([^\"\\s]+)/");
 
     /** English words and names that occur in every cluster, which identify nobody. */
     private static final Set<String> COMMON = Set.of(
@@ -95,7 +98,8 @@ final class Anonymizer {
     private static final int MAX_NAME_LENGTH = 253;
 
     /** Addresses and prefixes that every host has. */
-    private static final Set<String> WELL_KNOWN_IPV6 = Set.of("::", "::1", "fe80::", "ff00::", "ff02::1", "ff02::2");
+    private static final Set<String> WELL_KNOWN_IPV6 =
+            Set.of("::", "::1", "::ffff", "fe80::", "ff00::", "ff02::1", "ff02::2");
 
     private final HashFunction hash;
     private final List<Integer> publicFirst;
@@ -112,6 +116,11 @@ final class Anonymizer {
 
     /** Collects the names that occur in a text. */
     void learn(String text) {
+        IMAGE_LOCATION
+                .matcher(text)
+                .results()
+                .flatMap(image -> WORD.matcher(image.group(1)).results())
+                .forEach(word -> addName(word.group()));
         Matcher found = NAME.matcher(text);
         while (found.find()) {
             String name = found.group("nick") == null ? found.group("named") : found.group("nick");

@@ -115,7 +115,8 @@ final class SecretRedactor {
     /** Whether a value is not a secret: a file name, or a token of the IPAM ring. */
     private static boolean isHarmless(String name, String value) {
         return LOCATION_NAME.matcher(name).matches()
-                || (name.toLowerCase(Locale.ROOT).startsWith("token") && value.matches("\\d{1,10}"));
+                || (name.toLowerCase(Locale.ROOT).startsWith("token")
+                        && value.matches("\\d{1,10}|\"\\d{1,3}(\\.\\d{1,3}){3}\""));
     }
 
     /** Where a value ends: at its closing quote, or at what separates words. */

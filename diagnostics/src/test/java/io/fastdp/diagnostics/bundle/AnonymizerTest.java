@@ -10,6 +10,24 @@ class AnonymizerTest {
     private final Anonymizer aliases = new Anonymizer(List.of());
 
     @Test
+    void mappedIpv4AddressGetsThePseudonymOfThePlainOne() {
+        Anonymizer fresh = new Anonymizer(List.of());
+
+        assertThat(fresh.anonymize("[::ffff:172.17.0.11]:6783"))
+                .isEqualTo("[::ffff:" + fresh.anonymize("172.17.0.11") + "]:6783");
+    }
+
+    @Test
+    void imageKeepsOnlyItsNameAndTag() {
+        String text = "\"image\": \"registry.example.com:5000/payments/fastdp:0.6.0\"";
+        Anonymizer fresh = new Anonymizer(List.of());
+
+        fresh.learn(text);
+
+        assertThat(fresh.anonymize(text)).isEqualTo("\"image\": \"name-1:5000/name-2/fastdp:0.6.0\"");
+    }
+
+    @Test
     void theSameAddressBecomesTheSame() {
         String mac = aliases.anonymize("4a:0f:f6:ec:1c:93");
         String address = aliases.anonymize("203.0.113.7");

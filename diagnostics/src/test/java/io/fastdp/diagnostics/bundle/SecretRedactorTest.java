@@ -36,6 +36,13 @@ class SecretRedactorTest {
     }
 
     @Test
+    void ringOfTheReportKeepsItsAddresses() {
+        String entry = "{\"Token\": \"10.32.0.0\", \"Size\": 524288}";
+
+        assertThat(new SecretRedactor().redact(entry, false)).isEqualTo(entry);
+    }
+
+    @Test
     void aSecretOfTheSettingsIsRemovedWhereverItStands() {
         secrets.learn("A=b\nWEAVE_PASSWORD=\"correct \\\"horse\\\" battery\"\nFASTDP_FLAGS=\"--password=staple7 --x\"");
 
