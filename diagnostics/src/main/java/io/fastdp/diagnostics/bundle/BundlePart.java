@@ -1,5 +1,6 @@
 package io.fastdp.diagnostics.bundle;
 
+import java.io.IOException;
 import java.time.Duration;
 
 /**
@@ -24,5 +25,25 @@ public record BundlePart(String name, boolean config, Source source) {
          * @throws Exception with a message that says why the part is missing
          */
         String read(Duration timeout) throws Exception;
+
+        /** Returns a source that reads the other one if this one fails or has no text. */
+        default Source or(Source other) {
+            return timeout -> {
+                String reason = "";
+                try {
+                    String text = read(timeout);
+                    if (!text.isBlank()) {
+                        return text;
+                    }
+                } catch (IOException e) {
+                    reason = e.getMessage() + "; ";
+                }
+                try {
+                    return other.read(timeout);
+                } catch (IOException e) {
+                    throw new IOException(reason + e.getMessage(), e);
+                }
+            };
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.fastdp.diagnostics.bundle;
 
 import io.fastdp.base.process.ChildProcess;
+import io.fastdp.base.process.ToolCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,29 +13,22 @@ import java.util.concurrent.TimeoutException;
  * @param command the program and its arguments
  */
 record CommandOutput(List<String> command) implements BundlePart.Source {
-    private static final int NOT_FOUND = 127;
-
     CommandOutput(String... command) {
         this(List.of(command));
     }
 
     @Override
     public String read(Duration timeout) throws IOException, InterruptedException {
-        // env searches the extended PATH, which includes the sbin directories, and selects untranslated output.
-        ProcessBuilder builder = new ProcessBuilder("env", "LC_ALL=C");
-        builder.command().addAll(command);
-        builder.environment()
-                .merge("PATH", "/usr/local/sbin:/usr/sbin:/sbin:/usr/bin:/bin", (own, more) -> own + ":" + more);
         ChildProcess.Result result;
         try {
-            result = new ChildProcess(builder.redirectErrorStream(true))
+            result = new ChildProcess(ToolCommand.of(command).redirectErrorStream(true))
                     .maxOutput(SupportBundle.MAX_PART_SIZE)
                     .run(timeout);
         } catch (TimeoutException e) {
             throw new IOException("'" + this + "' did not finish within " + timeout.toSeconds() + " s", e);
         }
         String output = result.truncated() ? result.output() + "\n(truncated)\n" : result.output();
-        if (result.status() == NOT_FOUND) {
+        if (result.status() == ToolCommand.NOT_FOUND) {
             throw new IOException(command.get(0) + " is not installed");
         }
         if (result.status() != 0) {

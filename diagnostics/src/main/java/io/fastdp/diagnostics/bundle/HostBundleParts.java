@@ -4,13 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fastdp.diagnostics.doctor.reading.AgentProcess;
 import io.fastdp.netlink.IoReason;
+import io.fastdp.netlink.IpVersion;
+import io.fastdp.netlink.NetlinkKernel;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.ManagementFactory;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -26,7 +31,10 @@ public final class HostBundleParts {
      */
     private static final Pattern AGENT_VARIABLES = Pattern.compile(
             "(WEAVE|FASTDP|IPALLOC|KUBE_PEERS|EXTRA_ARGS|EXPECT_NPC|CONN_LIMIT|NO_MASQ|DB_PREFIX|HOST_ROOT"
-                    + "|INIT_CONTAINER|JAVA|MALLOC|HOSTNAME).*");
+                    + "|INIT_CONTAINER|JAVA|MALLOC|HOSTNAME).*"
+                    + "|(CHECKPOINT_DISABLE|CNI_CONF|DIRECT_ROUTING|DOCKER_HOST|EBPF|FIXED_RANGE|HOST_CNI_(BIN|CONF)_DIR"
+                    + "|HTTP_ALLOWED_HOSTS|IPTABLES_BACKEND|IPV6_ONLY|ISOLATE_SUBNETS|MULTICAST_SNOOPING|NAT_TRAVERSAL"
+                    + "|NEXT_PASSWORD_FILE|RESTRICT_API|SECONDARY_NETWORK|SERVICE_CIDRS|SOURCE_GUARD|TUNNEL_RANGE)=.*");
 
     private static final Pattern SECRET_FILE =
             Pattern.compile("(?i)(?:password[_-]file|client-key|client-certificate|certificate-authority|tokenfile)"
@@ -38,9 +46,9 @@ public final class HostBundleParts {
     private HostBundleParts() {}
 
     /** The kernel's tables. */
-    public static List<BundlePart> kernel() {
+    public static List<BundlePart> kernel(NetlinkKernel kernel) {
         return List.of(
-                new BundlePart("kernel/version.txt", new CommandOutput("uname", "-a")),
+                new BundlePart("kernel/version.txt", timeout -> version()),
                 new BundlePart("kernel/modules.txt", file(Path.of("/proc/modules"))),
                 new BundlePart("kernel/links.txt", new CommandOutput("ip", "-details", "-statistics", "link")),
                 new BundlePart("kernel/addresses.txt", new CommandOutput("ip", "address")),
@@ -50,9 +58,9 @@ public final class HostBundleParts {
                 new BundlePart("kernel/rules6.txt", new CommandOutput("ip", "-6", "rule")),
                 new BundlePart("kernel/neighbours.txt", new CommandOutput("ip", "-statistics", "neigh")),
                 new BundlePart("kernel/bridge-fdb.txt", new CommandOutput("bridge", "fdb")),
-                new BundlePart("kernel/nftables.txt", new CommandOutput("nft", "list", "ruleset")),
-                new BundlePart("kernel/iptables.txt", new CommandOutput("iptables-save", "-c")),
-                new BundlePart("kernel/ip6tables.txt", new CommandOutput("ip6tables-save", "-c")),
+                new BundlePart("kernel/nftables.txt", timeout -> FirewallListings.nftables(kernel, timeout)),
+                new BundlePart("kernel/iptables.txt", timeout -> FirewallListings.iptables(IpVersion.IPV4, timeout)),
+                new BundlePart("kernel/ip6tables.txt", timeout -> FirewallListings.iptables(IpVersion.IPV6, timeout)),
                 new BundlePart("kernel/xfrm-policies.txt", new CommandOutput("ip", "-statistics", "xfrm", "policy")),
                 new BundlePart(
                         "kernel/xfrm-states.txt",
@@ -68,25 +76,50 @@ public final class HostBundleParts {
                 new BundlePart("kernel/memory.txt", file(Path.of("/proc/meminfo"))));
     }
 
+    /** The facts that {@code uname} prints, which the image lacks. */
+    private static String version() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (String name : List.of("ostype", "hostname", "osrelease", "version")) {
+            line.append(read(Path.of("/proc/sys/kernel", name)).strip()).append(' ');
+        }
+        return line + ManagementFactory.getOperatingSystemMXBean().getArch() + "\n";
+    }
+
+    /** What an agent in a Kubernetes pod has in place of a systemd unit, the unit's state and an environment file. */
+    public record Pod(BundlePart.Source spec, BundlePart.Source status, Map<String, String> environment) {
+        String variables() {
+            return environment.entrySet().stream()
+                    .map(variable ->
+                            variable.getKey() + "=" + variable.getValue().replace('\n', ' '))
+                    .filter(AGENT_VARIABLES.asMatchPredicate())
+                    .sorted()
+                    .collect(Collectors.joining("\n", "", "\n"));
+        }
+    }
+
     /**
      * The agent's service configuration, log and processes, and the CNI configuration.
      *
      * @param cniFolder the CNI configuration directory
+     * @param recordedLog the log of an agent that does not write to the journal
+     * @param pod present if this process runs in the agent's pod
      */
-    public static List<BundlePart> service(Path cniFolder) {
+    public static List<BundlePart> service(Path cniFolder, BundlePart.Source recordedLog, Optional<Pod> pod) {
+        BundlePart.Source journal = new CommandOutput(
+                "journalctl", "--unit=" + UNIT, "--lines=30000", "--no-pager", "--quiet", "--output=short-precise");
+        BundlePart.Source unit = new CommandOutput("systemctl", "cat", UNIT);
+        BundlePart.Source state = new CommandOutput("systemctl", "show", UNIT);
+        BundlePart.Source settings = file(SETTINGS);
+        if (pod.isPresent()) {
+            unit = unit.or(pod.get().spec());
+            state = state.or(pod.get().status());
+            settings = settings.or(timeout -> pod.get().variables());
+        }
         return List.of(
-                new BundlePart(
-                        "log.txt",
-                        new CommandOutput(
-                                "journalctl",
-                                "--unit=" + UNIT,
-                                "--lines=30000",
-                                "--no-pager",
-                                "--quiet",
-                                "--output=short-precise")),
-                new BundlePart("service/unit.txt", true, new CommandOutput("systemctl", "cat", UNIT)),
-                new BundlePart("service/state.txt", true, new CommandOutput("systemctl", "show", UNIT)),
-                new BundlePart("service/fastdp.env", true, file(SETTINGS)),
+                new BundlePart("log.txt", journal.or(recordedLog)),
+                new BundlePart("service/unit.txt", true, unit),
+                new BundlePart("service/state.txt", true, state),
+                new BundlePart("service/fastdp.env", true, settings),
                 new BundlePart("service/processes.txt", true, timeout -> agents()),
                 new BundlePart("service/cni.txt", true, timeout -> configurations(cniFolder)));
     }

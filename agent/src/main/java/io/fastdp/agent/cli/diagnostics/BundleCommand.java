@@ -9,20 +9,25 @@ import io.fastdp.agent.cli.client.PeerRpcClient;
 import io.fastdp.agent.cli.datapath.DatapathCommand;
 import io.fastdp.agent.cli.launch.HostIdentity;
 import io.fastdp.agent.cli.launch.LaunchVariable;
+import io.fastdp.agent.cli.launch.ManifestVariables;
+import io.fastdp.agent.cli.launch.RoleCheck;
 import io.fastdp.agent.cli.terminal.Arguments;
 import io.fastdp.agent.cli.terminal.Command;
 import io.fastdp.agent.cli.terminal.Console;
 import io.fastdp.agent.cli.terminal.Option;
 import io.fastdp.agent.cli.terminal.UsageException;
 import io.fastdp.agent.flag.LaunchFlag;
+import io.fastdp.agent.kubernetes.KubernetesIntegration;
 import io.fastdp.base.http.HttpReply;
 import io.fastdp.base.json.JsonField;
+import io.fastdp.base.log.LogLevel;
 import io.fastdp.controller.config.ProgramVersion;
 import io.fastdp.diagnostics.bundle.BundlePart;
 import io.fastdp.diagnostics.bundle.HostBundleParts;
 import io.fastdp.diagnostics.bundle.SupportBundle;
 import io.fastdp.diagnostics.events.EventFile;
 import io.fastdp.diagnostics.report.ReportReader;
+import io.fastdp.kubernetes.api.AgentPod;
 import io.fastdp.netlink.IoReason;
 import io.fastdp.netlink.NetlinkKernel;
 import java.io.ByteArrayOutputStream;
@@ -111,6 +116,7 @@ public final class BundleCommand {
         SupportBundle bundle = new SupportBundle(
                 PART_TIMEOUT, TOTAL_TIMEOUT, line -> console.err().println(line));
         bundle.redactSecretsOf(HostBundleParts.secretSettings(cniFolder));
+        bundle.redactSecretsOf(HostBundleParts.secretSettings(cniFolderOfNode()));
         bundle.redact(secrets());
         List<BundlePart> parts = parts(options);
         try {
@@ -170,15 +176,33 @@ public final class BundleCommand {
                 "agent/report.json",
                 timeout -> page(isLargeCluster(timeout) ? ReportReader.PATH : "/report", timeout)));
         parts.add(new BundlePart("findings.txt", timeout -> findings(options.option(Option.DB_PREFIX))));
-        parts.add(new BundlePart("events.txt", timeout -> events(options.option(Option.DB_PREFIX))));
-        parts.addAll(HostBundleParts.service(cniFolder));
+        parts.add(new BundlePart("events.txt", timeout -> events(options.option(Option.DB_PREFIX), LogLevel.DEBUG)));
+        parts.addAll(HostBundleParts.service(
+                cniFolderOfNode(), timeout -> events(options.option(Option.DB_PREFIX), LogLevel.INFO), pod()));
         parts.add(new BundlePart("kernel/datapath.txt", timeout -> datapath("show")));
         parts.add(new BundlePart("kernel/flows.txt", timeout -> {
             requireSmallCluster(timeout.dividedBy(2));
             return datapath("flow", "dump");
         }));
-        parts.addAll(HostBundleParts.kernel());
+        parts.addAll(HostBundleParts.kernel(NetlinkKernel.host()));
         return parts;
+    }
+
+    private Optional<HostBundleParts.Pod> pod() {
+        try {
+            AgentPod pod = new AgentPod(
+                    KubernetesIntegration.access(environment, RoleCheck.requested(environment)),
+                    new ManifestVariables(environment).nodeName());
+            return Optional.of(new HostBundleParts.Pod(pod::spec, pod::status, environment));
+        } catch (IOException e) {
+            return Optional.empty(); // not running in a pod
+        }
+    }
+
+    /** A container sees the node's files below its mount of the host's root. */
+    private Path cniFolderOfNode() {
+        String defaultRoot = pod().isPresent() ? ManifestVariables.DEFAULT_HOST_ROOT : "";
+        return Path.of(environment.getOrDefault("HOST_ROOT", defaultRoot) + cniFolder);
     }
 
     /** If the agent does not answer, the size is unknown, and the bundle tries to get everything. */
@@ -220,12 +244,15 @@ public final class BundleCommand {
         }
     }
 
-    private String events(Optional<String> prefix) throws IOException {
+    private String events(Optional<String> prefix, LogLevel lowest) throws IOException {
         EventFile file = EventFile.of(new DbPrefixLocator(agent).prefix(prefix));
         Deque<String> lines = new ArrayDeque<>();
         int[] length = {0};
         try {
             file.read(-1, event -> {
+                if (event.level().compareTo(lowest) < 0) {
+                    return;
+                }
                 String line = EventsCommand.text(event);
                 lines.add(line);
                 length[0] += line.length();

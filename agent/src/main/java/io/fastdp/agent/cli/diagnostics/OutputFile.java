@@ -58,7 +58,19 @@ record OutputFile(String name, Console console) {
         } catch (FileAlreadyExistsException e) {
             return console.failed(name + " already exists: choose another file, or remove it");
         } catch (IOException e) {
-            return console.failed("cannot write " + this + ": " + IoReason.of(e));
+            String advice =
+                    isOnReadOnlyFileSystem() ? "; choose another directory, or the file - for standard output" : "";
+            return console.failed("cannot write " + this + ": " + IoReason.of(e) + advice);
+        }
+    }
+
+    /** The working directory of the agent's container is read-only. */
+    private boolean isOnReadOnlyFileSystem() {
+        try {
+            return !isStandardOutput()
+                    && Files.getFileStore(Path.of(name).resolveSibling(".")).isReadOnly();
+        } catch (IOException e) {
+            return false;
         }
     }
 

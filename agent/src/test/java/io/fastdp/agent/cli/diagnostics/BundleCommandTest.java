@@ -90,6 +90,18 @@ class BundleCommandTest {
     }
 
     @Test
+    void podHasTheCniConfigurationOfItsNodeWithoutSecrets() throws Exception {
+        Path cni = Files.createDirectory(folder.resolve("net.d"));
+        Files.writeString(cni.resolve("10-x.conflist"), "{\"type\": \"portmap\"}");
+        Files.writeString(cni.resolve("x-kubeconfig"), "    token: " + TOKEN + "\n");
+        agent.on("GET /status", 200, "said " + TOKEN + "\n");
+
+        String all = bundle(Path.of("/net.d"), Map.of("HOST_ROOT", folder.toString()));
+
+        assertThat(all).contains("{\"type\": \"portmap\"}", "said <redacted>").doesNotContain(TOKEN);
+    }
+
+    @Test
     void anExistingFileStays() throws Exception {
         Path file = Files.writeString(folder.resolve("mine"), "x");
 
