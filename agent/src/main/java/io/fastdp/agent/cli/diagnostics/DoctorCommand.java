@@ -21,7 +21,6 @@ import io.fastdp.base.concurrent.Threads;
 import io.fastdp.base.json.JsonMember;
 import io.fastdp.base.json.JsonRecord;
 import io.fastdp.base.json.JsonWriter;
-import io.fastdp.base.process.ChildProcess;
 import io.fastdp.controller.bridge.HostResourceNames;
 import io.fastdp.controller.config.ListenAddress;
 import io.fastdp.diagnostics.doctor.Doctor;
@@ -404,17 +403,8 @@ public final class DoctorCommand {
                 .distinct()
                 .toList();
         for (List<String> command : commands) {
-            console.err().println("+ " + String.join(" ", command));
             try {
-                ProcessBuilder repair = new ProcessBuilder(command)
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-                int status = new ChildProcess(repair).run().status();
-                if (status != 0) {
-                    console.err().println("  failed with exit status " + status);
-                }
-            } catch (IOException e) {
-                console.err().println("  failed: " + e.getMessage());
+                new RepairRunner(console).run(command);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return true;

@@ -5,6 +5,7 @@ import io.fastdp.base.log.ProblemCode;
 import io.fastdp.controller.device.DeviceNames;
 import io.fastdp.diagnostics.doctor.finding.Finding;
 import io.fastdp.diagnostics.doctor.finding.Finding.Severity;
+import io.fastdp.diagnostics.doctor.reading.AgentProcess;
 import io.fastdp.diagnostics.doctor.reading.AgentSnapshot;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings;
 import io.fastdp.diagnostics.doctor.reading.NodeReadings.Service;
@@ -151,7 +152,7 @@ final class AgentCheck implements Check {
                         "the agent hangs: its process is stopped" + consequence(readings),
                         "resume it with `pkill -CONT -f io.fastdp`, or unpause its container",
                         "the request to " + readings.agent().address() + " timed out")
-                .repairedBy("pkill", "-CONT", "-f", "io.fastdp");
+                .repairedBy(AgentProcess.RESUME_COMMAND.toArray(String[]::new));
     }
 
     private static Finding notListening(NodeReadings readings) {

@@ -28,6 +28,9 @@ import java.util.regex.Pattern;
  * @param tasks its threads by thread id
  */
 public record AgentProcess(boolean stopped, Duration age, Map<String, Task> tasks) {
+    /** The command with which an operator resumes a stopped agent. */
+    public static final List<String> RESUME_COMMAND = List.of("pkill", "-CONT", "-f", "io.fastdp");
+
     private static final Path PROCESSES = Path.of("/proc");
     private static final Path OWN_NETWORK = Path.of("/proc/thread-self/ns/net");
     private static final Path UPTIME = PROCESSES.resolve("uptime");
