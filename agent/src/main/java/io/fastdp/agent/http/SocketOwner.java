@@ -1,6 +1,12 @@
 package io.fastdp.agent.http;
 
 import com.google.common.base.Splitter;
+import io.fastdp.netlink.NetlinkException;
+import io.fastdp.netlink.NetlinkKernel;
+import io.fastdp.netlink.conntrack.ConnectionTuple;
+import io.fastdp.netlink.conntrack.ConntrackNetlink;
+import io.fastdp.netlink.conntrack.TrackedConnection;
+import io.fastdp.netlink.packet.ProbePacket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet4Address;
@@ -11,11 +17,16 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Asks the kernel which user owns the other end of a TCP connection within this network namespace. */
 final class SocketOwner {
+    private static final Logger LOG = LoggerFactory.getLogger(SocketOwner.class);
+
     /** The kernel may skip a socket while others come and go. */
     private static final int ATTEMPTS = 3;
 
@@ -31,6 +42,40 @@ final class SocketOwner {
 
     /** Returns empty if the client is elsewhere or has closed its socket. Blocks for longer, the more sockets the host has. */
     static OptionalLong of(InetSocketAddress client, InetSocketAddress server) throws IOException {
+        OptionalLong owner = ofSocket(client, server);
+        if (owner.isPresent()) {
+            return owner;
+        }
+        Optional<InetSocketAddress> original = beforeSourceNat(client, server);
+        return original.isPresent() ? ofSocket(original.get(), server) : owner;
+    }
+
+    /**
+     * A masquerading rule that names no interface also translates connections over loopback. Destination NAT is not
+     * undone, because such a client did not mean to call the agent.
+     */
+    private static Optional<InetSocketAddress> beforeSourceNat(InetSocketAddress client, InetSocketAddress server)
+            throws IOException {
+        // Without this check, any caller could have the kernel load conntrack.
+        if (!Files.exists(Path.of("/proc/sys/net/netfilter/nf_conntrack_count"))) {
+            return Optional.empty();
+        }
+        ConnectionTuple reply = new ConnectionTuple(
+                server.getAddress(), client.getAddress(), ProbePacket.TCP, server.getPort(), client.getPort());
+        try (ConntrackNetlink conntrack = ConntrackNetlink.open(NetlinkKernel.host())) {
+            return conntrack
+                    .find(reply)
+                    .map(TrackedConnection::original)
+                    .filter(sent -> new InetSocketAddress(sent.destination(), sent.destinationPort()).equals(server))
+                    .map(sent -> new InetSocketAddress(sent.source(), sent.sourcePort()))
+                    .filter(source -> !source.equals(client));
+        } catch (NetlinkException e) {
+            LOG.debug("Cannot look up a caller in conntrack: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static OptionalLong ofSocket(InetSocketAddress client, InetSocketAddress server) throws IOException {
         String prefix = client.getAddress() instanceof Inet4Address ? IPV4_MAPPED : "";
         OptionalLong owner = OptionalLong.empty();
         for (int attempt = 0; attempt < ATTEMPTS && owner.isEmpty(); attempt++) {

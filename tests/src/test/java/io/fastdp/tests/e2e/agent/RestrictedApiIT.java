@@ -1,12 +1,12 @@
 package io.fastdp.tests.e2e.agent;
 
-import io.fastdp.tests.lab.run.NotInMain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fastdp.tests.lab.Agent;
 import io.fastdp.tests.lab.Lab;
 import io.fastdp.tests.lab.Node;
 import io.fastdp.tests.lab.run.AnyConfiguration;
+import io.fastdp.tests.lab.run.NotInMain;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +35,27 @@ class RestrictedApiIT {
             assertThat(curl(node, NOBODY, "127.0.0.1:6784/ip/web")).endsWith("200");
             assertThat(curl(node, NOBODY, "127.0.0.1:6784/status")).contains("ControlAPI: only root");
             assertThat(curl(node, "", "-g -X DELETE [::1]:6784/ip/web")).endsWith("204");
+        }
+    }
+
+    @Test
+    void callersAreIdentifiedBehindSourceNatButNotBehindDestinationNat() {
+        try (Lab lab = Lab.open()) {
+            Node node = lab.node(1);
+            node.run("nft", """
+                    table inet host {
+                        chain source { type nat hook postrouting priority 100; masquerade fully-random; }
+                        chain destination { type nat hook output priority -100; tcp dport 80 redirect to 6784; }
+                    }""").orFail();
+            node.launch(List.of(), ALONE, "--restrict-api").awaitReady();
+
+            assertThat(curl(node, "", "-X POST 127.0.0.1:6784/ip/web")).endsWith("200");
+            assertThat(curl(node, NOBODY, "-X DELETE 127.0.0.1:6784/ip/web"))
+                    .contains("user 65534")
+                    .endsWith("403");
+            assertThat(curl(node, "", "-X DELETE 127.0.0.1:80/ip/web"))
+                    .contains("cannot be identified")
+                    .endsWith("403");
         }
     }
 
