@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The points at which {@code fastdp trace} actually captured its probe packet and the reply. Immutable.
@@ -39,6 +40,10 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
     record Observation(CapturePoint place, Found found, Instant time) {
         Kind kind() {
             return found.kind();
+        }
+
+        boolean isEncrypted() {
+            return kind() == Kind.SEALED || kind() == Kind.UNSEALED;
         }
 
         InetAddress sender() {
@@ -96,6 +101,16 @@ record ObservedPath(List<Observation> observations, Optional<String> sendError) 
      */
     boolean isSeen(CapturePoint place) {
         return isSeen(place, Kind.THERE) || isSeen(place, place.outgoing() ? Kind.SEALED : Kind.UNSEALED);
+    }
+
+    /** Returns this path with the encrypted packets of a later capture in place of its own. */
+    ObservedPath withEncryptedOf(ObservedPath later) {
+        return new ObservedPath(
+                Stream.concat(
+                                observations.stream().filter(each -> !each.isEncrypted()),
+                                later.observations.stream().filter(Observation::isEncrypted))
+                        .toList(),
+                sendError);
     }
 
     /** Returns whether the reply was seen at a point, in the opposite direction. */

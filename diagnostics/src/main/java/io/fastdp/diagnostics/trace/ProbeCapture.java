@@ -4,7 +4,6 @@ import io.fastdp.controller.attach.ContainerDevice;
 import io.fastdp.diagnostics.trace.CapturePoint.Site;
 import io.fastdp.diagnostics.trace.ObservedPath.Observation;
 import io.fastdp.diagnostics.trace.ProbeMatcher.Found;
-import io.fastdp.diagnostics.trace.ProbeMatcher.Kind;
 import io.fastdp.netlink.NetlinkKernel;
 import io.fastdp.netlink.packet.PacketPoll;
 import io.fastdp.netlink.packet.PacketTap;
@@ -57,21 +56,25 @@ final class ProbeCapture implements Closeable {
                 PacketPoll.open(taps.stream().map(each -> each.tap().socket()).toArray(PacketTap[]::new))) {
             do {
                 poll.await(STEP_MILLIS);
-                for (SiteTap each : taps) {
-                    for (PacketTap.Packet packet : each.tap().socket().receive()) {
-                        Optional<Found> found = matcher.find(packet.octets());
-                        if (found.isPresent()) {
-                            String device = each.tap().deviceOf(packet).orElse("");
-                            seen.add(new Observation(
-                                    new CapturePoint(each.site(), device, packet.outgoing()),
-                                    found.get(),
-                                    packet.time()));
-                        }
-                    }
-                }
+                receive(seen);
             } while (!isOver.test(seen) && System.nanoTime() - start < timeout.toNanos());
         }
+        // The packet that ended the capture may have passed another tap just after that one was read.
+        receive(seen);
         seen.sort(Comparator.comparing(Observation::time));
+    }
+
+    private void receive(List<Observation> seen) throws IOException {
+        for (SiteTap each : taps) {
+            for (PacketTap.Packet packet : each.tap().socket().receive()) {
+                Optional<Found> found = matcher.find(packet.octets());
+                if (found.isPresent()) {
+                    String device = each.tap().deviceOf(packet).orElse("");
+                    seen.add(new Observation(
+                            new CapturePoint(each.site(), device, packet.outgoing()), found.get(), packet.time()));
+                }
+            }
+        }
     }
 
     /**
@@ -85,7 +88,7 @@ final class ProbeCapture implements Closeable {
                 seen,
                 timeout,
                 found -> found.stream()
-                        .filter(each -> each.kind() != Kind.SEALED && each.kind() != Kind.UNSEALED)
+                        .filter(each -> !each.isEncrypted())
                         .anyMatch(each -> each.time().isAfter(first)
                                 && each.time().isBefore(Instant.now().minus(ObservedPath.LINGER))));
         return new ObservedPath(seen, Optional.empty());

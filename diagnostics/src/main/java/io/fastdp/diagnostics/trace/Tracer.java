@@ -220,7 +220,9 @@ public final class Tracer {
                 backend.getAddress(),
                 context.question().protocol(),
                 backend.getPort()));
-        return new Attempt(first, send(context, probe, TIMEOUT, readTime).remote());
+        Attempt second = send(context, probe, TIMEOUT, readTime);
+        // The first capture did not know the backend's node, by whose address encrypted packets are recognised.
+        return new Attempt(first.withEncryptedOf(second.observed()), second.remote());
     }
 
     /** Adds the facts about a reply that arrived on this host but did not reach the source pod. */
