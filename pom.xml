@@ -46,6 +46,7 @@
     <test.javaagent/>
     <!-- Most tests end before the optimising compiler pays off. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <shade.skip>false</shade.skip>
 
     <jnr-ffi.version>2.3.7</jnr-ffi.version>
     <jffi.version>1.4.7</jffi.version>

@@ -271,6 +271,7 @@
             <configuration>
               <outputFile>${project.build.directory}/lib/bcprov-jdk18on-${bouncycastle.version}.jar</outputFile>
               <createDependencyReducedPom>false</createDependencyReducedPom>
+              <skip>${shade.skip}</skip>
               <minimizeJar>true</minimizeJar>
               <artifactSet>
                 <includes>

@@ -62,7 +62,24 @@
               <!-- One object serves x86-64 and arm64, so the kernel headers of either will do. -->
               <commandlineArgs>-target bpfel -mcpu=v3 -std=gnu11 -O2 -fno-strict-aliasing -Wall -Wextra -Werror
                 -idirafter /usr/include/x86_64-linux-gnu -idirafter /usr/include/aarch64-linux-gnu
-                -c src/main/c/cache.c -o "${project.build.outputDirectory}/io/fastdp/ebpf/cache.o"</commandlineArgs>
+                -c src/main/c/cache.c -o "${project.build.directory}/cache.o"</commandlineArgs>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- An unchanged object keeps its time. Otherwise each build would recompile all modules that depend on this one. -->
+            <id>copy-if-changed</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>cmp -s "$0" "$1" || cp "$0" "$1"</argument>
+                <argument>${project.build.directory}/cache.o</argument>
+                <argument>${project.build.outputDirectory}/io/fastdp/ebpf/cache.o</argument>
+              </arguments>
             </configuration>
           </execution>
         </executions>
